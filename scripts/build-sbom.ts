@@ -6,7 +6,7 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { licenseFindings, licenseList } from './supply/licences.ts';
+import { licenseFindings, licenseList } from './supply/licenses.ts';
 import { readLockFile } from './supply/lock-file.ts';
 import { billOfMaterials } from './supply/sbom.ts';
 

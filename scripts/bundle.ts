@@ -6,8 +6,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { versionOnlyPlugin } from './slim/own-version.ts';
-import { parsedProtosPlugin } from './slim/parsed-protos.ts';
+import { parsedProtosPlugin } from './slim/parsed-protos-plugin.ts';
+import { versionOnlyPlugin } from './slim/version-only-plugin.ts';
 import { readLockFile } from './supply/lock-file.ts';
 import { noticesOf } from './supply/notices.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Captures the screenshot for docs/benchmarks.md. Scales an etcd cluster in the Kubernetes cluster of KUBECONFIG from
+ * Captures the screenshot for docs/reference/benchmarks.md. Scales an etcd cluster in the Kubernetes cluster of KUBECONFIG from
  * three to five members, and renders the kubectl output into `docs/scale-out.svg`.
  *
  *     KUBECTL=… node scripts/capture-scale-out.ts NAMESPACE CLUSTER

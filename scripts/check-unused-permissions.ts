@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GATE, SHARDS } from '../test/test-groups.ts';
-import { checkAuditLog } from './e2e/check-rights.ts';
+import { checkAuditLog } from './e2e/check-permissions.ts';
 import { MANIFEST } from './e2e/install-operator.ts';
 import { withImage } from './e2e/operator-manifest.ts';
 import { AUDIT_COPY, resultsDirectoryOf } from './test-groups/results-directory.ts';

@@ -3,8 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
 import { authorsPolicy, limitsPolicy, type PolicySpec, requestPolicy } from './chart/admission-policy.ts';
+import { renderValuesFile, renderValuesTable } from './chart/render-values.ts';
 import { readValuesSchema } from './chart/values-schema.ts';
-import { renderValuesTable, renderValuesFile } from './chart/values-text.ts';
 import { renderDashboard } from './monitoring/dashboard.ts';
 import { renderRuleFile } from './monitoring/rule-file.ts';
 

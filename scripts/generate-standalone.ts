@@ -10,7 +10,7 @@ import { formationConfigMap, unformedRecord } from '../src/resources/config-map.
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../src/resources/paths.ts';
 import { resolveSpec } from '../src/resources/resolve-spec.ts';
 import type { ResolvedSpec } from '../src/resources/resolved-spec.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../src/runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../src/runtime/low-memory-settings.ts';
 
 const DIRECTORY = 'manifests/standalone';
 const REPLICAS = 3;

@@ -7,7 +7,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeSchemas } from './lint/kube-schemas.ts';
-import { kubeScore, applyKubeScoreExceptions } from './lint/kube-score.ts';
+import { applyKubeScoreExceptions, kubeScore } from './lint/kube-score.ts';
 import { KUBE_SCORE_EXCEPTIONS, type KubeScoreException } from './lint/kube-score-exceptions.ts';
 import { kubeconform } from './lint/kubeconform.ts';
 import { KUBECONFORM_EXCEPTIONS } from './lint/kubeconform-exceptions.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { build } from 'esbuild';
-import { parsedProtosPlugin } from '../../scripts/slim/parsed-protos.ts';
+import { parsedProtosPlugin } from '../../scripts/slim/parsed-protos-plugin.ts';
 import { JOB_NODE_FLAGS } from '../../src/resources/backup/job-pod.ts';
 import { ARCHIVE_STARTED, type JobConfig } from './job-program.ts';
 

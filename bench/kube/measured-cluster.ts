@@ -3,7 +3,7 @@
 import type { ObjectReader, ObjectWriter } from '../../src/adapters/kube/object-api.ts';
 import { failureText, type Outcome } from '../../src/adapters/kube/outcome.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { dataIn } from '../../src/operator/tls/secret-contents.ts';

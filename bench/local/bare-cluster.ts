@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
-import { checkMemberPorts, allocateAddressBlock } from '../../src/playground/local/claim-block.ts';
+import { allocateAddressBlock, checkMemberPorts } from '../../src/playground/local/allocate-address-block.ts';
 import { namesOf } from '../../src/playground/local/cluster-layout.ts';
 import { poll } from '../harness/poll.ts';
 import {
@@ -13,7 +13,7 @@ import {
   startBareEtcd,
   wipeBareEtcd,
 } from './bare-etcd.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
 import { type EtcdAccess, openEtcdAccess } from './etcd-access.ts';
 
 /** A starting etcd listens after tens of milliseconds, and a refused connection is cheap. */

@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterNames, clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import { SUPERVISOR_MARK } from '../../src/playground/local/orphans.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
 
 export type BareClusterConfig = LocalBenchConfig & {
   readonly names: ClusterNames;

@@ -11,8 +11,8 @@ import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
 import { poll } from '../harness/poll.ts';
 import type { BareCluster } from './bare-cluster.ts';
-import { idOf, waitForLeaderAmong, makeMemberLeader } from './seat-leader.ts';
-import { memberOf } from './until-listed.ts';
+import { idOf, makeMemberLeader, waitForLeaderAmong } from './leadership.ts';
+import { memberOf } from './member-list.ts';
 
 /** A new learner catches up within tens of milliseconds, and a retry costs one round trip. */
 const RETRY_MS = 20;

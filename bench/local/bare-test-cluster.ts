@@ -6,11 +6,11 @@ import { poll } from '../harness/poll.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';
 import { formStatic } from './bare-forming.ts';
 import { joinBare, replaceBare, shrinkBare } from './bare-membership.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
-import { idOf, waitForLeaderAmong } from './seat-leader.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
+import { idOf, waitForLeaderAmong } from './leadership.ts';
+import { waitForDesiredMemberList } from './member-list.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
 import { startTraffic } from './traffic.ts';
-import { waitForDesiredMemberList } from './until-listed.ts';
 
 const RETRY_MS = 5;
 

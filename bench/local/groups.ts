@@ -2,7 +2,7 @@
 import type { FigureGroup } from '../harness/groups.ts';
 import { measuredValues } from '../harness/sample.ts';
 import type { RunContext } from '../harness/series.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
 import type { BenchGroup } from './bench-group.ts';
 import { LOST_DISK_STEPS, ROLL_STEPS, SCALING_STEPS } from './bench-step.ts';
 import {

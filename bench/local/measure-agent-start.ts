@@ -3,7 +3,7 @@ import { pause, signalWithTimeout } from '../../src/runtime/abort.ts';
 import { readProcessUsage } from '../harness/process-usage.ts';
 import type { Sample } from '../harness/sample.ts';
 import { type RunContext, runSeries, side } from '../harness/series.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
 import type { TraceEntry } from './cluster-trace.ts';
 import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
 

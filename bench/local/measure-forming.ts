@@ -4,9 +4,9 @@ import { formatSeconds } from '../harness/report.ts';
 import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';
 import { formSeeded, formStatic, waitForFirstWrite } from './bare-forming.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
+import { waitForDesiredMemberList } from './member-list.ts';
 import { startQuorateCluster } from './quorate-cluster.ts';
-import { waitForDesiredMemberList } from './until-listed.ts';
 
 /** Milliseconds from the start of the first process. Bare etcd is formed in both of the safe ways. */
 export type FormingRuns = SamplesBySide<'product' | 'bareStatic' | 'bareSeeded', number>;

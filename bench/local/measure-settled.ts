@@ -6,9 +6,9 @@ import { ordinalsBelow } from '../harness/ordinals.ts';
 import { type ProcessUsage, readProcessUsage } from '../harness/process-usage.ts';
 import type { Sample } from '../harness/sample.ts';
 import { type RunContext, runSeries, side } from '../harness/series.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
+import { waitForLeaderAmong } from './leadership.ts';
 import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
-import { waitForLeaderAmong } from './seat-leader.ts';
 
 /** The resource usage of one agent. */
 export type AgentCost = {

@@ -2,7 +2,7 @@
 import { formatSeconds } from '../harness/report.ts';
 import { createSeries, type RunContext, runRounds, type SamplesBySide } from '../harness/series.ts';
 import { openBareTestCluster } from './bare-test-cluster.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
 import type { BenchStep } from './bench-step.ts';
 import { openQuorateTestCluster } from './quorate-test-cluster.ts';
 import { SETTLE_MS, type StepResult, StepRunner } from './step-runner.ts';

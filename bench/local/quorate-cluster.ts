@@ -7,10 +7,10 @@ import {
   type LocalClusterOptions,
   startLocalCluster,
 } from '../../src/playground/local/local-cluster.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
 import { ClusterTrace } from './cluster-trace.ts';
 import { type EtcdAccess, openEtcdAccess } from './etcd-access.ts';
-import { type DesiredMembers, waitForDesiredMemberList } from './until-listed.ts';
+import { type DesiredMembers, waitForDesiredMemberList } from './member-list.ts';
 
 export type QuorateCluster = {
   readonly local: LocalCluster;

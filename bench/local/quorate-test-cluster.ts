@@ -1,21 +1,21 @@
 /** Implements `TestCluster` for quorate, whose agents make all membership changes. */
 
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
-import { endpointsOf } from '../../src/playground/demo/member-board.ts';
-import { createRandom } from '../../src/playground/demo/random.ts';
-import { runStep, type StepDeps } from '../../src/playground/demo/run-step.ts';
 import {
+  type DesiredMember,
   findMemberProblems,
   verifyMemberLists,
-  type DesiredMember,
-} from '../../src/playground/demo/wholeness.ts';
+} from '../../src/playground/demo/cluster-health.ts';
+import { endpointsOf } from '../../src/playground/demo/member-states.ts';
+import { createRandom } from '../../src/playground/demo/random.ts';
+import { runStep, type StepDeps } from '../../src/playground/demo/run-step.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
 import { signalWithTimeout } from '../../src/runtime/abort.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
-import type { LocalBenchConfig } from './bench-ground.ts';
+import type { LocalBenchConfig } from './bench-config.ts';
 import { joinTimelinesOf } from './join-timeline.ts';
+import { idOf } from './leadership.ts';
 import { type QuorateCluster, startQuorateCluster } from './quorate-cluster.ts';
-import { idOf } from './seat-leader.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
 import { startTraffic, type Traffic } from './traffic.ts';
 

@@ -8,7 +8,7 @@ import { ordinalsBelow } from '../harness/ordinals.ts';
 import { type Sample, sampleOnce } from '../harness/sample.ts';
 import type { BenchStep } from './bench-step.ts';
 import { type JoinTimeline, lastFirstDecisionMs } from './join-timeline.ts';
-import { waitForLeaderAmong, makeMemberLeader } from './seat-leader.ts';
+import { makeMemberLeader, waitForLeaderAmong } from './leadership.ts';
 import type { StepTime, TestCluster } from './test-cluster.ts';
 import type { WriteGap } from './traffic.ts';
 

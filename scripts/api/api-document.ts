@@ -1,4 +1,4 @@
-/** Renders `docs/api.md`, the API reference, which lists every field with its type, default and description. */
+/** Renders `docs/reference/api.md`, the API reference, which lists every field with its type, default and description. */
 import { type DocComment, tagOf } from './doc-comment.ts';
 import type { Kind, KindRule } from './kind.ts';
 import type { Field, Shape, Types } from './read-types.ts';

@@ -26,5 +26,5 @@ export function renderApi(root: string): ReadonlyMap<string, string> {
       }),
   ]);
   const modules = kinds.map((kind): [string, string] => [schemaModulePath(kind), schemaModule(types, kind)]);
-  return new Map([...definitions, ...modules, ['docs/api.md', renderApiDocument(types, kinds)]]);
+  return new Map([...definitions, ...modules, ['docs/reference/api.md', renderApiDocument(types, kinds)]]);
 }

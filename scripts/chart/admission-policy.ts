@@ -4,7 +4,7 @@ import { celIfSet } from '../../src/api/validation/cel.ts';
 import { LIMITS, SIZE_DEFAULT } from '../../src/api/validation/cluster-request-rules.ts';
 import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
 import { celVolumeSize } from '../../src/api/validation/storage-rules.ts';
-import { JOB_ANNOTATION } from '../../src/resources/backup/backup-order.ts';
+import { JOB_ANNOTATION } from '../../src/resources/backup/backup-job-config.ts';
 
 /** The fields of a policy's `spec` that are generated from the validation rules. */
 export type PolicySpec = {

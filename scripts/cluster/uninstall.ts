@@ -1,5 +1,5 @@
 /** Implements `make uninstall`: removes the operator and the CRDs, unless that would also delete etcd clusters. */
-import { supportsAdmissionPolicies, LIST_ADMISSION_RESOURCES } from './admission-policies.ts';
+import { LIST_ADMISSION_RESOURCES, supportsAdmissionPolicies } from './admission-policies.ts';
 
 /** Runs kubectl, and returns its output or its error message. */
 export type Kubectl = (

@@ -31,7 +31,7 @@ export type E2eSettings = {
   /** A command that restarts the API server and then exits. If undefined, no test restarts the API server. */
   readonly restartApi: readonly string[] | undefined;
   /**
-   * The API server's audit log, written with `scripts/rights/audit-policy.yaml`. If undefined, RBAC permissions are not
+   * The API server's audit log, written with `scripts/rbac/audit-policy.yaml`. If undefined, RBAC permissions are not
    * checked.
    */
   readonly auditLog: string | undefined;

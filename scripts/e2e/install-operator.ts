@@ -1,11 +1,11 @@
 /** Installs the CRDs and, in `in-cluster` mode, the operator. Also removes the operator after the run. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { supportsAdmissionPolicies, LIST_ADMISSION_RESOURCES } from '../cluster/admission-policies.ts';
+import { LIST_ADMISSION_RESOURCES, supportsAdmissionPolicies } from '../cluster/admission-policies.ts';
 import type { E2eSettings } from './e2e-settings.ts';
 import { type DeploymentRef, withImage } from './operator-manifest.ts';
-import { findRunningOperators } from './other-operators.ts';
 import { mustRun, runCommand } from './run-command.ts';
+import { findRunningOperators } from './running-operators.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 export const MANIFEST = join(root, 'manifests', 'install.yaml');

@@ -14,12 +14,12 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { filesOfSuite } from '../test-suites.ts';
 import { prepareTools } from '../tools/test-tools.ts';
-import { beginPermissionCheck, endPermissionCheck, type PermissionCheck } from './check-rights.ts';
+import { beginPermissionCheck, endPermissionCheck, type PermissionCheck } from './check-permissions.ts';
 import { clearNamespaces } from './clear-namespaces.ts';
 import { type E2eSettings, readSettings } from './e2e-settings.ts';
 import { type InstalledOperator, installOperator, MANIFEST } from './install-operator.ts';
 import { layOutImage, provideEtcd, provideImage, provideS3 } from './load-images.ts';
-import type { E2eRunInfo } from './run-facts.ts';
+import type { E2eRunInfo } from './run-info.ts';
 
 /** The timeout for all tests of one file. Each test has its own, much shorter timeout. */
 const FILE_MS_MAX = 2 * 60 * 60_000;

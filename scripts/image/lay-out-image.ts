@@ -1,9 +1,9 @@
 import { cp, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { layOutBase } from './base-files.ts';
-import { writeCodeCache } from './compile-code.ts';
+import { writeCodeCache } from './code-cache.ts';
 import { IMAGE_FILES } from './image-files.ts';
-import { normalizeFileAttributes } from './settle-attributes.ts';
+import { normalizeFileAttributes } from './normalize-file-attributes.ts';
 
 export type Layout = {
   /** The checkout, with an up-to-date bundle. */

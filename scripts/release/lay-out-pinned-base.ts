@@ -5,7 +5,7 @@ import { layOutFolders } from '../image/base-files.ts';
 import { readLockFile } from '../supply/lock-file.ts';
 import { type Architecture, filesOfPackages, readPins } from './base-packages.ts';
 import { downloadPackages } from './debian-archive.ts';
-import { isPinnedFileCached, cachePinnedFile, pathOfPinned } from './pinned-file.ts';
+import { cachePinnedFile, isPinnedFileCached, pathOfPinned } from './pinned-file.ts';
 import { runTool } from './run-tool.ts';
 
 export type BaseLayout = {

@@ -1,7 +1,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { layOutImage } from '../image/lay-out-image.ts';
-import { normalizeFileAttributes } from '../image/settle-attributes.ts';
+import { normalizeFileAttributes } from '../image/normalize-file-attributes.ts';
 import { ARCHITECTURES, type Architecture } from './base-packages.ts';
 import { readImageConfig } from './image-config.ts';
 import { type Variant, writeImageLayout } from './image-layout.ts';

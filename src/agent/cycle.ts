@@ -5,13 +5,17 @@ import { errorText } from '../runtime/error-text.ts';
 import type { Log } from '../runtime/logger.ts';
 import type { ActionResult } from './act/action-result.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
-import { emptyHistory } from './decide/remember.ts';
+import { emptyHistory } from './decide/history.ts';
 import type { Rules } from './decide/rules.ts';
 import { shouldKeepComparing } from './decide/running/housekeeping.ts';
-import { trackPersistentFailure, type PersistentFailure, withPersistentFailure } from './lasting-failure.ts';
 import type { HashComparison } from './observe/hash-comparison.ts';
 import type { Observer } from './observe/observer.ts';
-import { pollIntervalOf, pauseAfterRejection } from './pace.ts';
+import {
+  type PersistentFailure,
+  trackPersistentFailure,
+  withPersistentFailure,
+} from './persistent-failure.ts';
+import { pauseAfterRejection, pollIntervalOf } from './poll-interval.ts';
 import type { Waker } from './waker.ts';
 
 type CycleDeps = {

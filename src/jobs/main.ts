@@ -10,10 +10,10 @@ import { createLogger } from '../runtime/logger.ts';
 import { runArchive } from './archive/run-archive.ts';
 import { runBackupJob } from './backup/run-backup-job.ts';
 import { runDefrag } from './defrag/run-defrag.ts';
-import { isPermanent, problemOf } from './job/job-errors.ts';
-import { runStoreCheck } from './restore/run-check.ts';
+import { isPermanent, problemOf } from './lifecycle/job-errors.ts';
 import { runRestoreJob } from './restore/run-restore-job.ts';
-import { runRestoreTest } from './verify/run-drill.ts';
+import { runStoreCheck } from './restore/run-store-check.ts';
+import { runRestoreTest } from './verify/run-restore-test.ts';
 
 const TERMINATION_LOG = '/dev/termination-log';
 

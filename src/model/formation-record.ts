@@ -14,12 +14,12 @@
  * A missing record means unknown, never Unformed. The creator of the record must write `Unformed` explicitly.
  */
 import * as v from 'valibot';
-import type { AppliedIndexRecord } from './applied-note.ts';
-import type { RollbackRecord } from './data-return.ts';
+import type { AppliedIndexRecord } from './applied-index-record.ts';
 import { etcdIdSchema } from './etcd-id-schema.ts';
-import type { FenceRecord } from './hold-note.ts';
+import type { FenceRecord } from './fence-record.ts';
 import type { EtcdId } from './member.ts';
 import type { RestoreSource } from './restore-source.ts';
+import type { RollbackRecord } from './rollback-record.ts';
 import { newerFormat, withUnknownFields } from './stored-format.ts';
 
 /** The fields that the record has in every phase. */

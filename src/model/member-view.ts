@@ -1,9 +1,9 @@
-import type { AppliedIndexRecord } from './applied-note.ts';
+import type { AppliedIndexRecord } from './applied-index-record.ts';
 import type { CertificatesFinding } from './certificates.ts';
-import type { ContainerTermination } from './container-end.ts';
+import type { ContainerTermination } from './container-termination.ts';
 import type { Stage } from './decision.ts';
 import type { DefragAtStart } from './defrag-start.ts';
-import type { DiskLatency } from './disk-pace.ts';
+import type { DiskLatency } from './disk-latency.ts';
 import type { EtcdVersion } from './etcd-version.ts';
 import type { VersionedRecord } from './formation-record.ts';
 import type { Known } from './known.ts';

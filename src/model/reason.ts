@@ -1,6 +1,6 @@
 /**
  * All reasons for the agent's decisions. The same word appears in logs, metric labels, statuses, conditions, Events,
- * tests and `docs/errors.md`. A test checks that document against this list.
+ * tests and `docs/reference/errors.md`. A test checks that document against this list.
  */
 export const REASONS = [
   // The volume

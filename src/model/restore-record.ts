@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
-import { parseConfigMapEntry } from './parse-note.ts';
+import { parseConfigMapEntry } from './parse-config-map-entry.ts';
 
 export const RESTORES_KEY = 'restores';
 

@@ -1,7 +1,7 @@
 import type { AgentStatus } from './agent-status.ts';
-import type { ContainerTermination } from './container-end.ts';
+import type { ContainerTermination } from './container-termination.ts';
 import type { Stage } from './decision.ts';
-import type { DiskLatency } from './disk-pace.ts';
+import type { DiskLatency } from './disk-latency.ts';
 import type { Known } from './known.ts';
 import type { EtcdId } from './member.ts';
 

@@ -10,11 +10,11 @@ import {
   type Endpoints,
   plainTextResponse,
   serveEndpoints,
-} from '../adapters/controller-runtime/pages/page-server.ts';
+} from '../adapters/controller-runtime/endpoints/endpoint-server.ts';
 import type { WorkQueue } from '../adapters/controller-runtime/queue/work-queue.ts';
 import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
 import { parseResolvConf } from '../adapters/dns/resolv-conf.ts';
-import { openAuthClient } from '../adapters/etcd/lazy-auth-door.ts';
+import { openAuthClient } from '../adapters/etcd/lazy-auth-client.ts';
 import type { ApiTransport } from '../adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
@@ -26,16 +26,16 @@ import { PORTS } from '../resources/ports.ts';
 import type { ResourceSettings } from '../resources/resource-settings.ts';
 import { pause } from '../runtime/abort.ts';
 import { systemClock } from '../runtime/clock.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../runtime/frugal-process.ts';
 import { createHttpClient } from '../runtime/http-client.ts';
 import type { ListenAddress } from '../runtime/listen-address.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../runtime/low-memory-settings.ts';
 import { withCallMetrics } from './call-metrics.ts';
 import { type ClusterDomain, findClusterDomain } from './cluster-domain.ts';
-import { runControllers } from './operate.ts';
 import type { OperatorConfig } from './operator-config.ts';
 import { OperatorError } from './operator-error.ts';
 import { createOperatorMetrics, type OperatorMetrics } from './operator-metrics.ts';
+import { runControllers } from './run-controllers.ts';
 import { type OpenWebhookDeps, openWebhook, type Webhook } from './webhook/open-webhook.ts';
 
 const FIELD_MANAGER = 'quorate';

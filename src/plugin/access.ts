@@ -4,8 +4,8 @@ import { createHttpObjectApi } from '../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
 import type {
-  ObjectReader,
   ObjectDryRunner,
+  ObjectReader,
   ObjectWriter,
   RecordClient,
 } from '../adapters/kube/object-api.ts';

@@ -1,4 +1,4 @@
-/** The error codes of the plugin, documented in docs/errors.md. */
+/** The error codes of the plugin, documented in docs/reference/errors.md. */
 type CtlCode =
   | 'ACCESS_DENIED'
   | 'API_SERVER_UNREACHABLE'

@@ -2,9 +2,9 @@ import { agentEnvironment } from './agent-environment.ts';
 import { CONTAINER_SECURITY, type Container, type Handler, type Probe } from './container.ts';
 import {
   AGENT_RESOURCES,
-  PIPE_RESOURCES,
   auxiliaryResources,
   type ConfiguredResources,
+  PIPE_RESOURCES,
 } from './container-resources.ts';
 import { DATA_VOLUME } from './names.ts';
 import { API_ACCESS_PATH, GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './paths.ts';

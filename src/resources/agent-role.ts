@@ -4,7 +4,7 @@
  */
 
 import type { AppliedObject } from './applied-object.ts';
-import { freeRatioAtStart } from './maintenance/defrag-wish.ts';
+import { freeRatioAtStart } from './maintenance/defrag-settings.ts';
 import { everyPodNameOf } from './names.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { podTemplate } from './pod-template.ts';

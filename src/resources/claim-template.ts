@@ -3,7 +3,7 @@ import type { VolumeClaimSpec } from '../api/types/storage-spec.ts';
 import { storageClassOf, volumeSizeOf } from '../api/validation/storage-rules.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { DATA_VOLUME } from './names.ts';
-import { stringifyQuantities } from './quantity-texts.ts';
+import { stringifyQuantities } from './quantity-strings.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
 /** The template of a member's PersistentVolumeClaim. */

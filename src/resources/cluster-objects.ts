@@ -3,7 +3,7 @@ import type { AppliedObject } from './applied-object.ts';
 import { optionsConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { defragCronJob } from './maintenance/defrag-cron-job.ts';
-import { isDefragScheduled } from './maintenance/defrag-wish.ts';
+import { isDefragScheduled } from './maintenance/defrag-settings.ts';
 import { networkPolicy } from './network-policy.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { serviceAccount } from './service-account.ts';

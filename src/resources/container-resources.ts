@@ -1,6 +1,6 @@
 import type { ResourceRequirements } from '../api/types/kubernetes.ts';
 import type { Resources } from './container.ts';
-import { stringifyQuantities } from './quantity-texts.ts';
+import { stringifyQuantities } from './quantity-strings.ts';
 
 const ETCD_DEFAULT: Resources = {
   requests: { cpu: '100m', memory: '128Mi' },

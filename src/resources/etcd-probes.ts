@@ -1,5 +1,5 @@
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../model/defrag-timeout.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
-import { DEFRAG_BLOCKED_SECONDS_MAX } from '../model/stand-still.ts';
 import type { Handler, Probe } from './container.ts';
 import { PORTS } from './ports.ts';
 

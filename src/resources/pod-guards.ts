@@ -6,12 +6,12 @@ import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { PassThrough } from '../api/types/kubernetes.ts';
 import {
-  PROTECTED_CONTAINER_FIELDS,
+  ETCD_START_REASON,
   MEMBER_VOLUMES,
+  PROTECTED_CONTAINER_FIELDS,
   PROTECTED_POD_FIELDS,
   type ProtectedFields,
-  ETCD_START_REASON,
-} from '../api/validation/members-pods.ts';
+} from '../api/validation/protected-pod-fields.ts';
 import { valueAt } from '../api/validation/value-at.ts';
 import { ETCD_CONTAINER } from './etcd-container.ts';
 import { DATA_VOLUME } from './names.ts';

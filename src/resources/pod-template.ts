@@ -2,8 +2,8 @@ import type { Annotations, Labels, LocalReference, PassThrough } from '../api/ty
 import {
   agentOrdinaryContainer,
   agentSidecar,
-  pipeInitContainer,
   configuredAgentResources,
+  pipeInitContainer,
 } from './agent-container.ts';
 import type { Container } from './container.ts';
 import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';

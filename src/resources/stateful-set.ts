@@ -3,7 +3,7 @@ import { DEFRAG_ANNOTATION } from '../model/defrag-start.ts';
 import type { AppliedObject } from './applied-object.ts';
 import { type ClaimTemplate, claimTemplateOf } from './claim-template.ts';
 import { selectorLabelsOf } from './labels.ts';
-import { freeRatioAtStart } from './maintenance/defrag-wish.ts';
+import { freeRatioAtStart } from './maintenance/defrag-settings.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { type PodTemplate, podTemplate } from './pod-template.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';

@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https';
-import { limitConnectionsPerAddress } from './fair-share.ts';
+import { limitConnectionsPerAddress } from './per-address-limit.ts';
 import type { TlsMaterial } from './tls-material.ts';
 import { trustAnchors } from './trust-anchors.ts';
 

@@ -12,7 +12,7 @@ import { type AgentOptions, Agent as HttpsAgent, request as openSecure } from 'n
 import type { LookupFunction } from 'node:net';
 import { signalWithTimeout } from './abort.ts';
 import { errorCode, errorText } from './error-text.ts';
-import { sendHttpRequest, readResponseText, noResponseText } from './http-answer.ts';
+import { noResponseText, readResponseText, sendHttpRequest } from './http-response.ts';
 import type { TlsMaterial } from './tls-material.ts';
 import { trustAnchors } from './trust-anchors.ts';
 

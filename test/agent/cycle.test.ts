@@ -4,7 +4,7 @@ import type { Answer, HashKv, MaintenanceApi } from '../../src/adapters/etcd/mem
 import type { ActionResult } from '../../src/agent/act/action-result.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { Cycle } from '../../src/agent/cycle.ts';
-import { emptyHistory } from '../../src/agent/decide/remember.ts';
+import { emptyHistory } from '../../src/agent/decide/history.ts';
 import { RULES } from '../../src/agent/decide/rules.ts';
 import { HashComparison } from '../../src/agent/observe/hash-comparison.ts';
 import { Waker } from '../../src/agent/waker.ts';

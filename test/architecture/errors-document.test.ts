@@ -4,7 +4,7 @@ import { LEAVE_REASONS } from '../../src/agent/decide/leave/leave-verdict.ts';
 import { REASONS } from '../../src/model/reason.ts';
 import { readSources, readText } from './source-files.ts';
 
-const DOCUMENT = readText('docs/errors.md');
+const DOCUMENT = readText('docs/reference/errors.md');
 
 /** Words in capitals that are no error codes: variables of the environment, and what systems call errors. */
 const NO_CODES =
@@ -33,7 +33,7 @@ function codesInSource(): readonly string[] {
   return [...new Set(found)].filter((word) => !NO_CODES.test(word)).toSorted();
 }
 
-describe('docs/errors.md', () => {
+describe('docs/reference/errors.md', () => {
   it('explains every reason, and no other', () => {
     assert.deepEqual(wordsOf('Reasons'), REASONS.toSorted());
   });

@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { brokenLinksIn, isTest, linksIn } from './proof-links.ts';
 import { readText } from './source-files.ts';
 
-const DOCUMENT = readText('docs/failures.md');
+const DOCUMENT = readText('docs/concepts/failure-modes.md');
 const ROW = /^\| <a id="f(\d+)"><\/a>F(\d+) \| ([^|]+) \| ([^|]+) \| ([^|]+) \|$/gm;
 
 type Failure = { readonly anchor: number; readonly number: number; readonly proof: string };
@@ -33,7 +33,7 @@ function testedIn(text: string): readonly number[] {
   return [...text.matchAll(/['"`]((?:F\d+, )*F\d+): /g)].flatMap(([, numbers = '']) => citedIn(numbers));
 }
 
-describe('docs/failures.md', () => {
+describe('docs/concepts/failure-modes.md', () => {
   it('has a row for each failure, numbered from 1, which links can lead to', () => {
     assert.deepEqual(
       NUMBERS,

@@ -10,7 +10,7 @@ const BY_PATH = new Map([...SOURCES, ...readSources('bench')].map((file) => [fil
 const ENTRIES = ['src/main.ts', 'src/playground/main.ts', 'src/plugin/main.ts'];
 
 /** The operator manages users and roles. Only agents change the membership. */
-const ETCD_FILES_OF_THE_OPERATOR = ['src/adapters/etcd/auth-api.ts', 'src/adapters/etcd/lazy-auth-door.ts'];
+const ETCD_FILES_OF_THE_OPERATOR = ['src/adapters/etcd/auth-api.ts', 'src/adapters/etcd/lazy-auth-client.ts'];
 
 describe('imports', () => {
   it('refer to files that exist', () => {

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { brokenLinksIn, isTest, linksIn } from './proof-links.ts';
 import { readText } from './source-files.ts';
 
-const DOCUMENT = readText('docs/security.md');
+const DOCUMENT = readText('docs/contributing/security-evidence.md');
 
 /** Tables whose last column names the proof. */
 const PROVED = DOCUMENT.split('\n## ').filter((chapter) => chapter.includes('proved by |'));
@@ -18,7 +18,7 @@ function claimsIn(chapter: string): readonly string[] {
   });
 }
 
-describe('docs/security.md', () => {
+describe('docs/contributing/security-evidence.md', () => {
   it('names no proof that is not there', () => {
     assert.deepEqual(brokenLinksIn(DOCUMENT), []);
   });

@@ -11,7 +11,7 @@ type Row = {
   readonly seen: string;
 };
 
-const [, CHAPTER = ''] = readText('docs/SPEC.md').split('\n## 5. Invariants\n');
+const [, CHAPTER = ''] = readText('docs/contributing/agent-spec.md').split('\n## 5. Invariants\n');
 const ROWS: readonly Row[] = [...CHAPTER.matchAll(/^\| (\d+) \| (.+?) \| (.+?) \| (.+) \|$/gm)].map(
   ([, number = '', invariant = '', bugs = '', seen = '']) => ({ number, invariant, bugs, seen }),
 );
@@ -20,7 +20,7 @@ function quoted(text: string): readonly string[] {
   return [...text.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name);
 }
 
-describe('docs/SPEC.md', () => {
+describe('docs/contributing/agent-spec.md', () => {
   it('has a row for every invariant that the simulator judges, in its words', () => {
     const written = ROWS.map(({ number, invariant }) => `${number} ${invariant.replaceAll('`', '')}`);
     assert.deepEqual(written, Object.values(INVARIANTS));
@@ -55,7 +55,7 @@ describe('docs/SPEC.md', () => {
 });
 
 describe('the decision table', () => {
-  const [, table = ''] = readText('docs/SPEC.md').split('\n## 3. The decision table\n');
+  const [, table = ''] = readText('docs/contributing/agent-spec.md').split('\n## 3. The decision table\n');
   const numbers = [...(table.split('\n### ')[0] ?? '').matchAll(/^\| ([^ ]+) \| /gm)]
     .map(([, number = '']) => number)
     .slice(1);
@@ -66,9 +66,9 @@ describe('the decision table', () => {
       numbers,
       numbers.map((_, index) => String(index + 1)),
     );
-    const named = [...readText('docs/SPEC.md').matchAll(/\brows? (\d+\w*(?:(?:, | and )\d+\w*)*)/g)].flatMap(
-      ([, list = '']) => list.split(/, | and /),
-    );
+    const named = [
+      ...readText('docs/contributing/agent-spec.md').matchAll(/\brows? (\d+\w*(?:(?:, | and )\d+\w*)*)/g),
+    ].flatMap(([, list = '']) => list.split(/, | and /));
     assert.deepEqual(
       named.filter((number) => !numbers.includes(number)),
       [],

@@ -9,7 +9,7 @@ import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
 import { folderOf, snapshotNameOf } from '../../src/catalog/backup-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import type { BuildDataDeps } from '../../src/jobs/restore/build-data.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';

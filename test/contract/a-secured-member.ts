@@ -11,8 +11,8 @@ import { perform } from '../../src/agent/act/perform.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { type AgentConfig, readAgentConfig } from '../../src/agent/config.ts';
 import { RULES } from '../../src/agent/decide/rules.ts';
-import { CertificateReconciler } from '../../src/operator/tls/certificate-keeper.ts';
-import type { ReconciledCertificates } from '../../src/operator/tls/certificate-request.ts';
+import type { ReconciledCertificates } from '../../src/operator/tls/certificate-options.ts';
+import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
 import { dataIn } from '../../src/operator/tls/secret-contents.ts';
 import { agentEnvironment } from '../../src/resources/agent-environment.ts';
 import { selectorLabelsOf } from '../../src/resources/labels.ts';
@@ -21,7 +21,7 @@ import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { fakeRecords } from '../adapters/controller-runtime/election/fake-records.ts';
-import { aResolvedSpec, TLS } from '../resources/a-blueprint.ts';
+import { aResolvedSpec, TLS } from '../resources/resolved-spec-fixture.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { aMemberView } from '../support/a-member-view.ts';
 import { captureLog } from '../support/captured-log.ts';
@@ -77,9 +77,7 @@ export async function aSecuredMember(t: TestContext, version: string): Promise<S
 }
 
 /** The Secrets of a cluster, as the operator keeps them, and what members are made to trust. */
-export async function issuedSecrets(
-  signal: AbortSignal,
-): Promise<{
+export async function issuedSecrets(signal: AbortSignal): Promise<{
   readonly secrets: (name: string) => LiveObject | undefined;
   readonly trust: ReconciledCertificates['trust'];
 }> {

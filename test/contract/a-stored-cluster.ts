@@ -9,7 +9,7 @@ import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-a
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../src/catalog/manifest.ts';
-import { archiveCluster } from '../../src/jobs/archive/record-cluster.ts';
+import { archiveCluster } from '../../src/jobs/archive/archive-cluster.ts';
 import type { BackupKey } from '../../src/jobs/format/key.ts';
 import { seededBytes } from '../support/test-seed.ts';
 

@@ -9,9 +9,9 @@ import { describe, it, type TestContext } from 'node:test';
 import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
 import { createAzureStore } from '../../src/adapters/storage/azure-store.ts';
 import type { AzureSettings } from '../../src/adapters/storage/store-settings.ts';
-import { aStoreDirectory } from '../adapters/storage/a-store-folder.ts';
 import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
-import { inChunks } from '../jobs/some-bytes.ts';
+import { aStoreDirectory } from '../adapters/storage/store-directory-fixture.ts';
+import { inChunks } from '../jobs/byte-fixtures.ts';
 import { AZURE_OWNER, startAzureServer, trustedCertificate } from './azure-server.ts';
 import { behindProxy, setEnvironment, xmlError } from './server-process.ts';
 

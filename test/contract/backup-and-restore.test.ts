@@ -16,7 +16,7 @@ import { formatManifest } from '../../src/catalog/manifest.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/format/key.ts';
 import { buildData } from '../../src/jobs/restore/build-data.ts';
-import { verifyBackup } from '../../src/jobs/verify/prove-backup.ts';
+import { verifyBackup } from '../../src/jobs/verify/verify-backup.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';

@@ -6,7 +6,7 @@ import { createAzureStore } from '../../src/adapters/storage/azure-store.ts';
 import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
 import { createGcsStore } from '../../src/adapters/storage/gcs-store.ts';
 import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
-import { allOf, inChunks } from '../jobs/some-bytes.ts';
+import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
 import type { SeenRequest } from '../support/faulty-http-proxy.ts';
 import { seededBytes } from '../support/test-seed.ts';
 import { startAzureServer } from './azure-server.ts';

@@ -2,7 +2,6 @@ import type { TestContext } from 'node:test';
 import { createHttpClusterApi } from '../../src/agent/kubernetes/http-cluster-api.ts';
 import { formatFormationRecord } from '../../src/model/formation-record.ts';
 import type { ApiFault } from '../../src/playground/local/api-fault.ts';
-import { startFakeApiServer } from '../../src/playground/local/api-stand-in.ts';
 import {
   addPod,
   createApiState,
@@ -14,6 +13,7 @@ import {
   scaleStatefulSet,
 } from '../../src/playground/local/api-state.ts';
 import { createApiStore } from '../../src/playground/local/api-store.ts';
+import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { UID, unformed } from '../support/a-member-view.ts';

@@ -18,7 +18,7 @@ import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
 import { folderOf } from '../../src/catalog/backup-names.ts';
 import { formatManifest, parseManifest } from '../../src/catalog/manifest.ts';
 import { type BackupKey, parseBackupKey } from '../../src/jobs/format/key.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { createPrng } from '../simulation/prng.ts';

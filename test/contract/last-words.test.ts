@@ -4,7 +4,10 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
-import { indicatesDamagedData, indicatesEtcdTooOld } from '../../src/agent/decide/data/last-words.ts';
+import {
+  indicatesDamagedData,
+  indicatesEtcdTooOld,
+} from '../../src/agent/decide/data/termination-message.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { temporaryFolder } from '../support/local-cluster-kit.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';

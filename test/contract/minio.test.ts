@@ -11,7 +11,7 @@ import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
 import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
 import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
 import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
-import { allOf, inChunks } from '../jobs/some-bytes.ts';
+import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
 import { BackupWorld } from '../jobs/support/backup-world.ts';
 import { seededBytes } from '../support/test-seed.ts';
 import { s3ClientOf } from './s3-server.ts';
@@ -23,7 +23,7 @@ const Bucket = 'etcd-backups';
 const USER = { accessKeyId: 'backup', secretAccessKey: 'backup-secret' };
 
 function documentedPolicy(): string {
-  const manual = readFileSync(join(import.meta.dirname, '../../docs/backup-stores.md'), 'utf8');
+  const manual = readFileSync(join(import.meta.dirname, '../../docs/how-to/backup-stores.md'), 'utf8');
   return /```json\n([^`]*s3:PutObject[^`]*)```/.exec(manual)?.[1] ?? assert.fail('the manual has no policy');
 }
 

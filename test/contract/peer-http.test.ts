@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createBootStatusApi } from '../../src/adapters/etcd/boot-status.ts';
-import { createEtcdPerformanceApi } from '../../src/adapters/etcd/etcd-pace.ts';
 import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
+import { createEtcdPerformanceApi } from '../../src/adapters/etcd/performance-api.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';

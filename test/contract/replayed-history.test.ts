@@ -17,7 +17,7 @@ import { decodeChanges, encodeChange, encodeHeader } from '../../src/jobs/format
 import { raftRequestsOf } from '../../src/jobs/format/raft-requests.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { allOf, inChunks } from '../jobs/some-bytes.ts';
+import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { installedEtcd } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';

@@ -6,7 +6,7 @@ import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
 import { moveToDataDirectory } from '../../src/adapters/volume/move-data.ts';
 import { fetchRestored } from '../../src/agent/act/fetch-restored.ts';
 import { folderOf } from '../../src/catalog/backup-names.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-picked.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { RestoreSource } from '../../src/model/restore-source.ts';
 import { versionOf } from '../support/a-render-input.ts';

@@ -4,7 +4,7 @@ import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-
 import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
 import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
 import { itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
-import { inChunks } from '../jobs/some-bytes.ts';
+import { inChunks } from '../jobs/byte-fixtures.ts';
 import { s3ClientOf, startS3Server } from './s3-server.ts';
 import { behindProxy, xmlError } from './server-process.ts';
 

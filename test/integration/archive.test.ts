@@ -5,18 +5,22 @@ import { after, before, describe, it, type TestContext } from 'node:test';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import type { ObjectPage, ObjectReader, WatchEvent } from '../../src/adapters/kube/object-api.ts';
-import { ETCD_BACKUP } from '../../src/api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../src/api/custom-resource-kinds.ts';
 import { NO_ARCHIVE } from '../../src/jobs/archive/archive-state.ts';
 import { archiveStatusOf } from '../../src/jobs/archive/report-archive.ts';
 import { createBackupController } from '../../src/operator/backup/controller.ts';
 import { KnownSchedules } from '../../src/operator/cluster/observe/known-schedules.ts';
-import { JOB_ANNOTATION, SCHEDULE_LABEL, STATUS_OWNERS } from '../../src/resources/backup/backup-order.ts';
+import {
+  JOB_ANNOTATION,
+  SCHEDULE_LABEL,
+  STATUS_OWNERS,
+} from '../../src/resources/backup/backup-job-config.ts';
 import { DEPLOYMENT } from '../../src/resources/kinds.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createLogger } from '../../src/runtime/logger.ts';
 import { timestampOf } from '../../src/runtime/timestamp.ts';
-import { someSettings } from '../resources/a-blueprint.ts';
+import { someSettings } from '../resources/resolved-spec-fixture.ts';
 import { versionOf } from '../support/a-render-input.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { authorsPolicy } from '../../scripts/chart/admission-policy.ts';
-import { JOB_ANNOTATION } from '../../src/resources/backup/backup-order.ts';
+import { JOB_ANNOTATION } from '../../src/resources/backup/backup-job-config.ts';
 import {
   type ServerWithKinds,
   START_TIMEOUT_MS,

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { RELEASE_NAMESPACE, renderTemplates } from '../../scripts/chart/render-install.ts';
-import { readValuesSchema, flattenValues } from '../../scripts/chart/values-schema.ts';
+import { flattenValues, readValuesSchema } from '../../scripts/chart/values-schema.ts';
 import { CHART } from '../../scripts/generate-chart.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';

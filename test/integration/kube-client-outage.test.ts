@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ReflectorNotification } from '../../src/adapters/controller-runtime/cache/follow-scope.ts';
-import type { Change, CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { ReflectorNotification } from '../../src/adapters/controller-runtime/cache/list-watch.ts';
+import type { CachedObject, Change } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { systemClock } from '../../src/runtime/clock.ts';

@@ -11,7 +11,7 @@ import type { ObjectPage } from '../../src/adapters/kube/object-api.ts';
 import type { Outcome } from '../../src/adapters/kube/outcome.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { itMeetsRecordContract } from '../adapters/controller-runtime/election/record-keeper-contract.ts';
+import { itMeetsRecordContract } from '../adapters/controller-runtime/election/record-client-contract.ts';
 import { seededRandom } from '../support/test-seed.ts';
 import { aConfigMap, aRealServer, CONFIG_MAP, credentialsOf, NAMESPACE } from './kube-client-kit.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import { parseFormationRecord } from '../../src/model/formation-record.ts';
 import { APPLIED_KINDS, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';

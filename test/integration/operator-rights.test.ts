@@ -8,11 +8,11 @@ import { join } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { parse } from 'yaml';
 import { RELEASE_NAMESPACE, renderTemplates } from '../../scripts/chart/render-install.ts';
-import { callsInAuditLog } from '../../scripts/rights/audit-log.ts';
-import { callText, comparePermissions } from '../../scripts/rights/compare-rights.ts';
-import { grantedPermissionsIn, permissionsIn } from '../../scripts/rights/granted.ts';
-import { OPERATOR_EXCEPTIONS } from '../../scripts/rights/operator-exceptions.ts';
-import { type Permission, permissionText } from '../../scripts/rights/permission.ts';
+import { callsInAuditLog } from '../../scripts/rbac/audit-log.ts';
+import { callText, comparePermissions } from '../../scripts/rbac/compare-permissions.ts';
+import { grantedPermissionsIn, permissionsIn } from '../../scripts/rbac/granted-permissions.ts';
+import { OPERATOR_EXCEPTIONS } from '../../scripts/rbac/operator-exceptions.ts';
+import { type Permission, permissionText } from '../../scripts/rbac/permission.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';
 import { runOperator } from '../../src/operator/main.ts';
@@ -21,7 +21,7 @@ import { agentRole } from '../../src/resources/agent-role.ts';
 import { CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { BACKUP_CASES } from '../api/backup-cases.ts';
 import { RESTORE_CASES } from '../api/restore-cases.ts';
-import { aResolvedSpec } from '../resources/a-blueprint.ts';
+import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';
 import {
   createRealApiClient,
   type RealApiAnswer,

@@ -7,8 +7,8 @@ import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
 import type { Labels } from '../../src/api/types/kubernetes.ts';
 import { archiveDeployment } from '../../src/resources/backup/archive-deployment.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
-import { aResolvedSpec } from '../resources/a-blueprint.ts';
-import { aResolvedBackup } from '../resources/backup/a-backup-blueprint.ts';
+import { aResolvedBackup } from '../resources/backup/resolved-backup-fixture.ts';
+import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';
 import { promtool } from '../support/promtool.ts';
 import { podRelabelings } from '../support/shipped-monitors.ts';
 

@@ -7,8 +7,8 @@ import { after, before, describe, it } from 'node:test';
 import type { EtcdCluster } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aResolvedSpec, aStatefulSetOptions } from '../resources/a-blueprint.ts';
 import { apply, createPod } from '../resources/apply-object.ts';
+import { aResolvedSpec, aStatefulSetOptions } from '../resources/resolved-spec-fixture.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   type ServerWithKinds,

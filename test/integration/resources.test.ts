@@ -12,8 +12,8 @@ import type { ResourceSettings } from '../../src/resources/resource-settings.ts'
 import { type StatefulSetOptions, statefulSet } from '../../src/resources/stateful-set.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
-import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from '../resources/a-blueprint.ts';
 import { apply, createPod, pathOfObject } from '../resources/apply-object.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from '../resources/resolved-spec-fixture.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';

@@ -17,7 +17,7 @@ import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';
 import { CRON_LINES } from '../api/cron-cases.ts';
 import { RESTORE_CASES, RESTORE_CHANGES } from '../api/restore-cases.ts';
 import { NAMESPACE, type RuleCase, type TransitionCase } from '../api/rule-case.ts';
-import { aResolvedBackup } from '../resources/backup/a-backup-blueprint.ts';
+import { aResolvedBackup } from '../resources/backup/resolved-backup-fixture.ts';
 import { type RealApiAnswer, valueAt } from '../support/real-api-server-client.ts';
 import {
   type ServerWithKinds,

@@ -10,19 +10,19 @@ import { connect as connectSecurely } from 'node:tls';
 import {
   plainTextResponse,
   serveEndpoints,
-} from '../../src/adapters/controller-runtime/pages/page-server.ts';
+} from '../../src/adapters/controller-runtime/endpoints/endpoint-server.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { StatusPublisher } from '../../src/agent/http/status-board.ts';
+import { StatusPublisher } from '../../src/agent/http/status-publisher.ts';
 import {
   createSecureStatusServer,
   createStatusServer,
   type StatusServerDeps,
 } from '../../src/agent/http/status-server.ts';
-import { startFakeApiServer } from '../../src/playground/local/api-stand-in.ts';
 import { createApiState } from '../../src/playground/local/api-state.ts';
 import { createApiStore } from '../../src/playground/local/api-store.ts';
 import { startControlServer } from '../../src/playground/local/control-server.ts';
+import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import type { HttpServerTimeouts } from '../../src/runtime/bounded-server.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { aSelf } from '../support/a-member-view.ts';

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { DEFAULT_ETCD_OPTIONS, type EtcdOptions } from '../../src/model/etcd-options.ts';
 import {
+  fitOptionsToVolume,
   LOG_BYTES_MIN,
   LOG_SEGMENT_BYTES,
-  fitOptionsToVolume,
   QUOTA_BYTES_DEFAULT,
   quotaFitting,
   quotaOn,

@@ -9,14 +9,9 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { parse } from 'yaml';
-import { comparePermissions } from '../../scripts/rights/compare-rights.ts';
-import { OPERATOR_EXCEPTIONS } from '../../scripts/rights/operator-exceptions.ts';
-import {
-  type Call,
-  type Permission,
-  type PolicyRule,
-  permissionsOf,
-} from '../../scripts/rights/permission.ts';
+import { comparePermissions } from '../../scripts/rbac/compare-permissions.ts';
+import { OPERATOR_EXCEPTIONS } from '../../scripts/rbac/operator-exceptions.ts';
+import { type Call, type Permission, type PolicyRule, permissionsOf } from '../../scripts/rbac/permission.ts';
 import {
   createEventRecorder,
   type EventRecorder,
@@ -24,23 +19,23 @@ import {
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { DISCARD_ANNOTATION, RESTORE_ANNOTATION } from '../../src/api/annotations.ts';
-import { AuthReconciler } from '../../src/operator/auth/auth-keeper.ts';
+import { AuthReconciler } from '../../src/operator/auth/auth-reconciler.ts';
 import { type ReconcileDeps, reconcileCluster } from '../../src/operator/cluster/controller.ts';
 import { AgentWatch } from '../../src/operator/cluster/observe/agent-watch.ts';
+import { ClusterUidTracker } from '../../src/operator/cluster/observe/cluster-uid-tracker.ts';
 import { createClusterViews } from '../../src/operator/cluster/observe/cluster-views.ts';
-import { ClusterUidTracker } from '../../src/operator/cluster/observe/incarnations.ts';
 import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
 import { Warnings } from '../../src/operator/cluster/observe/warnings.ts';
 import { AppliedObjects } from '../../src/operator/objects/applied-objects.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import { CertificateReconciler } from '../../src/operator/tls/certificate-keeper.ts';
+import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
 import type { Issuer } from '../../src/operator/tls/issuer.ts';
 import { OperatorIdentities } from '../../src/operator/tls/operator-identities.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete.ts';
 import type { HttpClient } from '../../src/runtime/http-client.ts';
-import { someSettings } from '../resources/a-blueprint.ts';
+import { someSettings } from '../resources/resolved-spec-fixture.ts';
 import { aManualClock } from '../support/a-clock.ts';
 import { blocked, formed } from '../support/a-member-view.ts';
 import { anAgentStatus } from '../support/an-agent-status.ts';
@@ -49,8 +44,13 @@ import { type Asked, answering, anyFates, type Fate } from '../support/any-answe
 import { captureLog } from '../support/captured-log.ts';
 import fc from '../support/fast-check.ts';
 import { resourceInPath } from '../support/resource-in-path.ts';
-import { anyClusterObjectSet, aClusterObjectSet, viewsOf, type ClusterObjectSet } from './any-world.ts';
-import { recordBackupAndRestoreRequests } from './asked-for-data.ts';
+import { recordBackupAndRestoreRequests } from './backup-restore-requests.ts';
+import {
+  aClusterObjectSet,
+  anyClusterObjectSet,
+  type ClusterObjectSet,
+  viewsOf,
+} from './cluster-objects-fixture.ts';
 
 const NOW_MS = Date.parse('2026-01-02T03:14:05Z');
 const CLUSTER_DOMAIN = 'cluster.local';

@@ -6,18 +6,18 @@ import { describe, it } from 'node:test';
 import { parse } from 'yaml';
 import {
   ADMISSION_FILE,
+  hashChartSources,
   INSTALL_FILE,
   MONITORING_FILE,
-  hashChartSources,
 } from '../../scripts/chart/render-install.ts';
-import { type ChartEntry, readValuesSchema, flattenValues } from '../../scripts/chart/values-schema.ts';
-import { renderValuesTable, renderValuesFile } from '../../scripts/chart/values-text.ts';
+import { renderValuesFile, renderValuesTable } from '../../scripts/chart/render-values.ts';
+import { type ChartEntry, flattenValues, readValuesSchema } from '../../scripts/chart/values-schema.ts';
 import { CHART, renderChart } from '../../scripts/generate-chart.ts';
 import { operatorCommand } from '../../src/operator/command.ts';
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
 import { PORTS } from '../../src/resources/ports.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
 import { LOG_LEVELS } from '../../src/runtime/log-level.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../src/runtime/low-memory-settings.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');

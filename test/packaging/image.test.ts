@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { IMAGE_FILES } from '../../scripts/image/image-files.ts';
 import { layOutImage } from '../../scripts/image/lay-out-image.ts';
 import { IMAGE_PROGRAM } from '../../src/resources/paths.ts';
-import { lowMemoryNodeFlagsFor } from '../../src/runtime/frugal-process.ts';
+import { lowMemoryNodeFlagsFor } from '../../src/runtime/low-memory-settings.ts';
 import { readSources, type SourceFile } from '../architecture/source-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findingsIn, applyKubeScoreExceptions } from '../../scripts/lint/kube-score.ts';
+import { applyKubeScoreExceptions, findingsIn } from '../../scripts/lint/kube-score.ts';
 import type { KubeScoreException } from '../../scripts/lint/kube-score-exceptions.ts';
 import { streamOf } from '../../scripts/lint/manifest-source.ts';
 

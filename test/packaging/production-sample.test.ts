@@ -9,7 +9,7 @@ import type { EtcdBackup } from '../../src/api/types/etcd-backup.ts';
 import type { EtcdCluster } from '../../src/api/types/etcd-cluster.ts';
 import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
 import { findViolatedRule } from '../../src/api/validation/rule.ts';
-import { runDoctorChecks } from '../../src/plugin/diagnose/diagnosis.ts';
+import { runDoctorChecks } from '../../src/plugin/diagnose/doctor-checks.ts';
 import { quotaBytesOf } from '../../src/resources/diagnosis/spec-patches.ts';
 import { anExamination } from '../support/an-observation.ts';
 

@@ -16,7 +16,7 @@ import { dirname, join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { parse } from 'yaml';
 import { ARCHITECTURES, filesOfPackages, readPins } from '../../scripts/release/base-packages.ts';
-import { checkUncommittedChanges, checkReleasePreconditions } from '../../scripts/release/refusals.ts';
+import { checkReleasePreconditions, checkUncommittedChanges } from '../../scripts/release/preconditions.ts';
 import { checkReleaseVersion } from '../../scripts/release/version.ts';
 import { writePlugin } from '../../scripts/release/write-plugin.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { it, type TestContext } from 'node:test';
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { build } from 'esbuild';
-import { parsedProtosPlugin } from '../../scripts/slim/parsed-protos.ts';
+import { parsedProtosPlugin } from '../../scripts/slim/parsed-protos-plugin.ts';
 
 type Services = Readonly<Record<string, Readonly<Record<string, MethodDefinition<object, object>>>>>;
 type Loader = { readonly loadSync: (path: string, options: object) => Services };

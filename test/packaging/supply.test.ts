@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { licenseFindings, licenseList } from '../../scripts/supply/licences.ts';
+import { licenseFindings, licenseList } from '../../scripts/supply/licenses.ts';
 import { readLockFile } from '../../scripts/supply/lock-file.ts';
 import { noticesOf } from '../../scripts/supply/notices.ts';
 import { aLockedPackage } from '../support/a-locked-package.ts';

@@ -8,7 +8,7 @@ import { agentEnvironment } from '../../src/resources/agent-environment.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import { etcdContainer } from '../../src/resources/etcd-container.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
-import { aResolvedSpec, FULL_SPEC } from './a-blueprint.ts';
+import { aResolvedSpec, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 const DOWNWARD: Readonly<Record<string, string>> = {
   'metadata.namespace': 'shop',

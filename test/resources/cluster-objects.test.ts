@@ -14,8 +14,8 @@ import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import fc from '../support/fast-check.ts';
-import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './a-blueprint.ts';
-import { anyIdentity, anySettings, anySpec } from './any-spec.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
+import { anyIdentity, anySettings, anySpec } from './spec-arbitraries.ts';
 
 function kindsOf(objects: readonly AppliedObject[]): readonly string[] {
   return objects.map(({ kind, metadata }) => `${kind} ${metadata.name}`);

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { etcdResourcesOf } from '../../src/resources/container-resources.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
-import { aResolvedSpec } from './a-blueprint.ts';
+import { aResolvedSpec } from './resolved-spec-fixture.ts';
 
 describe('the resources of etcd’s container', () => {
   const defaults = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '1000m', memory: '1Gi' } };

@@ -10,7 +10,7 @@ import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { ResolvedTls } from '../../src/resources/tls-mode.ts';
-import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC, TLS } from './resolved-spec-fixture.ts';
 
 const CASES: Readonly<Record<string, readonly [EtcdClusterSpec, Partial<ResourceSettings>?, ResolvedTls?]>> =
   {

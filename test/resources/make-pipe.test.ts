@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { agentSidecar, pipeInitContainer } from '../../src/resources/agent-container.ts';
 import { GATE_PATH } from '../../src/resources/paths.ts';
 import { aGate } from '../support/a-gate.ts';
-import { aResolvedSpec, someSettings } from './a-blueprint.ts';
+import { aResolvedSpec, someSettings } from './resolved-spec-fixture.ts';
 
 const PIPE_CONTAINER = pipeInitContainer(someSettings(), { own: undefined, etcd: undefined });
 

@@ -13,7 +13,7 @@ import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import fc from '../support/fast-check.ts';
 import { isLetThrough, type NetworkPod } from '../support/network-verdict.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import { aResolvedSpec, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, TLS } from './resolved-spec-fixture.ts';
 
 const OPERATOR = 'quorate-system';
 const SPEC = { security: { networkPolicy: true } };

@@ -5,7 +5,7 @@ import { AGENT_CONTAINER } from '../../src/resources/agent-container.ts';
 import { ETCD_CONTAINER } from '../../src/resources/etcd-container.ts';
 import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 /** If this hash changes, the next operator upgrade restarts every member of every cluster. */
 const GOLDEN_HASH = 'd0ff38c51b4fb868';

@@ -4,7 +4,7 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import type { Problem } from '../../src/model/problem.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
-import { aResolvedSpec, aSource, someSettings } from './a-blueprint.ts';
+import { aResolvedSpec, aSource, someSettings } from './resolved-spec-fixture.ts';
 
 function problemOf(spec: EtcdClusterSpec): Problem {
   const resolved = resolveSpec(aSource(spec), someSettings(), 'plain');

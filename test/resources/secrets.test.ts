@@ -3,7 +3,7 @@ import { it } from 'node:test';
 import { blockToTry, namesOf, pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { agentCommand, etcdCommand } from '../../src/playground/local/pod-commands.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
-import { aResolvedSpec, aStatefulSetOptions } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions } from './resolved-spec-fixture.ts';
 
 const PASSWORD = 'correct-horse-battery-staple';
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { claimTemplateOf } from '../../src/resources/claim-template.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../../src/resources/volumes-to-delete.ts';
-import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 describe('the StatefulSet', () => {
   it('starts and stops all Pods in parallel, and uses the headless Service', () => {

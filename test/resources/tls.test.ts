@@ -10,7 +10,7 @@ import {
   tlsAnnotationOf,
   tlsModeIn,
 } from '../../src/resources/tls-mode.ts';
-import { aResolvedSpec, aStatefulSetOptions, TLS } from './a-blueprint.ts';
+import { aResolvedSpec, aStatefulSetOptions, TLS } from './resolved-spec-fixture.ts';
 
 const SPEC = { security: { tls: {} } };
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { emptyDirLimitOf, agentVolumeBytes } from '../../src/resources/volume-bytes.ts';
+import { agentVolumeBytes, emptyDirLimitOf } from '../../src/resources/volume-bytes.ts';
 
 const GIBIBYTE = 1024 ** 3;
 

@@ -8,7 +8,7 @@ import { issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { createBoundedSecureServer } from '../../src/runtime/bounded-server.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { trustAnchors } from '../../src/runtime/trust-anchors.ts';
-import { aForeignCa, type ForeignCa } from '../adapters/pki/a-foreign-ca.ts';
+import { aForeignCa, type ForeignCa } from '../adapters/pki/third-party-ca.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { TLS_FILES } from '../../src/adapters/pki/tls-folder.ts';
+import { TLS_FILES } from '../../src/adapters/pki/tls-directory.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { type AddressBlock, podAddressOf } from '../../src/playground/local/cluster-layout.ts';
 import { urlHostOf } from '../../src/runtime/ip-address.ts';

@@ -6,7 +6,7 @@ import { BUNDLE, runProgram } from '../support/run-program.ts';
 import { NO_NAMESPACES, runInNamespaces } from './support/own-namespaces.ts';
 
 const VARIABLE = 'QUORATE_SCENARIO_SIX_ALONE';
-/** As docs/local.md has it. */
+/** As docs/local-playground.md has it. */
 const SET_UP = `ip link set lo up
 ip address delete 127.0.0.1/8 dev lo
 ip -6 route add local fd71:7:7:7::/64 dev lo

@@ -1,6 +1,6 @@
 /** A leader that gets too little processor time hands over before the others vote it out. */
 import { test } from 'node:test';
-import { TIMEOUTS_MS } from '../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../src/agent/decide/timeouts.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { aCluster } from './support/a-cluster.ts';
 import { aWriter } from './support/acknowledged-writer.ts';

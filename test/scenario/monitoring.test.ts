@@ -6,7 +6,7 @@ import { SECTIONS } from '../../scripts/monitoring/dashboard-panels.ts';
 import { NO_ARCHIVE } from '../../src/jobs/archive/archive-state.ts';
 import { archiveMetricsOf } from '../../src/jobs/archive/report-archive.ts';
 import { parseAgentStatus } from '../../src/model/agent-status.ts';
-import { computeClusterStats } from '../../src/operator/cluster/status/cluster-figures.ts';
+import { computeClusterStats } from '../../src/operator/cluster/status/cluster-stats.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { pause } from '../../src/runtime/abort.ts';

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { restoreSnapshot } from '../../src/adapters/etcd/etcdutl.ts';
 import { serveData } from '../../src/adapters/transfer/serve-data.ts';
-import { formatRollbackRecord, RETURN_KEY } from '../../src/model/data-return.ts';
 import {
   type FormationRecord,
   type FormedRecord,
@@ -15,6 +14,7 @@ import {
 } from '../../src/model/formation-record.ts';
 import { memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import { formatRestoreSource, RESTORE_KEY, type RestoreSource } from '../../src/model/restore-source.ts';
+import { formatRollbackRecord, RETURN_KEY } from '../../src/model/rollback-record.ts';
 import { etcdutlOf } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';

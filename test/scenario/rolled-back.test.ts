@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { APPLIED_KEY, formatAppliedIndexRecord } from '../../src/model/applied-note.ts';
+import { APPLIED_KEY, formatAppliedIndexRecord } from '../../src/model/applied-index-record.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readLogTail } from '../../src/adapters/etcd/log-tail.ts';
+import { readLogTail } from '../../src/adapters/etcd/wal-tail.ts';
 import { formatFormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
 import { parseMarker } from '../../src/model/marker.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';

@@ -1,5 +1,5 @@
 /** Judges elections and what is done to the membership (invariants 4, 5, 8 and 10). */
-import { PROMOTION_LAG_MAX } from '../../src/agent/decide/patience.ts';
+import { PROMOTION_LAG_MAX } from '../../src/agent/decide/timeouts.ts';
 import { type EtcdId, quorumOf } from '../../src/model/member.ts';
 import { type ConfChange, type Evidence, memberOf } from './etcd-log.ts';
 import { describe } from './etcd-replication.ts';

@@ -1,13 +1,13 @@
 /** Kubernetes as far as the set, its Pods, its volumes and three API calls go. */
-import type { AppliedIndexRecord } from '../../src/model/applied-note.ts';
-import type { ContainerTermination } from '../../src/model/container-end.ts';
-import type { RollbackRecord } from '../../src/model/data-return.ts';
+import type { AppliedIndexRecord } from '../../src/model/applied-index-record.ts';
+import type { ContainerTermination } from '../../src/model/container-termination.ts';
+import type { FenceRecord } from '../../src/model/fence-record.ts';
 import type { FormationRecord } from '../../src/model/formation-record.ts';
-import type { FenceRecord } from '../../src/model/hold-note.ts';
 import type { Marker } from '../../src/model/marker.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { ORDINAL_MAX } from '../../src/model/naming.ts';
 import type { RestoreSource } from '../../src/model/restore-source.ts';
+import type { RollbackRecord } from '../../src/model/rollback-record.ts';
 import type { DiscardedCopy } from '../../src/model/volume.ts';
 import type { Agent } from './agent-state.ts';
 import type { DataDir } from './etcd-log.ts';

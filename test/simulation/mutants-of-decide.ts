@@ -1,7 +1,7 @@
 /** The shipped decision table with one mistake put into it, one function each. */
 import { decide } from '../../src/agent/decide/decide.ts';
-import { FAILED_STARTS_MAX } from '../../src/agent/decide/patience.ts';
 import { markerOf } from '../../src/agent/decide/startup/ownership.ts';
+import { FAILED_STARTS_MAX } from '../../src/agent/decide/timeouts.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import { type FormationRecord, tokenOf, type VersionedRecord } from '../../src/model/formation-record.ts';
 import { known } from '../../src/model/known.ts';

@@ -1,5 +1,5 @@
 /** The Kubernetes API as one agent meets it. */
-import type { ClusterApi, SwapOutcome, DesiredStatefulSet } from '../../src/agent/kubernetes/cluster-api.ts';
+import type { ClusterApi, DesiredStatefulSet, SwapOutcome } from '../../src/agent/kubernetes/cluster-api.ts';
 import type { VersionedRecord } from '../../src/model/formation-record.ts';
 import { type Known, known, unknown } from '../../src/model/known.ts';
 import { ordinalOfPodName } from '../../src/model/naming.ts';

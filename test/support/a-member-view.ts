@@ -1,4 +1,4 @@
-import { emptyHistory } from '../../src/agent/decide/remember.ts';
+import { emptyHistory } from '../../src/agent/decide/history.ts';
 import type { Stage } from '../../src/model/decision.ts';
 import type { FormationRecord, VersionedRecord } from '../../src/model/formation-record.ts';
 import { tokenOf } from '../../src/model/formation-record.ts';

@@ -3,7 +3,7 @@ import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { Condition } from '../../src/api/types/kubernetes.ts';
 import type { Examination } from '../../src/plugin/inspect/examination.ts';
-import type { TimelineEntry, InspectedPod } from '../../src/plugin/inspect/observation.ts';
+import type { InspectedPod, TimelineEntry } from '../../src/plugin/inspect/observation.ts';
 import { PLAIN } from '../../src/resources/tls-mode.ts';
 
 export const NOW_MS = Date.parse('2026-03-01T12:00:00Z');

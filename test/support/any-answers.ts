@@ -1,6 +1,6 @@
 /** An API server that answers anything, and notes what it was asked. */
 import { once } from 'node:events';
-import type { ApiResponse, ApiRequest, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
+import type { ApiRequest, ApiResponse, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import fc from './fast-check.ts';
 import { resourceInPath } from './resource-in-path.ts';
 

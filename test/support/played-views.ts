@@ -2,12 +2,12 @@
 
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
-import type { Change, CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
+import type { CachedObject, Change } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectReader } from '../../src/adapters/kube/object-api.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import { type FormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
 import { ordinalOfPodName, podNameOf } from '../../src/model/naming.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';

@@ -22,7 +22,7 @@ const POLL_INTERVAL_MS = 50;
 const LOG_CHARS_MAX = 4 * 1024 * 1024;
 const LOG_TAIL_CHARS = 2_000;
 const KEY_BITS = 2048;
-const AUDIT_POLICY = join(import.meta.dirname, '..', '..', 'scripts', 'rights', 'audit-policy.yaml');
+const AUDIT_POLICY = join(import.meta.dirname, '..', '..', 'scripts', 'rbac', 'audit-policy.yaml');
 
 export type RealApiServer = AsyncDisposable & {
   /** Such as `https://127.141.7.10:6443`. */
@@ -39,7 +39,7 @@ export type RealApiServer = AsyncDisposable & {
   log(): string;
   /** Bearer token of one of the `accounts`. */
   tokenOf(account: string): string;
-  /** The calls of `accounts` so far, as `scripts/rights/audit-policy.yaml` has them; empty where there are none. */
+  /** The calls of `accounts` so far, as `scripts/rbac/audit-policy.yaml` has them; empty where there are none. */
   audit(): Promise<string>;
 };
 

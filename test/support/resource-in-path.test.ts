@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { POD, resourcePath } from '../../src/adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../src/api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import { resourceInPath } from './resource-in-path.ts';
 
 describe('what a path is about', () => {

@@ -4,7 +4,7 @@ import { canonicalAddress } from '../../runtime/ip-address.ts';
 import { createAnswerCache } from './answer-cache.ts';
 import { canonicalName } from './canonical-name.ts';
 import { type AddressType, encodeQuery, isReplyTo, isTruncated, readAddresses } from './dns-message.ts';
-import { queryOverTcp, queryOverUdp, type Exchange, type Request } from './exchange.ts';
+import { type Exchange, queryOverTcp, queryOverUdp, type Request } from './exchange.ts';
 import { formatServer, type NameServer } from './resolv-conf.ts';
 import type { Lookup, NotFound, Resolver } from './resolver.ts';
 

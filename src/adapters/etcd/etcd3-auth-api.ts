@@ -3,10 +3,10 @@ import { assertNever } from '../../model/assert-never.ts';
 import type { Access, AuthChange, KeyRange, Permission } from '../../model/etcd-auth.ts';
 import { etcdIdOfDecimal } from '../../model/member.ts';
 import type { AuthApi, AuthStatus, PasswordVerdict } from './auth-api.ts';
+import { isUserOrRoleNotFound, passwordVerdictIn } from './classify-error.ts';
 import { callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer } from './member-api.ts';
-import { passwordVerdictIn, isUserOrRoleNotFound } from './refusal.ts';
 
 /** Every call, including reads, is a raft log entry (3.5–3.7). Measured: 2 to 3 ms. */
 const CALL_DEADLINE_MS = 2_000;

@@ -1,10 +1,10 @@
 import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3 } from 'etcd3';
 import { decimalOf, type EtcdId, etcdIdOfDecimal, type Member } from '../../model/member.ts';
+import { refusalIn } from './classify-error.ts';
 import { type Call, type CallResult, callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients } from './etcd3-clients.ts';
 import type { Answer, ChangeOutcome, MemberApi, MemberList } from './member-api.ts';
-import { refusalIn } from './refusal.ts';
 
 /**
  * A list is served from memory, or after one round trip through the leader. In a healthy cluster it takes milliseconds.

@@ -14,7 +14,7 @@ import { signalWithTimeout } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { type EtcdGate, type GateAnswer, type GateState, GateUnusableError } from './etcd-gate.ts';
 import { writeAll, writeSome } from './named-pipe.ts';
-import { PerReaderPipe } from './spared-pipe.ts';
+import { PerReaderPipe } from './per-reader-pipe.ts';
 
 type NamedPipeGateDeps = {
   /** etcd's `--config-file`. The gate also creates `PATH.spare`. */

@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { type EtcdId, etcdIdOfDecimal, etcdIdOfHex, type Member } from '../../model/member.ts';
 import type { PeerContact } from '../../model/voters-report.ts';
-import type { HttpClientResult, HttpClient } from '../../runtime/http-client.ts';
+import type { HttpClient, HttpClientResult } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { Answer, MemberList } from './member-api.ts';
 

@@ -2,10 +2,10 @@ import * as v from 'valibot';
 import type { ApiRequest, ApiTransport } from './api-transport.ts';
 import { isLiveObject, type KubeObject, type LiveObject } from './kube-object.ts';
 import type {
+  ObjectDryRunner,
   ObjectName,
   ObjectPage,
   ObjectReader,
-  ObjectDryRunner,
   ObjectScope,
   ObjectWriter,
   PodEvictor,

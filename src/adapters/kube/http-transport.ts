@@ -2,14 +2,14 @@ import { type IncomingMessage, request as openPlain, Agent as PlainAgent } from 
 import { request as openSecure, Agent as SecureAgent } from 'node:https';
 import { pause, signalWithTimeout } from '../../runtime/abort.ts';
 import {
-  sendHttpRequest,
+  noResponseText,
   readResponseText,
   retryAfterMsOf,
-  noResponseText,
-} from '../../runtime/http-answer.ts';
+  sendHttpRequest,
+} from '../../runtime/http-response.ts';
 import { trustAnchors } from '../../runtime/trust-anchors.ts';
 import type { ApiCredentials, Credentials } from './api-credentials.ts';
-import type { ApiResponse, ApiRequest, ApiTransport } from './api-transport.ts';
+import type { ApiRequest, ApiResponse, ApiTransport } from './api-transport.ts';
 
 /** Enough for all workers and a few concurrent lists. More requests would only queue at the API server. */
 const CALLS_MAX = 8;

@@ -1,7 +1,7 @@
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { errorText } from '../../runtime/error-text.ts';
 import type { ApiCredentials, Credentials, TlsIdentity } from './api-credentials.ts';
-import { cacheCredentials } from './remember-credentials.ts';
+import { cacheCredentials } from './cache-credentials.ts';
 
 /** Where to load the kubeconfig from. */
 type KubeConfigSource =

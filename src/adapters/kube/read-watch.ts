@@ -1,6 +1,6 @@
 import { errorText } from '../../runtime/error-text.ts';
 import type { ApiRequest, ApiTransport } from './api-transport.ts';
-import { createLineSplitter } from './line-cutter.ts';
+import { createLineSplitter } from './line-splitter.ts';
 import type { WatchEnd, WatchEvent } from './object-api.ts';
 import { type Outcome, outcomeOf } from './outcome.ts';
 import { parseWatchLine } from './watch-line.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { type BackoffRule, backoffDelayMs } from '../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../runtime/backoff.ts';
 import type { ApiTransport } from './api-transport.ts';
 
 const versionSchema = v.object({ major: v.literal('1'), minor: v.pipe(v.string(), v.regex(/^[0-9]+/)) });

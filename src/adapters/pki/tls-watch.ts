@@ -1,4 +1,4 @@
-import { type MountedTls, readTlsDirectory, type TlsReading } from './tls-folder.ts';
+import { type MountedTls, readTlsDirectory, type TlsReading } from './tls-directory.ts';
 
 type TlsWatchOptions = {
   readonly directory: string;

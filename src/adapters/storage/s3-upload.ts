@@ -15,7 +15,7 @@ import {
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import { splitStreamIntoParts } from '../../runtime/pieces.ts';
+import { splitStreamIntoParts } from '../../runtime/stream-parts.ts';
 import { statusOf } from './s3-error.ts';
 import { StoreError } from './store-error.ts';
 import type { S3Settings } from './store-settings.ts';

@@ -7,7 +7,7 @@ import { request as openSecure } from 'node:https';
 import { dirname, join } from 'node:path';
 import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 import { parseRestoredFiles, type RestoredFile } from '../../model/restore-source.ts';
-import { sendHttpRequest, readResponseText } from '../../runtime/http-answer.ts';
+import { readResponseText, sendHttpRequest } from '../../runtime/http-response.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { readCertificate } from '../pki/read-certificate.ts';
 import { flushDirectory } from '../volume/write-file-durably.ts';
@@ -82,7 +82,7 @@ export async function fetchData(
 async function sendRequest(
   { url }: DataSource,
   path: string,
-  { identity, idleMsMax: idleMsMax = IDLE_MS_MAX }: FetchDataOptions,
+  { identity, idleMsMax = IDLE_MS_MAX }: FetchDataOptions,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   const tls = identity === undefined ? {} : tlsOf(identity);

@@ -8,24 +8,24 @@ import type { MarkerFinding, Volume, VolumeSpace, Wal } from '../../model/volume
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { readLastEntry } from '../etcd/last-entry.ts';
-import { readLogTail } from '../etcd/log-tail.ts';
 import { readStoredPeers } from '../etcd/stored-cluster.ts';
 import { readWal } from '../etcd/wal.ts';
+import { readLogTail } from '../etcd/wal-tail.ts';
 import { findOwner } from './find-owner.ts';
 import { readMarker } from './marker-file.ts';
 import { measureSpace } from './measure-space.ts';
 import {
   dataDirectoryOf,
+  ensureQuarantineDirectory,
   fileTime,
+  moveToDataDirectory,
   QUARANTINE,
   quarantineData,
-  ensureQuarantineDirectory,
   restoreQuarantinedData,
-  moveToDataDirectory,
 } from './move-data.ts';
-import { findDiscardedCopies, findPrunableCopies, pruneOldCopies } from './own-copies.ts';
-import { findUnmanagedData, type UnmanagedData } from './plain-data.ts';
+import { findDiscardedCopies, findPrunableCopies, pruneOldCopies } from './prune-copies.ts';
 import { type CopyReader, createCopyReader } from './quarantined-copies.ts';
+import { findUnmanagedData, type UnmanagedData } from './unmanaged-data.ts';
 import { type VolumeStore, VolumeUnwritableError } from './volume-store.ts';
 import { writeFileDurably } from './write-file-durably.ts';
 

@@ -8,8 +8,8 @@ import type { Reason } from '../../model/reason.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { readMarker } from './marker-file.ts';
-import { FETCHED_PLACE, ROOT_PLACE } from './plain-data.ts';
 import { NOTE_FILE } from './quarantined-copies.ts';
+import { FETCHED_PLACE, ROOT_PLACE } from './unmanaged-data.ts';
 import { flushDirectory, writeFileDurably } from './write-file-durably.ts';
 
 const DATA = 'data';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type FetchDataOptions, fetchData } from '../../adapters/transfer/fetch-data.ts';
-import { FETCHED_PLACE } from '../../adapters/volume/plain-data.ts';
+import { FETCHED_PLACE } from '../../adapters/volume/unmanaged-data.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
 
 /** `volume` is the mount path of the volume. */

@@ -18,7 +18,7 @@
  *          running: seal ▸ catch up ▸ promote-self ▸ settled (housekeeping on the leader)
  *
  * The first matching rule applies. An unknown fact is never treated as absent: if a rule lacks a fact, the decision is
- * `wait` with a reason. docs/SPEC.md lists the rules and their sources.
+ * `wait` with a reason. docs/contributing/agent-spec.md lists the rules and their sources.
  */
 
 import type { Decision } from '../../model/decision.ts';
@@ -27,14 +27,14 @@ import type { LocalEtcd } from '../../model/local-etcd.ts';
 import type { Marker } from '../../model/marker.ts';
 import { isOwnPodStaying, type MemberView, type Self } from '../../model/member-view.ts';
 import type { Denial, Volume } from '../../model/volume.ts';
-import { stayOut, wait } from './because.ts';
+import { stayOut, wait } from './no-action.ts';
+import { decideRestoreRollback } from './restore/restore-rollback.ts';
 import { stopForRestore } from './restore/restore-steps.ts';
-import { decideRestoreRollback } from './restore/taking-back.ts';
 import { decideRunning } from './running/running.ts';
 import { decideForming, decideUnformed } from './startup/at-gate-forming.ts';
 import { decideJoining } from './startup/at-gate-joining.ts';
 import { decideUnreadableData, decideWithData } from './startup/at-gate-with-data.ts';
-import { markerOf, isMarkedAsFormed } from './startup/ownership.ts';
+import { isMarkedAsFormed, markerOf } from './startup/ownership.ts';
 import { decideStarting } from './startup/starting.ts';
 
 /** Returns the agent's next decision for `view`. */

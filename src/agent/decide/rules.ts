@@ -1,9 +1,9 @@
-import { handlingOf } from './course.ts';
+import { handlingOf } from './confirmation.ts';
 import { decide } from './decide.ts';
+import { updateHistory } from './history.ts';
 import { decideLeave } from './leave/decide-leave.ts';
-import { isOutdated } from './outdated.ts';
-import { updateHistory } from './remember.ts';
-import { planObservation } from './wants.ts';
+import { planObservation } from './observation-plan.ts';
+import { isOutdated } from './outdated-view.ts';
 
 /** The functions that the agent's loop and preStop hook call. The simulator replaces one of them to inject a bug. */
 export const RULES = {

@@ -1,5 +1,5 @@
+import { refusalIn } from '../../adapters/etcd/classify-error.ts';
 import type { Answer } from '../../adapters/etcd/member-api.ts';
-import { refusalIn } from '../../adapters/etcd/refusal.ts';
 
 /**
  * Returns whether clients may be sent to an etcd that gave this response on its client port. An etcd that rejects its

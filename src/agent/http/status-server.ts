@@ -12,8 +12,8 @@ import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import type { LeaveVerdict } from '../decide/leave/leave-verdict.ts';
-import type { RecoveryDataEndpoints } from './held-data.ts';
-import type { StatusPublisher } from './status-board.ts';
+import type { RecoveryDataEndpoints } from './recovery-data-endpoints.ts';
+import type { StatusPublisher } from './status-publisher.ts';
 
 export type StatusServerDeps = {
   readonly board: StatusPublisher;

@@ -1,8 +1,8 @@
 /** Sends the agent's requests to the API server with the current credentials, and honors `Retry-After`. */
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { retryAfterMsOf } from '../../runtime/http-answer.ts';
-import type { HttpClientResult, HttpClient } from '../../runtime/http-client.ts';
+import type { HttpClient, HttpClientResult } from '../../runtime/http-client.ts';
+import { retryAfterMsOf } from '../../runtime/http-response.ts';
 
 /** The agent's token and the CAs that verify the API server. Each is omitted if it is not configured. */
 export type ApiAccess = { readonly token?: string; readonly ca?: string };

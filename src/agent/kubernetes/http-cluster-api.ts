@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-note.ts';
-import { parseRollbackRecord, RETURN_KEY } from '../../model/data-return.ts';
+import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
 import { DEFRAG_ANNOTATION, freeRatioIn } from '../../model/defrag-start.ts';
+import { HOLD_KEY, parseFenceRecord } from '../../model/fence-record.ts';
 import {
   FORM_WITHOUT_KEY,
   formatFormationRecord,
@@ -9,14 +9,14 @@ import {
   parseFormWithout,
   type VersionedRecord,
 } from '../../model/formation-record.ts';
-import { HOLD_KEY, parseFenceRecord } from '../../model/hold-note.ts';
 import { type Known, known, unknown } from '../../model/known.ts';
 import { parseRestoreSource, RESTORE_KEY } from '../../model/restore-source.ts';
+import { parseRollbackRecord, RETURN_KEY } from '../../model/rollback-record.ts';
 import type { SiblingPod } from '../../model/sibling.ts';
 import type { HttpClientResult } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import { type ApiCallsDeps, createApiCaller } from './api-calls.ts';
-import type { ClusterApi, SwapOutcome, DesiredStatefulSet } from './cluster-api.ts';
+import type { ClusterApi, DesiredStatefulSet, SwapOutcome } from './cluster-api.ts';
 
 type HttpClusterApiOptions = ApiCallsDeps & {
   /** For example, `https://10.96.0.1:443`. */

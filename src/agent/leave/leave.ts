@@ -12,7 +12,7 @@ import type { Log } from '../../runtime/logger.ts';
 import type { MembershipCalls } from '../act/membership-calls.ts';
 import { leaveBudgetMs } from '../decide/leave/decide-leave.ts';
 import type { LeaveRequests, LeaveVerdict, LeaveView } from '../decide/leave/leave-verdict.ts';
-import { memberListSources } from '../decide/leave/who-lists-members.ts';
+import { memberListSources } from '../decide/leave/member-list-sources.ts';
 import type { Rules } from '../decide/rules.ts';
 import type { ClusterApi } from '../kubernetes/cluster-api.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';

@@ -1,4 +1,4 @@
-import { hashVerdictOf, findHashOutlier } from '../../adapters/etcd/hash-verdict.ts';
+import { findHashOutlier, hashVerdictOf } from '../../adapters/etcd/hash-verdict.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { HashCheck } from '../../model/member-view.ts';
 import type { Clock } from '../../runtime/clock.ts';

@@ -1,8 +1,8 @@
 import type { BootStatus, BootStatusApi } from '../../adapters/etcd/boot-status.ts';
 import type { EtcdGate } from '../../adapters/etcd/etcd-gate.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
 import type { EtcdStatus, LocalEtcd } from '../../model/local-etcd.ts';
-import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/stand-still.ts';
 import { withAbortScope } from '../../runtime/abort.ts';
 import type { Clock } from '../../runtime/clock.ts';
 

@@ -1,5 +1,5 @@
 import type { Resolver } from '../../adapters/dns/resolver.ts';
-import type { EtcdPerformanceApi } from '../../adapters/etcd/etcd-pace.ts';
+import type { EtcdPerformanceApi } from '../../adapters/etcd/performance-api.ts';
 import type { VolumeStore } from '../../adapters/volume/volume-store.ts';
 import type { CertificatesFinding } from '../../model/certificates.ts';
 import type { VersionedRecord } from '../../model/formation-record.ts';
@@ -13,21 +13,21 @@ import type { Volume } from '../../model/volume.ts';
 import type { VotersReport } from '../../model/voters-report.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AgentConfig } from '../config.ts';
-import { listedOrdinals, peerOrdinalsToQuery } from '../decide/membership/whom-to-ask.ts';
+import { listedOrdinals, peerOrdinalsToQuery } from '../decide/membership/peers-to-query.ts';
+import type { ObservationPlan } from '../decide/observation-plan.ts';
 import type { Rules } from '../decide/rules.ts';
 import { markerOf, recordOf } from '../decide/startup/ownership.ts';
-import type { ObservationPlan } from '../decide/wants.ts';
 import type { ClusterApi } from '../kubernetes/cluster-api.ts';
 import type { PodAddresses } from '../pod-addresses.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
 import type { LocalEtcdProbe } from './local-etcd-probe.ts';
-import { WalEndMonitor } from './log-end-watch.ts';
-import { WalMonitor } from './log-watch.ts';
-import { EtcdPerformanceMonitor } from './pace-watch.ts';
+import { EtcdPerformanceMonitor } from './performance-monitor.ts';
 import { readIntent } from './read-intent.ts';
 import { type SiblingSurveyDeps, surveySiblings } from './sibling-survey.ts';
 import { statusesOfVoters } from './voter-statuses.ts';
 import { surveyVoters, type VotersSurveyDeps } from './voters-survey.ts';
+import { WalEndMonitor } from './wal-end-monitor.ts';
+import { WalMonitor } from './wal-monitor.ts';
 
 export type ObserverDeps = VotersSurveyDeps &
   SiblingSurveyDeps & {

@@ -1,12 +1,12 @@
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
-import type { MountedTls } from '../../adapters/pki/tls-folder.ts';
+import type { MountedTls } from '../../adapters/pki/tls-directory.ts';
 import { TlsWatch } from '../../adapters/pki/tls-watch.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { type CertificatesFinding, SIDES, type Side } from '../../model/certificates.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { readLoadedCas, type LoadedCas, writeLoadedCas } from './started-note.ts';
+import { type LoadedCas, readLoadedCas, writeLoadedCas } from './loaded-cas.ts';
 import type { TlsSettings } from './tls-settings.ts';
 
 type MemberCertificatesOptions = {

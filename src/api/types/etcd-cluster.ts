@@ -1,5 +1,5 @@
 /**
- * The EtcdCluster kind of etcd.etcd.io/v1alpha1. These types are the single source of the CRD, of `docs/api.md` and of
+ * The EtcdCluster kind of etcd.etcd.io/v1alpha1. These types are the single source of the CRD, of `docs/reference/api.md` and of
  * the types that users import. Doc comments become field descriptions, and tags become validation.
  */
 

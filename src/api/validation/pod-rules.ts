@@ -7,11 +7,11 @@ import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { PassThrough } from '../types/kubernetes.ts';
 import { celHas, celStringList } from './cel.ts';
 import {
-  PROTECTED_CONTAINER_FIELDS,
   MEMBER_CONTAINERS,
   MEMBER_VOLUMES,
+  PROTECTED_CONTAINER_FIELDS,
   PROTECTED_POD_FIELDS,
-} from './members-pods.ts';
+} from './protected-pod-fields.ts';
 import { type Rule, ruleFactoryFor } from './rule.ts';
 
 const PATCH_PATH = 'spec.podTemplate.spec';

@@ -3,7 +3,7 @@
  * is written in CEL for a ValidatingAdmissionPolicy (Kubernetes 1.30), and in TypeScript for the webhook.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { RuleSubject, Rule, RuleDefinition, Transition } from './rule.ts';
+import type { Rule, RuleDefinition, RuleSubject, Transition } from './rule.ts';
 import { valueAt } from './value-at.ts';
 
 /** An admission request, and the limits that an administrator has set. */

@@ -13,7 +13,7 @@ import { isUsable, mayDecrypt, newestRevisionOf } from '../../catalog/history.ts
 import { rangesOf } from '../../catalog/ranges.ts';
 import type { Segment } from '../../catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
-import { withAbortScope, signalWithTimeout } from '../../runtime/abort.ts';
+import { signalWithTimeout, withAbortScope } from '../../runtime/abort.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import type { Change } from '../format/change.ts';
 import { encodeChange } from '../format/change-codec.ts';

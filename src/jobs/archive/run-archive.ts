@@ -7,31 +7,31 @@ import type { RequestListener } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
 import type { ObjectWriter } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
   ARCHIVE_PORT,
   ARCHIVE_REPORT_MS,
   BACKUP_CONFIG_VARIABLE,
   parseBackupJobConfig,
   STATUS_OWNERS,
-} from '../../resources/backup/backup-order.ts';
+} from '../../resources/backup/backup-job-config.ts';
 import { createBoundedServer } from '../../runtime/bounded-server.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { Environment } from '../job/job-status.ts';
-import { openJobStatus } from '../job/job-status.ts';
-import { openCluster } from '../job/open-cluster.ts';
-import { openJobStore } from '../job/open-ordered-store.ts';
-import type { Secrets } from '../job/read-secrets.ts';
-import { readSecrets } from '../job/read-secrets.ts';
-import { catalogStatusOf } from '../job/report-catalog.ts';
+import type { Environment } from '../lifecycle/job-status.ts';
+import { openJobStatus } from '../lifecycle/job-status.ts';
+import { openCluster } from '../lifecycle/open-cluster.ts';
+import { openJobStore } from '../lifecycle/open-job-store.ts';
+import type { Secrets } from '../lifecycle/read-secrets.ts';
+import { readSecrets } from '../lifecycle/read-secrets.ts';
+import { catalogStatusOf } from '../lifecycle/report-catalog.ts';
+import { archiveCluster } from './archive-cluster.ts';
 import type { ArchiveState } from './archive-state.ts';
 import { applyArchiveNotification, NO_ARCHIVE } from './archive-state.ts';
 import type { ArchiveNotification } from './record-changes.ts';
-import { archiveCluster } from './record-cluster.ts';
 import { archiveMetricsOf, archiveStatusOf } from './report-archive.ts';
 
 /** The first report comes early, because the operator waits for it. */

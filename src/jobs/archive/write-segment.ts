@@ -2,7 +2,7 @@ import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { Segment } from '../../catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { storeAndVerify } from '../backup/store-whole.ts';
+import { storeAndVerify } from '../backup/store-and-verify.ts';
 import { encodeHeader } from '../format/change-codec.ts';
 import { compressStream } from '../format/compression.ts';
 import { encryptStream } from '../format/encryption.ts';

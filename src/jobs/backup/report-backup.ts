@@ -4,7 +4,7 @@ import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { isPermanent, problemOf } from '../job/job-errors.ts';
+import { isPermanent, problemOf } from '../lifecycle/job-errors.ts';
 
 type RunStart = { readonly startTime: string; readonly observedGeneration: number };
 

@@ -4,23 +4,23 @@ import type { BackupStore } from '../../adapters/storage/backup-store.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
 import type { ManifestCache } from '../../catalog/read-catalog.ts';
 import { isBackupObject } from '../../catalog/read-catalog.ts';
-import type { BackupJobConfig } from '../../resources/backup/backup-order.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
-  JOB_VARIABLE,
   BACKUP_CONFIG_VARIABLE,
+  JOB_VARIABLE,
   parseBackupJobConfig,
   STATUS_OWNERS,
-} from '../../resources/backup/backup-order.ts';
+} from '../../resources/backup/backup-job-config.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { beginRun } from '../job/begin-run.ts';
-import type { Environment } from '../job/job-status.ts';
-import { openJobStatus } from '../job/job-status.ts';
-import { openCluster } from '../job/open-cluster.ts';
-import type { OpenedStore } from '../job/open-ordered-store.ts';
-import { openJobStore } from '../job/open-ordered-store.ts';
-import { catalogStatusOf, backupFolderOf, listStore, ownerOf } from '../job/report-catalog.ts';
+import { beginRun } from '../lifecycle/begin-run.ts';
+import type { Environment } from '../lifecycle/job-status.ts';
+import { openJobStatus } from '../lifecycle/job-status.ts';
+import { openCluster } from '../lifecycle/open-cluster.ts';
+import type { OpenedStore } from '../lifecycle/open-job-store.ts';
+import { openJobStore } from '../lifecycle/open-job-store.ts';
+import { backupFolderOf, catalogStatusOf, listStore, ownerOf } from '../lifecycle/report-catalog.ts';
 import { LEFTOVER_AGE_MS } from '../retention/plan-retention.ts';
 import { pruneBackups } from '../retention/prune-backups.ts';
 import { completedStatus, failedStatus, runningStatus } from './report-backup.ts';

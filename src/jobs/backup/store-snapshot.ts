@@ -9,9 +9,9 @@ import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 import { compressStream } from '../format/compression.ts';
 import { encryptStream } from '../format/encryption.ts';
 import { type BackupKey, cipherOf } from '../format/key.ts';
-import { measureStream } from '../format/measured.ts';
-import { verifySnapshotStream } from '../format/whole-snapshot.ts';
-import { storeAndVerify } from './store-whole.ts';
+import { measureStream } from '../format/measure-stream.ts';
+import { verifySnapshotStream } from '../format/verify-snapshot.ts';
+import { storeAndVerify } from './store-and-verify.ts';
 
 /** The manifest fields that are known before the first byte of the snapshot arrives. */
 export type SnapshotOrigin = Pick<BackupManifest, 'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'etcd'>;

@@ -13,14 +13,14 @@ import {
   DEFRAG_CONFIG_VARIABLE,
   type DefragJobConfig,
   parseDefragJobConfig,
-} from '../../resources/maintenance/defrag-order.ts';
+} from '../../resources/maintenance/defrag-job-config.ts';
 import { API_ACCESS_PATH } from '../../resources/paths.ts';
 import { PORTS } from '../../resources/ports.ts';
 import { pause } from '../../runtime/abort.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { listConfirmedMembers } from '../backup/find-member.ts';
-import { type ClusterAccess, openCluster } from '../job/open-cluster.ts';
+import { type ClusterAccess, openCluster } from '../lifecycle/open-cluster.ts';
 import { replacePod } from './replace-pod.ts';
 
 /** A member recovers within this time from a leadership transfer or a defragmentation. */

@@ -1,6 +1,6 @@
 /**
  * Encodes and decodes a segment of changes: a header followed by one message for each revision, all as length-prefixed
- * protobuf (see docs/backup-format.md). A segment contains complete, consecutive revisions.
+ * protobuf (see docs/reference/backup-format.md). A segment contains complete, consecutive revisions.
  */
 import type { WatchedEvent } from '../../adapters/etcd/changes-api.ts';
 import { listProtobufFields, readVarint } from '../../adapters/etcd/protobuf-fields.ts';

@@ -11,7 +11,7 @@
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import { splitStreamIntoParts } from '../../runtime/pieces.ts';
+import { splitStreamIntoParts } from '../../runtime/stream-parts.ts';
 
 /** 1 MiB segments would use 37 MB more memory, and no less CPU time (measured with Node 24). */
 const SEGMENT_BYTES = 65_536;

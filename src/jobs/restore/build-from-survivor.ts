@@ -6,7 +6,7 @@
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
-import { waitUntilEtcdServes } from '../../adapters/etcd/until-serving.ts';
+import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';

@@ -10,7 +10,7 @@ import type { Route } from '../../catalog/routes.ts';
 import { routesTo } from '../../catalog/routes.ts';
 import type { RestoreTarget } from '../../catalog/select-history.ts';
 import { describeTarget, PointMissingError, selectHistory } from '../../catalog/select-history.ts';
-import type { BackupPick } from '../../resources/restore/restore-order.ts';
+import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { readChanges } from '../archive/read-changes.ts';
 import type { BackupKey } from '../format/key.ts';
 import { keyIdsOf } from '../format/key.ts';

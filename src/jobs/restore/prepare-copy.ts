@@ -8,15 +8,19 @@ import { fetchData } from '../../adapters/transfer/fetch-data.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { startRevisionOf } from '../../model/revision-bump.ts';
-import { type BackupPick, type RestoreJobConfig, WORK_PATH } from '../../resources/restore/restore-order.ts';
+import {
+  type BackupPick,
+  type RestoreJobConfig,
+  WORK_PATH,
+} from '../../resources/restore/restore-job-config.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { openJobStore } from '../job/open-ordered-store.ts';
+import { openJobStore } from '../lifecycle/open-job-store.ts';
 import type { BuildDataOptions } from './build-data.ts';
 import { buildFromSurvivor } from './build-from-survivor.ts';
-import type { BuiltData } from './build-picked.ts';
-import { buildSelectedData } from './build-picked.ts';
-import { findEtcdContainerBinaries } from './etcd-programs.ts';
-import { createSurvivorEtcd, createPrivateEtcd } from './spawn-private-etcd.ts';
+import type { BuiltData } from './build-selected-data.ts';
+import { buildSelectedData } from './build-selected-data.ts';
+import { findEtcdContainerBinaries } from './etcd-binaries.ts';
+import { createPrivateEtcd, createSurvivorEtcd } from './spawn-private-etcd.ts';
 
 export type PreparedCopy = {
   /** Undefined if the source is a surviving member. */

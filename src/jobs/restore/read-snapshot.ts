@@ -10,7 +10,7 @@ import { decompressStream, isDecompressionError } from '../format/compression.ts
 import { DecryptionError, decryptStream } from '../format/encryption.ts';
 import type { BackupKey } from '../format/key.ts';
 import { keysOf } from '../format/key.ts';
-import { measureStream } from '../format/measured.ts';
+import { measureStream } from '../format/measure-stream.ts';
 
 /**
  * Returns the snapshot as etcd sent it. Do not use any of the data before the stream has ended, because a mismatch is

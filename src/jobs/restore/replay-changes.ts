@@ -5,7 +5,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn } from '../../adapters/etcd/etcdutl.ts';
-import { hasActiveAlarm, waitUntilApplied } from '../../adapters/etcd/until-applied.ts';
+import { hasActiveAlarm, waitUntilApplied } from '../../adapters/etcd/wait-until-applied.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
@@ -45,7 +45,7 @@ const RUNS_MAX = 5;
 export async function replayChanges(
   etcdutl: string,
   snapshot: string,
-  { etcd, revision, changesAfter, batchBytes: batchBytes = BATCH_BYTES }: Replay,
+  { etcd, revision, changesAfter, batchBytes = BATCH_BYTES }: Replay,
   folder: string,
   signal: AbortSignal,
 ): Promise<{ readonly file: string; readonly skipsHashCheck: boolean }> {

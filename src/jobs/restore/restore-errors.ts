@@ -1,8 +1,8 @@
 /** Builds the report for a failed restore. If a retry cannot fix the error, the report names the field to change. */
 import type { RestoreJobReport } from '../../api/types/etcd-restore.ts';
-import type { RestoreJobConfig } from '../../resources/restore/restore-order.ts';
+import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { isPermanent, problemOf } from '../job/job-errors.ts';
+import { isPermanent, problemOf } from '../lifecycle/job-errors.ts';
 
 const BACKUP = 'spec.backupName or spec.source.path';
 const KEY = 'encryption.keySecret of spec.source, or of the EtcdBackup';

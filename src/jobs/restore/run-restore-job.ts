@@ -8,7 +8,7 @@ import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import { serveData } from '../../adapters/transfer/serve-data.ts';
-import { ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import { historyIdOf } from '../../catalog/backup-names.ts';
 import { API_ACCESS_PATH, TLS_PATH } from '../../resources/paths.ts';
@@ -19,15 +19,15 @@ import {
   RESTORE_CONFIG_VARIABLE,
   RESTORE_PORT,
   type RestoreJobConfig,
-} from '../../resources/restore/restore-order.ts';
+} from '../../resources/restore/restore-job-config.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { Environment } from '../job/job-status.ts';
-import { readAgentTlsIdentity } from '../job/read-identity.ts';
-import { StatusWriter } from '../job/status-writer.ts';
+import type { Environment } from '../lifecycle/job-status.ts';
+import { readAgentTlsIdentity } from '../lifecycle/read-agent-tls-identity.ts';
+import { StatusWriter } from '../lifecycle/status-writer.ts';
+import { describeDataLoss } from './describe-data-loss.ts';
 import { type PreparedCopy, prepareCopy } from './prepare-copy.ts';
 import { errorReportOf } from './restore-errors.ts';
-import { describeDataLoss } from './what-is-lost.ts';
 
 /**
  * Runs the Job, and never resolves: the operator deletes the Job when the data is no longer needed. An evicted Pod must

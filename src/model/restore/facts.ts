@@ -1,11 +1,12 @@
 /** The input and the output of the restore state machine. The operator and the playground both provide these facts. */
-import type { RollbackRecord } from '../data-return.ts';
+
+import type { FenceRecord } from '../fence-record.ts';
 import type { FormationRecord } from '../formation-record.ts';
-import type { FenceRecord } from '../hold-note.ts';
 import type { EtcdId } from '../member.ts';
 import type { Problem } from '../problem.ts';
 import type { FinishedRestore, PreparedData, RestoreRecord, Transaction } from '../restore-record.ts';
 import type { RestoreSource } from '../restore-source.ts';
+import type { RollbackRecord } from '../rollback-record.ts';
 import type { Survivor } from '../survivor.ts';
 import type { RestoreReason } from './reasons.ts';
 

@@ -13,7 +13,7 @@
  *                                 ▼
  *                              Joining ──▶ Completed, or Failed if no member serves the restored cluster ID
  *
- * One restore runs at a time for each cluster. docs/SPEC.md has the invariants.
+ * One restore runs at a time for each cluster. docs/contributing/agent-spec.md has the invariants.
  */
 import { assertNever } from '../assert-never.ts';
 import { admit } from './admission.ts';

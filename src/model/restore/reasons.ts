@@ -1,5 +1,5 @@
 /**
- * The reasons of an EtcdRestore's Ready condition. `docs/restores.md` explains each. In addition, the Job's error codes
+ * The reasons of an EtcdRestore's Ready condition. `docs/how-to/restore.md` explains each. In addition, the Job's error codes
  * appear as reasons, such as `BackupKeyWrong` for BACKUP_KEY_WRONG.
  */
 export const RESTORE_REASONS = [

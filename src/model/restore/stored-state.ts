@@ -1,7 +1,7 @@
 /** Converts between the data of the formation ConfigMap and the state machine's view of it. */
-import { formatRollbackRecord, parseRollbackRecord, RETURN_KEY } from '../data-return.ts';
+
+import { type FenceRecord, formatFenceRecord, HOLD_KEY, parseFenceRecord } from '../fence-record.ts';
 import { formatFormationRecord, parseFormationRecord } from '../formation-record.ts';
-import { formatFenceRecord, HOLD_KEY, type FenceRecord, parseFenceRecord } from '../hold-note.ts';
 import {
   formatRestoreRecord,
   parseRestoreRecord,
@@ -9,6 +9,7 @@ import {
   type Transaction,
 } from '../restore-record.ts';
 import { formatRestoreSource, parseRestoreSource, RESTORE_KEY } from '../restore-source.ts';
+import { formatRollbackRecord, parseRollbackRecord, RETURN_KEY } from '../rollback-record.ts';
 import type { StateChange, StoredState } from './facts.ts';
 
 export type ConfigMapData = Readonly<Record<string, string>>;

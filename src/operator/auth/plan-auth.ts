@@ -3,7 +3,7 @@
  * the remaining changes.
  */
 import { type AuthChange, type EtcdRole, type Permission, ROOT } from '../../model/etcd-auth.ts';
-import { rangeName, type DesiredAuth, type DesiredUser } from './wanted-auth.ts';
+import { type DesiredAuth, type DesiredUser, rangeName } from './desired-auth.ts';
 
 /**
  * `other-kind`: the user has a password but should have none, or the reverse. etcd cannot change this in place.

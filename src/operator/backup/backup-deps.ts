@@ -4,9 +4,9 @@ import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.
 import type { Outcome } from '../../adapters/kube/outcome.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
-import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -14,7 +14,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import type { KnownSchedules } from '../cluster/observe/known-schedules.ts';
 import type { Warnings } from '../cluster/observe/warnings.ts';
 import type { AppliedObjects } from '../objects/applied-objects.ts';
-import type { VersionMark } from '../objects/live-mark.ts';
+import type { VersionMark } from '../objects/version-mark.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads.ts';
 
 export type BackupOptions = {

@@ -1,10 +1,10 @@
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { RestoreRecord } from '../../model/restore-record.ts';
-import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResourceSettings } from '../../resources/resource-settings.ts';
-import { specForVersion } from '../../resources/spec-of-version.ts';
+import { specForVersion } from '../../resources/spec-for-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 
 /** Returns what a backup needs to know about its cluster, or undefined while the cluster has nothing to back up. */

@@ -1,13 +1,13 @@
 /** Watches EtcdBackups and the workloads that they own, and reconciles each backup. */
 
-import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/follow-scope.ts';
+import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/list-watch.ts';
 import type { Change } from '../../adapters/controller-runtime/cache/object-store.ts';
 import type { QueueNotification, WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { createWorkQueue } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { DEPLOYMENT, JOB } from '../../resources/kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';

@@ -1,8 +1,8 @@
 /** Gathers the facts from which the health of a schedule is derived. */
 
 import { archiveNameOf } from '../../resources/backup/archive-deployment.ts';
-import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
-import { drillNameOf } from '../../resources/backup/drill-job.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
+import { drillNameOf } from '../../resources/backup/restore-test-job.ts';
 import { CRON_JOB } from '../../resources/kinds.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';

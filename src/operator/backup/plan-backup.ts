@@ -4,7 +4,7 @@ import { timeSpanMs } from '../../api/time-span.ts';
 import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { failedAttemptOf } from './failed-attempt.ts';

@@ -6,9 +6,9 @@ import type { Problem } from '../../model/problem.ts';
 import { CHECKED_ANNOTATION } from '../../resources/backup/check-job.ts';
 import { JOB } from '../../resources/kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import { maybe, findPodProblem } from '../../resources/read/pod-problem.ts';
-import type { VersionMark } from '../objects/live-mark.ts';
-import { versionMarkOf } from '../objects/live-mark.ts';
+import { findPodProblem, maybe } from '../../resources/read/pod-problem.ts';
+import type { VersionMark } from '../objects/version-mark.ts';
+import { versionMarkOf } from '../objects/version-mark.ts';
 import { failureOf, isComplete, statusOfPod, trueConditionOf } from './observe-job.ts';
 
 export type CachedJob = {

@@ -2,18 +2,18 @@
 
 import { createHash } from 'node:crypto';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { transitionTime } from '../../api/transition-time.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { archiveDeployment, archiveNameOf } from '../../resources/backup/archive-deployment.ts';
-import { backupRbacObjects } from '../../resources/backup/backup-access.ts';
-import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
-import { isPaused } from '../../resources/backup/backup-blueprint.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
-import { STATUS_OWNERS } from '../../resources/backup/backup-order.ts';
+import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
+import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
 import { CHECKED_ANNOTATION, checkJob, checkNameOf } from '../../resources/backup/check-job.ts';
-import { drillCronJob, drillNameOf } from '../../resources/backup/drill-job.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
+import { isPaused } from '../../resources/backup/resolved-backup.ts';
+import { drillCronJob, drillNameOf } from '../../resources/backup/restore-test-job.ts';
 import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
@@ -24,7 +24,7 @@ import type { ScheduleCache } from './observe-schedule.ts';
 import { nowMsOf, observeSchedule, timesOf } from './observe-schedule.ts';
 import { clusterMissing } from './plan-backup.ts';
 import type { CachedJob } from './read-workloads.ts';
-import { removeOwnedObject } from './remove-own.ts';
+import { removeOwnedObject } from './remove-owned.ts';
 import type { ScheduleFacts } from './schedule-health.ts';
 import { ARCHIVE_SILENT, backupDueMs, SILENCE_MS_MAX, scheduleProblems } from './schedule-health.ts';
 import {

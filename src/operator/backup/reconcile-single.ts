@@ -1,7 +1,7 @@
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
-import { backupRbacObjects } from '../../resources/backup/backup-access.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { backupJob } from '../../resources/backup/backup-job.ts';
+import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './backup-deps.ts';

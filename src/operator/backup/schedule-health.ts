@@ -7,7 +7,7 @@ import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-back
 import { parseCronLine } from '../../api/validation/cron-line.ts';
 import type { Problem } from '../../model/problem.ts';
 import { maxLagMsOf } from '../../resources/backup/backup-job.ts';
-import { ARCHIVE_REPORT_MS } from '../../resources/backup/backup-order.ts';
+import { ARCHIVE_REPORT_MS } from '../../resources/backup/backup-job-config.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { nextRunMs } from './next-run.ts';
 import { sentenceOf } from './workload-problems.ts';

@@ -7,7 +7,7 @@ import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { ResolvedBackup } from '../../resources/backup/backup-blueprint.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';

@@ -1,7 +1,7 @@
 /** Derives, from its Pods and from Warning Events, why a Job or an archive makes no progress. */
 
 import type { Problem } from '../../model/problem.ts';
-import type { StuckObject } from '../cluster/observe/suspects.ts';
+import type { StuckObject } from '../cluster/observe/stuck-objects.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads.ts';
 
 /** Returns the newest Warning about the object with this UID. */

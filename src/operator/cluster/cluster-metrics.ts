@@ -4,7 +4,7 @@ import { Gauge, type Registry } from 'prom-client';
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { Expiry } from '../tls/expiry.ts';
-import type { ClusterStats } from './status/cluster-figures.ts';
+import type { ClusterStats } from './status/cluster-stats.ts';
 import type { ClusterMetrics } from './status/report-cluster.ts';
 
 export type ResettableClusterMetrics = ClusterMetrics & {

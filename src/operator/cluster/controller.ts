@@ -9,28 +9,28 @@ import type { Logger } from '../../runtime/logger.ts';
 import { readinessDoubtedUntilMs } from './members/member-health.ts';
 import { quorumStartupDeadlineMs } from './members/quorum-state.ts';
 import type { AgentWatch } from './observe/agent-watch.ts';
+import type { ClusterUidTracker } from './observe/cluster-uid-tracker.ts';
 import { splitKey } from './observe/cluster-views.ts';
 import { followAgents } from './observe/follow-agents.ts';
-import type { ClusterUidTracker } from './observe/incarnations.ts';
 import { type ClusterObservation, type ObserveDeps, observeCluster } from './observe/observe-cluster.ts';
-import { findStuckObjects } from './observe/suspects.ts';
+import { findStuckObjects } from './observe/stuck-objects.ts';
 import type { Warnings } from './observe/warnings.ts';
 import { type ClusterPlan, planCluster } from './plan/cluster-plan.ts';
 import type { Reconciled } from './plan/reconcile-result.ts';
 import { strandedMembers } from './plan/stranded-members.ts';
 import {
-  type ClusterPlanOutcome,
   type ApplyClusterPlanDeps,
   applyClusterPlan,
-} from './reconcile/carry-out.ts';
-import { renewCertificates } from './reconcile/keep-certificates.ts';
+  type ClusterPlanOutcome,
+} from './reconcile/apply-plan.ts';
+import { renewCertificates } from './reconcile/reconcile-certificates.ts';
 import { CONTINUE } from './reconcile/step.ts';
-import { LAST_STEP, tearDownCluster } from './reconcile/take-down.ts';
+import { LAST_STEP, tearDownCluster } from './reconcile/teardown.ts';
 import {
   announcerOf,
   type ClusterReportDeps,
-  reportClusterState,
   reportAuthChanges,
+  reportClusterState,
 } from './status/report-cluster.ts';
 
 export type ReconcileDeps = ObserveDeps &

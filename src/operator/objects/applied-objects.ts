@@ -8,7 +8,7 @@ import type { ObjectWriter } from '../../adapters/kube/object-api.ts';
 import type { Outcome } from '../../adapters/kube/outcome.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { appliedKindOf, type ObjectKey } from '../../resources/kinds.ts';
-import { type VersionMark, versionMarkOf } from './live-mark.ts';
+import { type VersionMark, versionMarkOf } from './version-mark.ts';
 
 type LastApplied = VersionMark & { readonly hash: string };
 

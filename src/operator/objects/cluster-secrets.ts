@@ -3,7 +3,7 @@ import type { RecordClient } from '../../adapters/kube/object-api.ts';
 import { type Failure, failureText } from '../../adapters/kube/outcome.ts';
 import { SECRET } from '../../resources/kinds.ts';
 import { alternateSecretName } from '../../resources/names.ts';
-import { isOwnedByOtherCluster, isManagedForCluster, ownerUidOf } from './is-ours.ts';
+import { isManagedForCluster, isOwnedByOtherCluster, ownerUidOf } from './ownership.ts';
 
 /** Why Secrets could not be read or written. */
 export type SecretsFailure =

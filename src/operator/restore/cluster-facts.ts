@@ -4,6 +4,7 @@ import type { ClusterFacts, MemberFacts } from '../../model/restore/facts.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { clusterIdOf } from '../cluster/members/formation.ts';
 import { hasQuorum } from '../cluster/members/has-quorum.ts';
+import { formatHealthGaps, healthGapsOf } from '../cluster/members/health-gaps.ts';
 import {
   freshStatus,
   isHealthyVoter,
@@ -14,9 +15,8 @@ import {
 import { mayHaveVoted, membershipOf } from '../cluster/members/membership.ts';
 import { mayQuorumReturn } from '../cluster/members/quorum-state.ts';
 import { survivorsOf } from '../cluster/members/survivors.ts';
-import { healthGapsOf, formatHealthGaps } from '../cluster/members/wholeness.ts';
 import { isAuthSettled } from '../cluster/plan/auth-intent.ts';
-import { isEphemeral } from '../cluster/plan/out-of-turn.ts';
+import { isEphemeral } from '../cluster/plan/early-replacement.ts';
 import { desiredSizeOf } from '../cluster/plan/plan-size.ts';
 
 export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {

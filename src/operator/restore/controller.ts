@@ -1,13 +1,13 @@
 /** Watches EtcdRestores, and reconciles all restores of a cluster together, so that they cannot race. */
 
-import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/follow-scope.ts';
+import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/list-watch.ts';
 import { createReflector } from '../../adapters/controller-runtime/cache/reflector.ts';
 import {
   createWorkQueue,
   type QueueNotification,
 } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
-import { ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, readRestore } from '../../resources/read/read-restore.ts';
 import { reconcileRestores } from './reconcile-restores.ts';
 import type { RestoreDeps } from './restore-deps.ts';

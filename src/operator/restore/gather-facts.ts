@@ -1,22 +1,22 @@
 /** Gathers what the state machine needs to know about a cluster's restores. */
 
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import type { Objection } from '../../model/restore/checks.ts';
 import type { RestoreFacts, StoredState } from '../../model/restore/facts.ts';
 import type { Transaction } from '../../model/restore-record.ts';
 import { readBackup } from '../../resources/read/read-backup.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/read-restore.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
-import { operationIdOf } from '../backup/judge-last-backup.ts';
-import { ensureSafetyBackup } from '../backup/make-last-backup.ts';
+import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
+import { operationIdOf } from '../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+import { type ChosenBackup, chooseBackup } from './choose-backup.ts';
 import { clusterFactsOf } from './cluster-facts.ts';
-import { resolveRestore } from './job-blueprint.ts';
-import { nameConflictOf, requestOf } from './request-of.ts';
+import { resolveRestore } from './resolve-restore.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 import { observeRestoreJob } from './restore-jobs.ts';
-import { type ChosenBackup, chooseBackup } from './restore-source-of.ts';
+import { nameConflictOf, requestOf } from './restore-request.ts';
 
 export type Gathered = {
   readonly facts: RestoreFacts;

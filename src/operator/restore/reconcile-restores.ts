@@ -11,7 +11,7 @@ import { objectNamesOf } from '../../resources/names.ts';
 import { readRecord } from '../../resources/read/read-observed.ts';
 import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/read-restore.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
-import { isOwnedByOtherCluster, ownerUidOf } from '../objects/is-ours.ts';
+import { isOwnedByOtherCluster, ownerUidOf } from '../objects/ownership.ts';
 import { clusterFactsOf } from './cluster-facts.ts';
 import { type Gathered, gatherFacts } from './gather-facts.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';

@@ -1,11 +1,11 @@
 /** Writes the finalizer and the status of EtcdRestores, and cleans up after finished ones. */
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../api/annotations.ts';
-import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/read-restore.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 import { stopJob } from './restore-jobs.ts';
-import { isReported, type DesiredRestoreStatus, statusOf } from './restore-status.ts';
+import { type DesiredRestoreStatus, isReported, statusOf } from './restore-status.ts';
 
 /**
  * Adds the finalizer to new restores, so that a cancellation is always recorded. Returns whether any finalizer was

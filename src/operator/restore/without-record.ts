@@ -2,15 +2,15 @@
 
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
-import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { failureOf } from '../../model/restore/admission.ts';
 import type { Objection } from '../../model/restore/checks.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/read-restore.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { findBackup } from './gather-facts.ts';
-import { nameConflictOf, requestOf } from './request-of.ts';
 import type { RestoreDeps } from './restore-deps.ts';
 import { reportRestore } from './restore-objects.ts';
+import { nameConflictOf, requestOf } from './restore-request.ts';
 import type { DesiredRestoreStatus } from './restore-status.ts';
 
 type Target = {

@@ -1,7 +1,7 @@
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
-import type { ClusterCertificateOptions } from './certificate-request.ts';
+import type { ClusterCertificateOptions } from './certificate-options.ts';
+import type { StoredSecrets } from './read-secrets.ts';
 import { pairOf } from './secret-contents.ts';
-import type { StoredSecrets } from './stock.ts';
 
 /**
  * Returns the cluster DNS domains that member certificates must cover. If `--cluster-domain` changes, running members

@@ -3,20 +3,20 @@
 import type { KeyPair } from '../../adapters/pki/certificate.ts';
 import { certificatesIn } from '../../adapters/pki/read-certificate.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
-import { isManagedForCluster } from '../objects/is-ours.ts';
+import { isManagedForCluster } from '../objects/ownership.ts';
+import { readIssued } from './cert-manager-reader.ts';
+import { certificateUnusable, secretMissing, type Unusable } from './certificate-problems.ts';
 import type { CertificateSource } from './certificate-source.ts';
-import { caProblem } from './given-ca.ts';
+import { caProblem } from './provided-ca.ts';
 import {
   type ProvidedCertificates,
-  type ProvidedSide,
   type ProvidedPems,
-  validateProvidedCertificate,
+  type ProvidedSide,
   USER_SECRET_REMEDIES,
-} from './given-certificates.ts';
-import { readIssued } from './issuer-reader.ts';
+  validateProvidedCertificate,
+} from './provided-certificates.ts';
 import { dataIn } from './secret-contents.ts';
 import type { CertificateSourceRequest, SourceReaderDeps } from './source-request.ts';
-import { certificateUnusable, secretMissing, type Unusable } from './unusable.ts';
 
 export type CertificateSourceResult =
   /** Nothing is provided, so the operator issues everything. */

@@ -1,7 +1,7 @@
 import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
 import type { AppliedMetadata } from '../../resources/applied-object.ts';
 import type { ObjectNames } from '../../resources/names.ts';
-import type { DesiredLeaf } from './wanted-leaves.ts';
+import type { DesiredLeaf } from './desired-leaves.ts';
 
 /** The cluster for which certificates are read. */
 export type CertificateSourceRequest = {

@@ -11,10 +11,10 @@ import { isSignedBy, readCertificate } from '../../adapters/pki/read-certificate
 import { setServerTlsMaterial } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { type WebhookCaDeps, reconcileWebhookCa } from './keep-ca.ts';
+import { reconcileWebhookCa, type WebhookCaDeps } from './reconcile-ca.ts';
 import type { WebhookCa } from './webhook-ca.ts';
 import { type WebhookConfig, webhookObjectNames } from './webhook-config.ts';
-import { WEBHOOK_CONFIGURATION, webhookConfiguration } from './webhook-configuration.ts';
+import { WEBHOOK_CONFIGURATION, webhookConfiguration } from './webhook-registration.ts';
 
 type RunWebhookDeps = {
   readonly server: Server;

@@ -3,12 +3,12 @@ import type { Server } from 'node:https';
 import {
   type EndpointResponse,
   plainTextResponse,
-} from '../../adapters/controller-runtime/pages/page-server.ts';
+} from '../../adapters/controller-runtime/endpoints/endpoint-server.ts';
 import { createBoundedServerOnlyTlsServer } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { readUpTo } from '../../runtime/http-answer.ts';
+import { readUpTo } from '../../runtime/http-response.ts';
 import { type ListenAddress, listenAt } from '../../runtime/listen-address.ts';
-import { REVIEW_PATH } from './webhook-configuration.ts';
+import { REVIEW_PATH } from './webhook-registration.ts';
 
 /** Handles the body of an admission review. */
 export type ReviewHandler = (body: string, signal: AbortSignal) => Promise<EndpointResponse>;

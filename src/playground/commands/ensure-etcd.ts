@@ -1,5 +1,5 @@
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import type { ProgressStream } from '../../runtime/terminal/wait-line.ts';
+import type { ProgressStream } from '../../runtime/terminal/progress-line.ts';
 import type { EtcdBinaries, InstallProblem } from '../install/etcd-binaries.ts';
 import { installEtcd } from '../install/find-etcd.ts';
 import { installDeps } from '../install/install-deps.ts';

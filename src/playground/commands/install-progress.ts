@@ -1,4 +1,4 @@
-import type { ProgressStream } from '../../runtime/terminal/wait-line.ts';
+import type { ProgressStream } from '../../runtime/terminal/progress-line.ts';
 import type { EtcdSource } from '../install/etcd-binaries.ts';
 import type { InstallEvent } from '../install/install-deps.ts';
 

@@ -8,7 +8,7 @@ import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { parseBackupLocation } from './backup-place.ts';
+import { parseBackupLocation } from './backup-location.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
 

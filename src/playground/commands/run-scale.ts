@@ -5,7 +5,7 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot, sendCommand } from '../local/control-client.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
-import { waitTimeoutText, waitForMembers } from './wait-for-members.ts';
+import { waitForMembers, waitTimeoutText } from './wait-for-members.ts';
 
 export type ScaleArguments = {
   readonly state?: string;

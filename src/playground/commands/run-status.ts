@@ -9,7 +9,7 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { snapshotUnsupervised } from '../local/unsupervised.ts';
+import { snapshotUnsupervised } from '../local/unsupervised-snapshot.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { type StatusReport, statusReportOf } from './status-report.ts';
 import { renderStatus } from './status-table.ts';

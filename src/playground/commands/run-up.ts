@@ -8,8 +8,8 @@ import type { Command } from 'commander';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { pause } from '../../runtime/abort.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { ensureDirectory } from '../../runtime/make-folder.ts';
 import { interruptible } from '../../runtime/terminal/interruptible.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
@@ -23,11 +23,11 @@ import { runningSupervisor } from '../local/supervisor-lock.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
 import { parseEtcdVersionArgument } from './etcd-version-arguments.ts';
 import { networkOf } from './network-argument.ts';
+import { thisProgram } from './program-paths.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { type StatusReport, statusReportOf } from './status-report.ts';
 import { supervise } from './supervise.ts';
-import { thisProgram } from './this-program.ts';
-import { waitTimeoutText, waitForMembers } from './wait-for-members.ts';
+import { waitForMembers, waitTimeoutText } from './wait-for-members.ts';
 
 export type UpArguments = {
   readonly size?: number;

@@ -3,8 +3,8 @@
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { type MissingVoters, missingVoters } from '../../model/missing-voters.ts';
 import { ordinalOfPodName } from '../../model/naming.ts';
-import { isAboutThisEtcd, type MemberStates, type DemoMemberState } from '../demo/member-board.ts';
 import { type MemberRole, roleOf } from '../demo/member-role.ts';
+import { type DemoMemberState, isAboutThisEtcd, type MemberStates } from '../demo/member-states.ts';
 import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-snapshot.ts';
 
 export type StatusReport = {

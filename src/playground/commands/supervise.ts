@@ -5,7 +5,7 @@ import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
 import { startLocalCluster } from '../local/local-cluster.ts';
 import type { LocalClusterSettings } from '../local/open-state.ts';
-import { agentProgram } from './this-program.ts';
+import { agentProgram } from './program-paths.ts';
 
 type SuperviseOptions = LocalClusterSettings & {
   readonly folder: string;

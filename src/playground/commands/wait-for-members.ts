@@ -1,6 +1,6 @@
-import { createProgressLine } from '../../runtime/terminal/wait-line.ts';
+import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
-import { pollUntilHealthy, type HealthWaitResult } from './await-whole.ts';
+import { type HealthWaitResult, pollUntilHealthy } from './poll-until-healthy.ts';
 
 /**
  * Waits like `pollUntilHealthy`, and shows the progress on stderr.

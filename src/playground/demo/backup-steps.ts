@@ -3,16 +3,16 @@
  * surviving member.
  */
 import type { SupervisedCluster } from '../local/local-cluster.ts';
-import type { RestoreDataTarget, RestoreDataDeps } from '../local/restore-data.ts';
+import type { RestoreDataDeps, RestoreDataTarget } from '../local/restore-data.ts';
+import type { DemoBackup } from './demo-backup.ts';
 import type { KeyHistoryApi } from './etcd3-key-history-api.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { killEtcds } from './kill-etcds.ts';
-import { endpointsOf, membersOf } from './member-board.ts';
 import { roleOf } from './member-role.ts';
+import { endpointsOf, membersOf } from './member-states.ts';
 import type { MemberWatch } from './member-watch.ts';
 import type { NumberRanges } from './number-ranges.ts';
 import { readBack } from './read-back.ts';
-import type { DemoBackup } from './recording.ts';
 import type { BackupStep } from './step.ts';
 import { unlessAborted } from './unless-aborted.ts';
 import { KEY_END, KEY_PREFIX, keyOf, writeNumberOfKey } from './write-keys.ts';

@@ -1,8 +1,8 @@
 /** Displays a running demo: as a live dashboard on a terminal, and line by line otherwise. */
 import { LiveScreen, type ScreenStream } from '../../runtime/terminal/live-screen.ts';
 import type { Paint } from '../../runtime/terminal/paint.ts';
-import { renderDemoDashboard } from './picture.ts';
-import type { DashboardState } from './picture-state.ts';
+import { renderDemoDashboard } from './dashboard.ts';
+import type { DashboardState } from './dashboard-state.ts';
 import type { TimelineEntry } from './timeline.ts';
 
 export type DemoView = {

@@ -7,9 +7,9 @@ import { errorText } from '../../runtime/error-text.ts';
 import { residentBytesOf } from './agent-memory.ts';
 import { compareHashes } from './compare-hashes.ts';
 import type { KeyValueApi } from './key-value-api.ts';
-import { endpointsOf, membersOf } from './member-board.ts';
+import { endpointsOf, membersOf } from './member-states.ts';
 import { readBack } from './read-back.ts';
-import { type RunStepsDeps, waitForHealthyCluster } from './run-tour.ts';
+import { type RunStepsDeps, waitForHealthyCluster } from './run-demo-steps.ts';
 
 export type FinalCheck = {
   readonly givenUp: number;

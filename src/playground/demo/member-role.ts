@@ -1,5 +1,5 @@
 import type { AgentStatus } from '../../model/agent-status.ts';
-import { isAboutThisEtcd, type DemoMemberState } from './member-board.ts';
+import { type DemoMemberState, isAboutThisEtcd } from './member-states.ts';
 
 /** A member's current role, as it is shown to the user. */
 export type MemberRole =

@@ -5,11 +5,11 @@ import { pause } from '../../runtime/abort.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import {
-  applyMemberEvent,
   applyAgentStatus,
-  type MemberStates,
+  applyMemberEvent,
   type DemoMemberState,
-} from './member-board.ts';
+  type MemberStates,
+} from './member-states.ts';
 
 /** Changes end a long poll immediately. This limits the age of values that do not, such as the raft index. */
 const POLL_SECONDS = 1;

@@ -4,7 +4,7 @@ import { clientUrlOf } from '../../model/naming.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import { chooseMember, findLeader, type MemberAddress } from './choose-member.ts';
-import { membersOf, type DemoMemberState } from './member-board.ts';
+import { type DemoMemberState, membersOf } from './member-states.ts';
 import type { MemberWatch } from './member-watch.ts';
 import type { Random } from './random.ts';
 import type { BackupStep, MemberStep, Step } from './step.ts';

@@ -2,7 +2,7 @@
  * Tracks the client's writes: which were acknowledged, which got no response, and the gaps between acknowledgments.
  * Times are in milliseconds on one monotonic clock.
  */
-import { DiscardedWrites } from './given-up-writes.ts';
+import { DiscardedWrites } from './discarded-writes.ts';
 import { NumberRanges } from './number-ranges.ts';
 
 export type WriteTotals = {

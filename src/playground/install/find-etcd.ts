@@ -8,8 +8,8 @@ import {
   ETCD_SOURCES,
   type EtcdBinaries,
   type EtcdSource,
-  type InstallProblem,
   type EtcdSourceResult,
+  type InstallProblem,
 } from './etcd-binaries.ts';
 import type { InstallDeps } from './install-deps.ts';
 

@@ -1,6 +1,6 @@
 /** An HTTP client for the agents of a local cluster. */
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
-import type { HttpClientResult, HttpClient } from '../../runtime/http-client.ts';
+import type { HttpClient, HttpClientResult } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { PORTS } from './cluster-layout.ts';
 

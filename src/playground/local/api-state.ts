@@ -3,7 +3,7 @@
  * return the next state. A single counter gives every change a higher resourceVersion, as etcd's revision does in a
  * real API server.
  */
-import type { ContainerTermination } from '../../model/container-end.ts';
+import type { ContainerTermination } from '../../model/container-termination.ts';
 
 type ObjectBase = {
   readonly name: string;

@@ -8,7 +8,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import type { ContainerLog } from './container-log.ts';
-import { afterRestart, type BackOff, type BackOffRule, restartDelayMs } from './restart-back-off.ts';
+import { afterRestart, type BackOff, type BackOffRule, restartDelayMs } from './restart-backoff.ts';
 
 export type ContainerCommand = {
   readonly file: string;

@@ -7,11 +7,11 @@ import type { ConfigMapData } from '../../model/restore/stored-state.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { formatApiState } from './api-file.ts';
 import { putConfigMap } from './api-state.ts';
+import { writeStateFileAtomically } from './atomic-write.ts';
 import { formationNameOf, PORTS, pathsOf, serviceAddressOf } from './cluster-layout.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 import { openExisting } from './open-state.ts';
 import { runningSupervisor } from './supervisor-lock.ts';
-import { writeStateFileAtomically } from './write-file-whole.ts';
 
 export type FormationAccess = {
   read(): Promise<{ readonly data: ConfigMapData; readonly version: number }>;

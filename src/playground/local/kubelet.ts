@@ -8,7 +8,7 @@ import { type ApiState, type Pod, removePod, reportEtcdEnd, reportPod } from './
 import type { ApiStore } from './api-store.ts';
 import { type ContainerName, podAddressOf } from './cluster-layout.ts';
 import type { ContainerView } from './container.ts';
-import { type LevelTriggered, levelTriggered } from './level-triggered.ts';
+import { type LevelTriggered, levelTriggered } from './level-triggered-loop.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 import type { PodTemplate } from './pod-commands.ts';
 import { type PodDeps, PodRunner } from './pod-runner.ts';

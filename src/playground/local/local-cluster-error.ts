@@ -1,4 +1,4 @@
-/** The error codes of a local cluster, apart from etcd's own errors. docs/errors.md explains each code. */
+/** The error codes of a local cluster, apart from etcd's own errors. docs/reference/errors.md explains each code. */
 export const LOCAL_CLUSTER_CODES = [
   'ADDRESS_IN_USE',
   'CLUSTER_RUNNING',

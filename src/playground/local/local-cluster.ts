@@ -11,26 +11,26 @@
  */
 import { randomUUID } from 'node:crypto';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
-import { type AgentStatusResult, fetchLocalAgentStatus, callPreStop, type LongPoll } from './agent-client.ts';
-import type { AgentLine } from './agent-line.ts';
+import { type AgentStatusResult, callPreStop, fetchLocalAgentStatus, type LongPoll } from './agent-client.ts';
+import type { AgentLine } from './agent-log-line.ts';
 import type { ApiFault } from './api-fault.ts';
 import { desiredSizeOf } from './api-state.ts';
 import { type ClusterActions, clusterActions } from './cluster-actions.ts';
 import type { ClusterEvent } from './cluster-event.ts';
-import { type ClusterEvents, publishEvents } from './cluster-events.ts';
 import { podAddressOf } from './cluster-layout.ts';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import { startControlServer } from './control-server.ts';
 import type { DnsFault } from './dns-answer.ts';
+import { type ClusterEvents, publishEvents } from './event-publisher.ts';
 import { handleControlRequest } from './handle-control-request.ts';
 import { Kubelet } from './kubelet.ts';
 import { type OpenedCluster, type OpenOptions, openCluster } from './open-cluster.ts';
 import { checkEtcdVersion } from './open-state.ts';
 import type { PodTemplate } from './pod-commands.ts';
 import { removeState } from './remove-state.ts';
-import { type BackOffRule, KUBELET_BACK_OFF } from './restart-back-off.ts';
+import { type BackOffRule, KUBELET_BACK_OFF } from './restart-backoff.ts';
 import { type RestoreDataDeps, restoreData } from './restore-data.ts';
-import { SizeReconciler } from './size-keeper.ts';
+import { SizeReconciler } from './size-reconciler.ts';
 import { runStatefulSetController } from './stateful-set-controller.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 

@@ -1,12 +1,13 @@
 /** Sets up what a cluster needs before its first process starts: the directory, lock, state and addresses. */
 import { randomInt } from 'node:crypto';
 import { realpathSync } from 'node:fs';
+import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { ensureDirectory } from '../../runtime/make-folder.ts';
+import { allocateAddressBlock } from './allocate-address-block.ts';
 import { formatApiState } from './api-file.ts';
 import type { ApiState } from './api-state.ts';
 import { type ApiStore, createApiStore } from './api-store.ts';
-import { allocateAddressBlock } from './claim-block.ts';
+import { writeStateFileAtomically } from './atomic-write.ts';
 import { type ClusterFile, formatClusterFile } from './cluster-file.ts';
 import { type AddressBlock, type ClusterPaths, pathsOf } from './cluster-layout.ts';
 import { type ClusterServices, type InitialFaults, startClusterServices } from './cluster-services.ts';
@@ -14,7 +15,6 @@ import { LocalClusterError } from './local-cluster-error.ts';
 import { type LocalClusterSettings, type OpenedState, openState } from './open-state.ts';
 import { killOrphans, supervisorMarkOf } from './orphans.ts';
 import { releaseSupervisorLock, takeSupervisorLock } from './supervisor-lock.ts';
-import { writeStateFileAtomically } from './write-file-whole.ts';
 
 export type OpenOptions = LocalClusterSettings &
   InitialFaults & {

@@ -1,8 +1,8 @@
 /** Pure functions that build the command line and environment of a Pod's two containers. */
 
 import { type ClusterNames, memberNameOf } from '../../model/naming.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../runtime/frugal-process.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
+import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../runtime/low-memory-settings.ts';
 import {
   type AddressBlock,
   type ClusterPaths,

@@ -7,9 +7,9 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import type { ContainerTermination } from '../../model/container-end.ts';
+import type { ContainerTermination } from '../../model/container-termination.ts';
 import type { HttpClientResult } from '../../runtime/http-client.ts';
-import { type AgentLine, parseAgentLine } from './agent-line.ts';
+import { type AgentLine, parseAgentLine } from './agent-log-line.ts';
 import type { PodEvent } from './cluster-event.ts';
 import { type ContainerName, podAddressOf } from './cluster-layout.ts';
 import { Container, type ContainerView, type Exit } from './container.ts';
@@ -17,7 +17,7 @@ import { openContainerLog } from './container-log.ts';
 import { splitLines } from './line-splitter.ts';
 import { makeGate } from './make-gate.ts';
 import { agentCommand, etcdCommand, type PodTemplate } from './pod-commands.ts';
-import type { BackOffRule } from './restart-back-off.ts';
+import type { BackOffRule } from './restart-backoff.ts';
 
 /** The dependencies of a Pod, in addition to its template. */
 export type PodDeps = {

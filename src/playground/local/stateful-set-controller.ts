@@ -5,7 +5,7 @@
  */
 import { type ApiState, addPod, markPodDeleted } from './api-state.ts';
 import type { ApiStore } from './api-store.ts';
-import { levelTriggered } from './level-triggered.ts';
+import { levelTriggered } from './level-triggered-loop.ts';
 
 type PodAction =
   | { readonly kind: 'create'; readonly ordinal: number }

@@ -3,7 +3,7 @@ import { clientUrlOf, peerUrlOf } from '../../model/naming.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { fetchLocalAgentStatus } from './agent-client.ts';
-import { type ApiState, type Pod, desiredSizeOf } from './api-state.ts';
+import { type ApiState, desiredSizeOf, type Pod } from './api-state.ts';
 import { type ContainerName, PORTS, podAddressOf } from './cluster-layout.ts';
 import type { ClusterSnapshot, MemberSnapshot } from './cluster-snapshot.ts';
 import type { ContainerView } from './container.ts';

@@ -1,12 +1,12 @@
 /** Defragments a cluster one member at a time, with the leader last, like the operator's defragmentation Job. */
 
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { type DefragCandidate, type DefragPolicy, planDefrag } from '../../model/plan-defrag.ts';
-import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/stand-still.ts';
 import { pause } from '../../runtime/abort.ts';
 import { CtlError } from '../ctl-error.ts';
 import type { InspectedCluster } from '../inspect/observation.ts';
-import { votersWithStatus, readEndpointStatus } from './endpoint-status.ts';
+import { readEndpointStatus, votersWithStatus } from './endpoint-status.ts';
 import type { Etcdctl } from './etcdctl.ts';
 
 /** A member serves again within seconds after its defragmentation. */

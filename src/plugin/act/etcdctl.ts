@@ -5,8 +5,8 @@ import { runCommand } from '../../runtime/run-command.ts';
 import type { Access } from '../access.ts';
 import { CtlError } from '../ctl-error.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observation.ts';
-import { requirePermission } from '../require-right.ts';
-import { requiresEtcdPassword, etcdctlArguments } from './etcdctl-arguments.ts';
+import { requirePermission } from '../require-permission.ts';
+import { etcdctlArguments, requiresEtcdPassword } from './etcdctl-arguments.ts';
 
 export type Etcdctl = {
   /** Runs etcdctl on this terminal and returns its exit code. `input` selects its stdin. */

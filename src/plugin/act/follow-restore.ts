@@ -1,8 +1,8 @@
 /** Shows the progress of an EtcdRestore until clients can use the cluster, or the restore fails. */
-import { ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, isFinished, readRestore } from '../../resources/read/read-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { createProgressLine } from '../../runtime/terminal/wait-line.ts';
+import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import type { Access } from '../access.ts';
 import { CtlError } from '../ctl-error.ts';
 import { followObject } from './follow-object.ts';

@@ -1,8 +1,8 @@
 import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
-import { safetyBackupName, oneOffBackupSpec } from '../../resources/backup/one-off-backup.ts';
+import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { CtlError } from '../ctl-error.ts';
-import { compactTimestampOf } from '../output/moment-text.ts';
+import { compactTimestampOf } from '../output/compact-timestamp.ts';
 
 /**
  * Returns the named EtcdBackup, or else the cluster's EtcdBackup that `findTemplateBackup` selects.

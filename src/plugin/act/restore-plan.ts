@@ -6,7 +6,7 @@ import type { PointInTime } from '../../api/types/times.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import { podSettingsOf, storeOf } from '../../resources/backup/store-identity.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
-import { compactTimestampOf } from '../output/moment-text.ts';
+import { compactTimestampOf } from '../output/compact-timestamp.ts';
 
 export type RestorePlan = {
   readonly manifest: EtcdRestore;

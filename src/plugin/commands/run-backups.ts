@@ -41,7 +41,7 @@ export function runBackups(name: string, output: OutputFormat, command: Command)
 async function listStoreDirectly(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
   // The storage libraries are loaded only here, so that they do not slow down other commands.
   const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
-    import('../../adapters/storage/store-of-url.ts'),
+    import('../../adapters/storage/parse-store-url.ts'),
     import('../../adapters/storage/open-store.ts'),
     import('../../catalog/read-catalog.ts'),
     import('../../catalog/summary.ts'),

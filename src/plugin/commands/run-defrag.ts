@@ -4,7 +4,7 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { createProgressLine } from '../../runtime/terminal/wait-line.ts';
+import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import { defragment } from '../act/defragment.ts';
 import { openEtcdctl } from '../act/etcdctl.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';

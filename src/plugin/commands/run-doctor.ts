@@ -4,8 +4,8 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { type Paint, paintFor, type Style } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
-import { runDoctorChecks, type Finding } from '../diagnose/diagnosis.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
+import { type Finding, runDoctorChecks } from '../diagnose/doctor-checks.ts';
 import { examineCluster } from '../inspect/examine-cluster.ts';
 import { commandPrefixesOf, withAccess } from './with-access.ts';
 

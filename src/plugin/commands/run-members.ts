@@ -4,7 +4,7 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { paintFor } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import { clusterReportOf } from '../output/cluster-report.ts';
 import { renderMembers } from '../output/status-table.ts';

@@ -1,7 +1,7 @@
 /** Implements `kubectl etcd recover`. */
 
 import type { Command } from 'commander';
-import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../api/types/etcd-cluster.ts';
 import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
@@ -10,9 +10,9 @@ import { followRestore } from '../act/follow-restore.ts';
 import { planRecovery, type RecoverySourceOptions } from '../act/recovery-plan.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
-import { resolveMemberName } from '../inspect/member-named.ts';
 import type { InspectedCluster } from '../inspect/observation.ts';
-import { requirePermission } from '../require-right.ts';
+import { resolveMemberName } from '../inspect/resolve-member-name.ts';
+import { requirePermission } from '../require-permission.ts';
 import { confirm } from './confirm.ts';
 import { withAccess } from './with-access.ts';
 

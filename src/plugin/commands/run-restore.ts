@@ -1,6 +1,6 @@
 /** Implements `kubectl etcd restore`. */
 import type { Command } from 'commander';
-import { ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
@@ -11,8 +11,8 @@ import { planNewCluster, planRestore, type RestorePlan } from '../act/restore-pl
 import { CtlError } from '../ctl-error.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
-import { findClusters, findClusterByName } from '../inspect/find-clusters.ts';
-import { requirePermission } from '../require-right.ts';
+import { findClusterByName, findClusters } from '../inspect/find-clusters.ts';
+import { requirePermission } from '../require-permission.ts';
 import { confirm } from './confirm.ts';
 import { commandPrefixesOf, withAccess } from './with-access.ts';
 

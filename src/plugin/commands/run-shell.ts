@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { type Etcdctl, openEtcdctl } from '../act/etcdctl.ts';
 import { splitWords } from '../act/split-words.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';

@@ -4,9 +4,9 @@ import type { Command } from 'commander';
 import { VERSION } from '../../runtime/cli/command-line.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
-import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { examineCluster } from '../inspect/examine-cluster.ts';
-import { compactTimestampOf } from '../output/moment-text.ts';
+import { compactTimestampOf } from '../output/compact-timestamp.ts';
 import { supportBundle } from '../output/support-bundle.ts';
 import { commandPrefixesOf, withAccess } from './with-access.ts';
 

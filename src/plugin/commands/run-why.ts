@@ -4,10 +4,10 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { paintFor } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { showProgressIfSlow } from '../../runtime/terminal/slow-note.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { explain } from '../diagnose/explanation.ts';
-import { resolveMemberName } from '../inspect/member-named.ts';
 import { observeCluster } from '../inspect/observe-cluster.ts';
+import { resolveMemberName } from '../inspect/resolve-member-name.ts';
 import { explanationText } from '../output/explanation-text.ts';
 import { commandPrefixesOf, withAccess } from './with-access.ts';
 

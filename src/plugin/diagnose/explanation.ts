@@ -8,11 +8,11 @@ import {
 } from '../../resources/diagnosis/diagnosis-table.ts';
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import type { Observation } from '../inspect/observation.ts';
-import { isStatusConfirmed } from './contradictions.ts';
-import { findClusterProblems, trueCondition } from './find-troubles.ts';
+import type { ClusterProblem } from './cluster-problem.ts';
+import { findClusterProblems, trueCondition } from './find-problems.ts';
 import { activityOf } from './normal-steps.ts';
+import { isStatusConfirmed } from './status-contradictions.ts';
 import { type CountedEntry, timelineOf } from './timeline.ts';
-import type { ClusterProblem } from './trouble.ts';
 
 /** A problem with its summary and next command. */
 export type ExplainedProblem = ClusterProblem & {

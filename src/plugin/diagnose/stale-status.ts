@@ -3,7 +3,7 @@
  * evidence is a later change that the status does not reflect.
  */
 import { unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
-import type { InspectedOperator, InspectedCluster } from '../inspect/observation.ts';
+import type { InspectedCluster, InspectedOperator } from '../inspect/observation.ts';
 
 /** An operator reacts within a second, and a new leader takes over within 30 seconds. */
 const RECONCILE_MS_MAX = 60_000;

@@ -1,7 +1,7 @@
 /** Merges Events, agent decisions, container terminations and conditions into one timeline. */
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { TimelineEntry, Observation, InspectedPod } from '../inspect/observation.ts';
+import type { InspectedPod, Observation, TimelineEntry } from '../inspect/observation.ts';
 import { isInTransition, isSetupInProgress } from './normal-steps.ts';
 
 /** An entry with the number of times that it occurred. `atMs` is the time of the last occurrence. */

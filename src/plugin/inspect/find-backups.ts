@@ -1,4 +1,4 @@
-import { ETCD_BACKUP } from '../../api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/read-backup.ts';
 import type { Access } from '../access.ts';
 import { explainFailure } from '../explain-failure.ts';

@@ -1,6 +1,6 @@
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import type { Access } from '../access.ts';
 import { CtlError } from '../ctl-error.ts';
@@ -8,7 +8,7 @@ import { explainFailure } from '../explain-failure.ts';
 import { listAll } from './list-all.ts';
 import { nearestName } from './nearest-name.ts';
 import type { InspectedCluster } from './observation.ts';
-import { readInspectedCluster } from './read-seen-cluster.ts';
+import { readInspectedCluster } from './read-inspected-cluster.ts';
 
 /**
  * Returns the clusters of one namespace, or of all namespaces.

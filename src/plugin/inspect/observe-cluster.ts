@@ -5,7 +5,7 @@ import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
 import { readPodLog } from '../../adapters/kube/pod-log.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
-import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/own-kinds.ts';
+import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { CLAIM, STATEFUL_SET } from '../../resources/kinds.ts';
@@ -19,7 +19,7 @@ import type { Access } from '../access.ts';
 import { findClusterByName } from './find-clusters.ts';
 import { findOperators } from './find-operators.ts';
 import { listAll } from './list-all.ts';
-import type { TimelineEntry, Observation, InspectedCluster } from './observation.ts';
+import type { InspectedCluster, Observation, TimelineEntry } from './observation.ts';
 import { probeMembers } from './probe-members.ts';
 import { readDecisions } from './read-decisions.ts';
 

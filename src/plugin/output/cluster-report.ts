@@ -2,7 +2,7 @@
 import type { ClusterPhase, MemberRole, MemberStatus } from '../../api/types/cluster-status.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { operatorOutage, stalenessOf } from '../diagnose/stale-status.ts';
-import type { InspectedOperator, InspectedCluster, InspectedPod } from '../inspect/observation.ts';
+import type { InspectedCluster, InspectedOperator, InspectedPod } from '../inspect/observation.ts';
 
 export type ClusterReport = {
   readonly namespace: string;

@@ -4,7 +4,7 @@
  */
 
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
-import { runDoctorChecks } from '../diagnose/diagnosis.ts';
+import { runDoctorChecks } from '../diagnose/doctor-checks.ts';
 import { explain } from '../diagnose/explanation.ts';
 import type { Examination } from '../inspect/examination.ts';
 import { clusterReportOf } from './cluster-report.ts';

@@ -1,9 +1,9 @@
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { AppliedObject } from '../applied-object.ts';
-import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './backup-blueprint.ts';
 import { backupPod } from './backup-job.ts';
-import { ARCHIVE_PORT } from './backup-order.ts';
+import { ARCHIVE_PORT } from './backup-job-config.ts';
 import { podOf } from './job-pod.ts';
+import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup.ts';
 
 type Deployment = AppliedObject & {
   readonly apiVersion: 'apps/v1';

@@ -8,18 +8,18 @@ import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
 import { objectNamesOf } from '../names.ts';
 import { PORTS } from '../ports.ts';
-import { serviceAccountOf } from './backup-access.ts';
-import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './backup-blueprint.ts';
 import {
+  BACKUP_CONFIG_VARIABLE,
   type BackupJobConfig,
   JOB_VARIABLE,
-  BACKUP_CONFIG_VARIABLE,
   type StoreConfig,
-} from './backup-order.ts';
+} from './backup-job-config.ts';
+import { serviceAccountOf } from './backup-rbac.ts';
 import { type CronJobSpec, cronJobSpec } from './cron-job.ts';
 import { type JobPod, type JobSpec, jobSpecOf, jsonVariable } from './job-pod.ts';
 import type { JobTask } from './job-pod-settings.ts';
 import { storeVolumes, tlsVolumes } from './job-volumes.ts';
+import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup.ts';
 import { secretSourcesOf } from './secret-files.ts';
 import { identityTemplateOf, podSettingsOf, storeOf } from './store-identity.ts';
 

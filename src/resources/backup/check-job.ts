@@ -1,10 +1,10 @@
 import type { AppliedObject } from '../applied-object.ts';
-import type { ResolvedBackup } from './backup-blueprint.ts';
-import { backupLabels, backupMetadata } from './backup-blueprint.ts';
 import { backupPod } from './backup-job.ts';
 import type { JobSpec } from './job-pod.ts';
 import { jobSpecOf } from './job-pod.ts';
 import { storeVolumes } from './job-volumes.ts';
+import type { ResolvedBackup } from './resolved-backup.ts';
+import { backupLabels, backupMetadata } from './resolved-backup.ts';
 
 /** After a failed check, the operator starts another check once Kubernetes has removed the Job. */
 const TTL_SECONDS = 60;

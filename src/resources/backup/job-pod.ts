@@ -11,7 +11,7 @@ import { BACKUP_PROGRAM, IMAGE_NODE } from '../paths.ts';
 import { POD_SECURITY } from '../pod-security.ts';
 import type { ResourceSettings } from '../resource-settings.ts';
 import { SUPPORTED_SINCE_MINOR } from '../resource-settings.ts';
-import { ETCD_BINARIES_VOLUMES, withEtcdBinaries } from '../restore/etcd-programs.ts';
+import { ETCD_BINARIES_VOLUMES, withEtcdBinaries } from '../restore/etcd-binaries.ts';
 import type { JobTask } from './job-pod-settings.ts';
 import { inheritedTemplates, withTemplate } from './job-pod-settings.ts';
 import type { MountedVolume } from './job-volumes.ts';

@@ -5,7 +5,7 @@ import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { VolumeMount } from '../container.ts';
 import { objectNamesOf } from '../names.ts';
 import { API_ACCESS_PATH, TLS_PATH } from '../paths.ts';
-import { WORK_PATH } from '../restore/restore-order.ts';
+import { WORK_PATH } from '../restore/restore-job-config.ts';
 import { mountedSecretOf, type TlsMode } from '../tls-mode.ts';
 import { apiAccess } from '../volumes.ts';
 import { BACKUPS_PATH, SECRETS_PATH, secretPathOf, secretSourcesOf } from './secret-files.ts';

@@ -2,7 +2,7 @@
 import type { BackupStore } from '../../api/types/backup-store.ts';
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
-import { jobNameOf } from './backup-blueprint.ts';
+import { jobNameOf } from './resolved-backup.ts';
 import { usesPodIdentity } from './secret-files.ts';
 
 /** The fields of an EtcdBackup or an EtcdRestore that determine the identity of its Pods. */

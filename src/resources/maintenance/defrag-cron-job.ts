@@ -9,8 +9,8 @@ import { jobPodLabelsOf } from '../labels.ts';
 import { objectMetadata } from '../object-metadata.ts';
 import type { ResolvedSpec } from '../resolved-spec.ts';
 import { PLAIN } from '../tls-mode.ts';
-import { DEFRAG_CONFIG_VARIABLE, type DefragJobConfig } from './defrag-order.ts';
-import { freeRatioAtStart, freeRatioOf } from './defrag-wish.ts';
+import { DEFRAG_CONFIG_VARIABLE, type DefragJobConfig } from './defrag-job-config.ts';
+import { freeRatioAtStart, freeRatioOf } from './defrag-settings.ts';
 
 type DefragCronJob = AppliedObject & {
   readonly apiVersion: 'batch/v1';

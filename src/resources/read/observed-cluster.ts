@@ -6,13 +6,13 @@ import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { SchemaFault } from '../../api/validation/object-schema.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
-import type { AppliedIndexRecord } from '../../model/applied-note.ts';
-import type { RollbackRecord } from '../../model/data-return.ts';
+import type { AppliedIndexRecord } from '../../model/applied-index-record.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
+import type { FenceRecord } from '../../model/fence-record.ts';
 import type { FormationRecord } from '../../model/formation-record.ts';
-import type { FenceRecord } from '../../model/hold-note.ts';
 import type { RestoreRecord } from '../../model/restore-record.ts';
 import type { RestoreSource } from '../../model/restore-source.ts';
+import type { RollbackRecord } from '../../model/rollback-record.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
 /** An EtcdCluster in which every field has the type that the schema specifies. */

@@ -8,9 +8,9 @@ import { BACKUP_RULES } from '../../api/validation/backup-rules.ts';
 import { pickValidFields } from '../../api/validation/object-schema.ts';
 import { findViolatedRule, type RuleSubject } from '../../api/validation/rule.ts';
 import { valueAt } from '../../api/validation/value-at.ts';
-import { jobNameOf } from '../backup/backup-blueprint.ts';
-import { JOB_ANNOTATION, SCHEDULE_LABEL } from '../backup/backup-order.ts';
+import { JOB_ANNOTATION, SCHEDULE_LABEL } from '../backup/backup-job-config.ts';
 import { validateJobPodTemplate } from '../backup/job-pod-settings.ts';
+import { jobNameOf } from '../backup/resolved-backup.ts';
 
 export type CachedBackup = {
   readonly generation: number;

@@ -5,20 +5,20 @@
 
 import * as v from 'valibot';
 import { parseQuantity } from '../../api/quantity.ts';
-import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-note.ts';
-import { type RollbackRecord, parseRollbackRecord, RETURN_KEY } from '../../model/data-return.ts';
+import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
+import { type FenceRecord, HOLD_KEY, parseFenceRecord } from '../../model/fence-record.ts';
 import { FORM_WITHOUT_KEY, parseFormationRecord, parseFormWithout } from '../../model/formation-record.ts';
-import { HOLD_KEY, type FenceRecord, parseFenceRecord } from '../../model/hold-note.ts';
 import { ordinalOfPodName } from '../../model/naming.ts';
 import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../../model/restore-record.ts';
 import { parseRestoreSource, RESTORE_KEY, type RestoreSource } from '../../model/restore-source.ts';
+import { parseRollbackRecord, RETURN_KEY, type RollbackRecord } from '../../model/rollback-record.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../volumes-to-delete.ts';
 import type { ObservedClaim, ObservedPod, ObservedRecord, ObservedStatefulSet } from './observed-cluster.ts';
-import { maybe, type PodCondition, podStatusSchema, findPodProblem } from './pod-problem.ts';
+import { findPodProblem, maybe, type PodCondition, podStatusSchema } from './pod-problem.ts';
 
 /** A Pod without its agent's report. */
 export type PodFacts = Omit<ObservedPod, 'agent'>;

@@ -3,8 +3,8 @@
 import { createHash } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { RESTORE_FINALIZER } from '../../api/annotations.ts';
+import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { ETCD_RESTORE_SCHEMA } from '../../api/generated/etcd-restore-schema.ts';
-import { ETCD_CLUSTER } from '../../api/own-kinds.ts';
 import type { EtcdRestoreSpec, EtcdRestoreStatus } from '../../api/types/etcd-restore.ts';
 import { pickValidFields } from '../../api/validation/object-schema.ts';
 import { RESTORE_RULES } from '../../api/validation/restore-rules.ts';

@@ -3,7 +3,7 @@ import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { AppliedObject } from '../applied-object.ts';
 import { membersOf } from '../backup/backup-job.ts';
-import type { StoreConfig } from '../backup/backup-order.ts';
+import type { StoreConfig } from '../backup/backup-job-config.ts';
 import type { JobPod } from '../backup/job-pod.ts';
 import { type JobSpec, jobSpecOf, jsonVariable } from '../backup/job-pod.ts';
 import { API_VOLUME, storeVolumes, tlsVolumes, workVolume } from '../backup/job-volumes.ts';
@@ -19,7 +19,7 @@ import {
   RESTORE_CONFIG_VARIABLE,
   RESTORE_PORT,
   type RestoreJobConfig,
-} from './restore-order.ts';
+} from './restore-job-config.ts';
 
 /** All inputs for building the objects of one EtcdRestore. */
 export type ResolvedRestore = {

@@ -1,4 +1,4 @@
-/** The exit codes of all commands, documented in docs/errors.md. */
+/** The exit codes of all commands, documented in docs/reference/errors.md. */
 export const EXIT = {
   /** The command succeeded, and all of its checks passed. */
   ok: 0,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import {
-  createAnswerCache,
   CACHE_ENTRIES_MAX,
   CACHE_TTL_MS_MAX,
+  createAnswerCache,
 } from '../../../src/adapters/dns/answer-cache.ts';
 
 it('caches an answer no longer than its TTL', () => {

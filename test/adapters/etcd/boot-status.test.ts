@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type BootStatus, createBootStatusApi } from '../../../src/adapters/etcd/boot-status.ts';
 import type { PeerHttp } from '../../../src/adapters/etcd/peer-http.ts';
-import type { HttpClientResult, HttpClient } from '../../../src/runtime/http-client.ts';
+import type { HttpClient, HttpClientResult } from '../../../src/runtime/http-client.ts';
 import { CLUSTER, id } from '../../support/a-member-view.ts';
 
 const LEARNER = `# HELP etcd_server_is_learner Whether or not this member is a learner. 1 if is, 0 otherwise.

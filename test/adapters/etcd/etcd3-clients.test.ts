@@ -4,8 +4,8 @@ import { createServer } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
 import {
   createEtcd3Clients,
-  type Etcd3Clients,
   type DialUrlResolver,
+  type Etcd3Clients,
 } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 

@@ -3,7 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { ApiCredentials } from '../../../src/adapters/kube/api-credentials.ts';
 import type { ApiRequest, ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
 import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
-import { noResponseText } from '../../../src/runtime/http-answer.ts';
+import { noResponseText } from '../../../src/runtime/http-response.ts';
 import { refusingOrigin, serveTcp } from '../../support/http-origin.ts';
 import { aStatus, serveScriptedApi } from '../../support/scripted-api-server.ts';
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
 import { isValidAt, validityText } from '../../../src/adapters/pki/validity.ts';
 import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { aForeignCa } from './a-foreign-ca.ts';
+import { aForeignCa } from './third-party-ca.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');
 const DAY_MS = 86_400_000;

@@ -9,7 +9,7 @@ import {
   readCertificate,
 } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { aForeignCa } from './a-foreign-ca.ts';
+import { aForeignCa } from './third-party-ca.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');
 const DAY_MS = 86_400_000;

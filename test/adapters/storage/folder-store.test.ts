@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
-import { inChunks } from '../../jobs/some-bytes.ts';
-import { aStoreDirectory } from './a-store-folder.ts';
+import { inChunks } from '../../jobs/byte-fixtures.ts';
 import { itSatisfiesStoreContract } from './store-contract.ts';
+import { aStoreDirectory } from './store-directory-fixture.ts';
 
 const NEVER = new AbortController().signal;
 

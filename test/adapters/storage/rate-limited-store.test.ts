@@ -3,9 +3,9 @@ import { describe, it, type TestContext } from 'node:test';
 import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
 import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
 import { rateLimitedStore } from '../../../src/adapters/storage/rate-limited-store.ts';
-import { inChunks } from '../../jobs/some-bytes.ts';
-import { aStoreDirectory } from './a-store-folder.ts';
+import { inChunks } from '../../jobs/byte-fixtures.ts';
 import { itSatisfiesStoreContract } from './store-contract.ts';
+import { aStoreDirectory } from './store-directory-fixture.ts';
 
 const aFolder = (): BackupStore => createFolderStore(aStoreDirectory());
 

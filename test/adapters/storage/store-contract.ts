@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
-import { allOf, inChunks } from '../../jobs/some-bytes.ts';
+import { allOf, inChunks } from '../../jobs/byte-fixtures.ts';
 import { seededBytes } from '../../support/test-seed.ts';
 
 const NEVER = new AbortController().signal;

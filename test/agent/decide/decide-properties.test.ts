@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../src/agent/decide/decide.ts';
-import { updateHistory } from '../../../src/agent/decide/remember.ts';
-import { type ObservationPlan, planObservation } from '../../../src/agent/decide/wants.ts';
+import { updateHistory } from '../../../src/agent/decide/history.ts';
+import { type ObservationPlan, planObservation } from '../../../src/agent/decide/observation-plan.ts';
 import { type Decision, type DecisionKind, STAGES } from '../../../src/model/decision.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import { ordinalOfPeerUrl, peerUrlOf } from '../../../src/model/naming.ts';

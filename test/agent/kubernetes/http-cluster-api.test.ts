@@ -8,8 +8,8 @@ import { createHttpClusterApi } from '../../../src/agent/kubernetes/http-cluster
 import { formatFormationRecord, parseFormationRecord } from '../../../src/model/formation-record.ts';
 import {
   createHttpClient,
-  type HttpClientResult,
   type HttpClient,
+  type HttpClientResult,
 } from '../../../src/runtime/http-client.ts';
 import { aManualClock } from '../../support/a-clock.ts';
 import { formed, forming, RESTORE, unformed } from '../../support/a-member-view.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decideRolledBack } from '../../../src/agent/decide/data/rolled-back.ts';
-import { emptyHistory } from '../../../src/agent/decide/remember.ts';
+import { emptyHistory } from '../../../src/agent/decide/history.ts';
 import type { ClusterApi } from '../../../src/agent/kubernetes/cluster-api.ts';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
 import { known, unknown } from '../../../src/model/known.ts';

@@ -4,8 +4,8 @@ import type { Resolver } from '../../../src/adapters/dns/resolver.ts';
 import type { MemberApi } from '../../../src/adapters/etcd/member-api.ts';
 import { createAddressBook } from '../../../src/agent/observe/address-book.ts';
 import {
-  type VotersQuery,
   surveyVoters,
+  type VotersQuery,
   type VotersSurveyDeps,
 } from '../../../src/agent/observe/voters-survey.ts';
 import { clientUrlOf, dnsNameOf, peerUrlOf } from '../../../src/model/naming.ts';

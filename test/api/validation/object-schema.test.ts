@@ -5,9 +5,9 @@ import { ETCD_CLUSTER_SCHEMA } from '../../../src/api/generated/etcd-cluster-sch
 import { ETCD_RESTORE_SCHEMA } from '../../../src/api/generated/etcd-restore-schema.ts';
 import type { KindName } from '../../../src/api/validation/kind-rules.ts';
 import {
-  pickValidFields,
-  type ObjectSchema,
   findSchemaFault,
+  type ObjectSchema,
+  pickValidFields,
 } from '../../../src/api/validation/object-schema.ts';
 import fc from '../../support/fast-check.ts';
 import { anyOf, installedSchema } from '../../support/schema-arbitrary.ts';

@@ -5,7 +5,7 @@ import {
   matchesDesiredMembers,
   memberOf,
   waitForDesiredMemberList,
-} from '../../../bench/local/until-listed.ts';
+} from '../../../bench/local/member-list.ts';
 import type { Answer, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { peerUrlOf } from '../../../src/model/naming.ts';

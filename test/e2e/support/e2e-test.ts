@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { RUN_LABEL, TEST_PREFIX } from '../../../scripts/e2e/clear-namespaces.ts';
-import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import { certificatesBinding } from './certificates-binding.ts';
 import { openClusterAccess } from './cluster-access.ts';

@@ -1,6 +1,6 @@
 /** Where one test stands: its namespaces, its operator, and whom it asks. */
 import type { TestContext } from 'node:test';
-import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { LogKeeper } from './follow-logs.ts';
 import type { Kubectl } from './kubectl.ts';

@@ -4,7 +4,7 @@ import { createReflector, type Reflector } from '../../../src/adapters/controlle
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { ObjectReader } from '../../../src/adapters/kube/object-api.ts';
 import { POD, type ResourceType } from '../../../src/adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../../src/api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../../src/api/custom-resource-kinds.ts';
 import type { EtcdCluster } from '../../../src/api/types/etcd-cluster.ts';
 import { type FormationRecord, parseFormationRecord } from '../../../src/model/formation-record.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../src/resources/kinds.ts';

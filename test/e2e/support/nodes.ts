@@ -1,6 +1,6 @@
 /** What happens to machines: by the command that the run was told of. */
 import { spawnSync } from 'node:child_process';
-import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
 
 export type NodeAction = 'stop' | 'start' | 'cut' | 'heal';
 

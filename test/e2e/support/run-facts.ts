@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { SECURITY_MODES } from '../../../scripts/e2e/e2e-settings.ts';
-import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
 
 const command = v.pipe(v.array(v.string()), v.minLength(1));
 const factsSchema = v.object({

@@ -1,5 +1,5 @@
 /** How clusters of a run are secured where a test does not say it itself. */
-import type { E2eRunInfo } from '../../../scripts/e2e/run-facts.ts';
+import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
 import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
 import type { SecuritySpec } from '../../../src/api/types/security-spec.ts';
 

@@ -6,7 +6,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { isOnEveryNode } from '../../../scripts/e2e/node-images.ts';
 import { withImage } from '../../../scripts/e2e/operator-manifest.ts';
-import { findRunningOperators } from '../../../scripts/e2e/other-operators.ts';
+import { findRunningOperators } from '../../../scripts/e2e/running-operators.ts';
 import { folderHash } from '../../../scripts/tools/folder-hash.ts';
 
 describe('folderHash', () => {

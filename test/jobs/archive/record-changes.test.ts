@@ -8,7 +8,7 @@ import type { History } from '../../../src/catalog/history.ts';
 import { rangesOf } from '../../../src/catalog/ranges.ts';
 import { lagMsOf } from '../../../src/jobs/archive/archive-state.ts';
 import { readChanges } from '../../../src/jobs/archive/read-changes.ts';
-import { allOf } from '../some-bytes.ts';
+import { allOf } from '../byte-fixtures.ts';
 import { aKey, BackupWorld } from '../support/backup-world.ts';
 
 const NEVER = new AbortController().signal;

@@ -8,9 +8,9 @@ import { type SnapshotOrigin, storeSnapshot } from '../../../src/jobs/backup/sto
 import { type BackupKey, parseBackupKey } from '../../../src/jobs/format/key.ts';
 import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
-import { aStoreDirectory } from '../../adapters/storage/a-store-folder.ts';
+import { aStoreDirectory } from '../../adapters/storage/store-directory-fixture.ts';
 import { seededBytes } from '../../support/test-seed.ts';
-import { allOf, aSnapshot, flipped, inChunks } from '../some-bytes.ts';
+import { allOf, aSnapshot, flipped, inChunks } from '../byte-fixtures.ts';
 
 const NEVER = new AbortController().signal;
 const ORIGIN: SnapshotOrigin = {

@@ -9,7 +9,7 @@ import {
 } from '../../../src/jobs/format/change-codec.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import fc from '../../support/fast-check.ts';
-import { inChunks } from '../some-bytes.ts';
+import { inChunks } from '../byte-fixtures.ts';
 
 const ID = 'cdf818194e3a8c32' as EtcdId;
 /** Generates objects with a prototype, like object literals. */

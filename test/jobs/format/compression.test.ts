@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { zstdCompressSync } from 'node:zlib';
 import { decompressStream, isDecompressionError } from '../../../src/jobs/format/compression.ts';
-import { allOf } from '../some-bytes.ts';
+import { allOf } from '../byte-fixtures.ts';
 
 const PLAIN = Buffer.alloc(200_000, 'etcd');
 /** Node writes this empty frame if the last bytes and the end of the stream arrive together. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decryptStream, encryptStream } from '../../../src/jobs/format/encryption.ts';
 import { seededBytes } from '../../support/test-seed.ts';
-import { allOf, flipped, inChunks } from '../some-bytes.ts';
+import { allOf, flipped, inChunks } from '../byte-fixtures.ts';
 
 const KEY = seededBytes(32);
 const SEGMENT_BYTES = 65_536;

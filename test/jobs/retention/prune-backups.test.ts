@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
 import type { StoreErrorCode } from '../../../src/adapters/storage/store-error.ts';
 import { StoreError } from '../../../src/adapters/storage/store-error.ts';
-import { inChunks } from '../some-bytes.ts';
+import { inChunks } from '../byte-fixtures.ts';
 import { BackupWorld, FOLDER } from '../support/backup-world.ts';
 import { ModelEtcd } from '../support/model-etcd.ts';
 

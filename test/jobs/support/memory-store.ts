@@ -1,6 +1,6 @@
 import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
 import { StoreError } from '../../../src/adapters/storage/store-error.ts';
-import { allOf, inChunks } from '../some-bytes.ts';
+import { allOf, inChunks } from '../byte-fixtures.ts';
 
 export type MemoryStore = BackupStore & {
   readonly objects: Map<string, { bytes: Buffer; modifiedAtMs: number }>;

@@ -7,7 +7,7 @@ import { CompactedError } from '../../../src/adapters/etcd/changes-api.ts';
 import type { Answer, HashKv, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 
-import { inChunks } from '../some-bytes.ts';
+import { inChunks } from '../byte-fixtures.ts';
 
 export type Keys = Readonly<Record<string, string>>;
 

@@ -6,7 +6,7 @@ import type { RestoreRequest } from '../../../src/model/restore/facts.ts';
 import { RESTORE_REASONS } from '../../../src/model/restore/reasons.ts';
 import { readStoredState } from '../../../src/model/restore/stored-state.ts';
 import { CLUSTER } from '../../support/a-member-view.ts';
-import { aRequest, RestoreRun, someMembers } from './a-restore-run.ts';
+import { aRequest, RestoreRun, someMembers } from './restore-driver.ts';
 
 function verdictOn(run: RestoreRun, request: RestoreRequest): string {
   const admission = admit(request, run.facts.stored.restores ?? { history: [], revisionFloor: 0 }, run.facts);
@@ -75,7 +75,7 @@ it('a restore record of a newer format is not used', () => {
 });
 
 it('the manual explains every reason of a restore', () => {
-  const manual = readFileSync(new URL('../../../docs/restores.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../../docs/how-to/restore.md', import.meta.url), 'utf8');
   assert.deepEqual(
     RESTORE_REASONS.filter((reason) => !manual.includes(`\`${reason}\``)),
     [],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
 import { CLUSTER, formed, unformed } from '../../support/a-member-view.ts';
-import { aRequest, RESTORED, RestoreRun, SERVING_JOB, someMembers } from './a-restore-run.ts';
+import { aRequest, RESTORED, RestoreRun, SERVING_JOB, someMembers } from './restore-driver.ts';
 
 const { url, listSha256 } = SERVING_JOB;
 const replaces = { clusterId: CLUSTER, generation: 1, at: '2026-03-01T11:59:00.000Z' };

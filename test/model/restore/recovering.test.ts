@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { membersToStop } from '../../../src/model/restore/members-to-stop.ts';
 import type { Survivor } from '../../../src/model/survivor.ts';
 import { formed } from '../../support/a-member-view.ts';
-import { aRequest, RestoreRun } from './a-restore-run.ts';
+import { aRequest, RestoreRun } from './restore-driver.ts';
 
 function aSurvivor(ordinal: number, index: bigint, isFenced = true): Survivor {
   return { name: `demo-${ordinal}`, ordinal, isFenced, last: { term: 2n, index } };

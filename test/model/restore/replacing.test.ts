@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
 import { howToStop, membersToStop } from '../../../src/model/restore/members-to-stop.ts';
 import { blocked, CLUSTER, formed, unformed } from '../../support/a-member-view.ts';
-import { aRequest, RESTORED, RestoreRun, SERVING_JOB, someMembers } from './a-restore-run.ts';
+import { aRequest, RESTORED, RestoreRun, SERVING_JOB, someMembers } from './restore-driver.ts';
 
 const STOPPED = {
   members: someMembers({ runs: 'nothing' }),

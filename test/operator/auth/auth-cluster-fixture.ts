@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
 import {
-  AuthReconciler,
-  type AuthReconcileResult,
   type AuthMember,
-} from '../../../src/operator/auth/auth-keeper.ts';
+  type AuthReconcileResult,
+  AuthReconciler,
+} from '../../../src/operator/auth/auth-reconciler.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 import { CLUSTER } from '../../support/a-member-view.ts';

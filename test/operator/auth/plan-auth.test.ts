@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
 import { type AuthChange, ROOT } from '../../../src/model/etcd-auth.ts';
-import { rangeName, desiredAuthOf } from '../../../src/operator/auth/wanted-auth.ts';
+import { desiredAuthOf, rangeName } from '../../../src/operator/auth/desired-auth.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
 import { FakeAuthStore } from '../../support/fake-auth-store.ts';
 import fc from '../../support/fast-check.ts';
-import { anAuthSpec, aStore } from './a-played-auth.ts';
+import { anAuthSpec, aStore } from './auth-arbitraries.ts';
 import { FakeOperator, NONE_WITHHELD, PASSWORD } from './fake-operator.ts';
 
 /** Asserts that etcd has exactly the declared users and roles, as far as etcd allows them to be changed. */

@@ -11,7 +11,7 @@ import {
 } from '../../../src/operator/backup/schedule-status.ts';
 import type { CachedBackup } from '../../../src/resources/read/read-backup.ts';
 import { readBackup } from '../../../src/resources/read/read-backup.ts';
-import { aResolvedBackup } from '../../resources/backup/a-backup-blueprint.ts';
+import { aResolvedBackup } from '../../resources/backup/resolved-backup-fixture.ts';
 
 const NOW_MS = Date.parse('2026-03-02T12:00:00Z');
 const CLUSTER = { uid: 'uid-c', createdAtMs: Date.parse('2026-01-01T00:00:00Z') };

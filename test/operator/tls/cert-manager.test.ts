@@ -7,8 +7,8 @@ import type { Failure } from '../../../src/adapters/kube/outcome.ts';
 import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
-import type { CertificateOutcome } from '../../../src/operator/tls/certificate-keeper.ts';
-import { aTlsCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';
+import type { CertificateOutcome } from '../../../src/operator/tls/certificate-reconciler.ts';
+import { aTlsCluster, DAY_MS, HOSTS, START_MS } from './tls-cluster-fixture.ts';
 
 const TLS: TlsSpec = { issuerRef: { name: 'house', kind: 'ClusterIssuer' } };
 const SIDES = ['demo-server-issued', 'demo-peer-issued'];

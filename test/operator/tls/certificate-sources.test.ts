@@ -4,9 +4,9 @@ import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
-import { aForeignCa } from '../../adapters/pki/a-foreign-ca.ts';
-import { aTlsCluster, DAY_MS, HOSTS, START_MS } from './a-certified-cluster.ts';
+import { aForeignCa } from '../../adapters/pki/third-party-ca.ts';
 import { type Cluster, provideLeaf, reasonOf, settle } from './rotation-fixture.ts';
+import { aTlsCluster, DAY_MS, HOSTS, START_MS } from './tls-cluster-fixture.ts';
 
 const PROVIDED: TlsSpec = { certificateSecret: 'own-tls', caSecret: 'own-ca' };
 const REQUEST: LeafRequest = {

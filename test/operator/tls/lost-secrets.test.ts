@@ -5,7 +5,7 @@ import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certi
 import { MISSING_SECRET_GRACE_MS } from '../../../src/operator/tls/plan-own-ca.ts';
 import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';
 import { dataIn } from '../../../src/operator/tls/secret-contents.ts';
-import { aTlsCluster } from './a-certified-cluster.ts';
+import { aTlsCluster } from './tls-cluster-fixture.ts';
 
 /** The interval at which the reconciler checks operator-issued Secrets again. */
 const POLL_MS = 600_000;

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import {
   type CaFacts,
+  MISSING_SECRET_GRACE_MS,
   type OwnCaView,
   planOwnCa,
-  MISSING_SECRET_GRACE_MS,
   type StoredCa,
 } from '../../../src/operator/tls/plan-own-ca.ts';
 import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
-import type { CertificateOutcome } from '../../../src/operator/tls/certificate-keeper.ts';
-import type { ReconciledCertificates } from '../../../src/operator/tls/certificate-request.ts';
+import type { ReconciledCertificates } from '../../../src/operator/tls/certificate-options.ts';
+import type { CertificateOutcome } from '../../../src/operator/tls/certificate-reconciler.ts';
 import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/rotation.ts';
-import type { aTlsCluster } from './a-certified-cluster.ts';
+import type { aTlsCluster } from './tls-cluster-fixture.ts';
 
 export type Cluster = ReturnType<typeof aTlsCluster>;
 

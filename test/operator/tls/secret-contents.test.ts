@@ -6,6 +6,7 @@ import { planLeaf } from '../../../src/adapters/pki/plan-leaf.ts';
 import { readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { type ClusterCa, factsOf, trustBundleOf } from '../../../src/operator/tls/cluster-ca.ts';
+import { desiredLeavesOf } from '../../../src/operator/tls/desired-leaves.ts';
 import {
   caSecretOf,
   leafSecret,
@@ -13,7 +14,6 @@ import {
   readLeaf,
   withoutKeyOf,
 } from '../../../src/operator/tls/secret-contents.ts';
-import { desiredLeavesOf } from '../../../src/operator/tls/wanted-leaves.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');

@@ -4,9 +4,9 @@ import { describe, it } from 'node:test';
 import { KIND_RULES, type KindName } from '../../../src/api/validation/kind-rules.ts';
 import {
   buildReviewResponse,
+  needsLimits,
   type Review,
   readReview,
-  needsLimits,
 } from '../../../src/operator/webhook/admission-review.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../../api/cluster-cases.ts';
@@ -15,7 +15,7 @@ import { RESTORE_CASES, RESTORE_CHANGES } from '../../api/restore-cases.ts';
 import type { RuleCase, TransitionCase } from '../../api/rule-case.ts';
 import fc from '../../support/fast-check.ts';
 import { valueAt } from '../../support/real-api-server-client.ts';
-import { aReview } from './a-review.ts';
+import { aReview } from './review-fixture.ts';
 
 function reviewOf(body: object): Review {
   const reading = readReview(JSON.stringify(body));

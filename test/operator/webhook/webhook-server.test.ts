@@ -7,12 +7,12 @@ import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { Outcome } from '../../../src/adapters/kube/outcome.ts';
 import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { createReviewHandler, type ReviewOutcome } from '../../../src/operator/webhook/answer-reviews.ts';
+import { createReviewHandler, type ReviewOutcome } from '../../../src/operator/webhook/review-handler.ts';
 import { openWebhookServer } from '../../../src/operator/webhook/webhook-server.ts';
 import { setServerTlsMaterial } from '../../../src/runtime/bounded-server.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import { valueAt } from '../../support/real-api-server-client.ts';
-import { aReview } from './a-review.ts';
+import { aReview } from './review-fixture.ts';
 
 const LEAF = {
   commonName: 'webhook',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { makeDemoFolder, cleanUpKilledDemos } from '../../../src/playground/demo/demo-folder.ts';
+import { cleanUpKilledDemos, makeDemoFolder } from '../../../src/playground/demo/demo-folder.ts';
 import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import { takeSupervisorLock } from '../../../src/playground/local/supervisor-lock.ts';
 import { temporaryFolder } from '../../support/local-cluster-kit.ts';

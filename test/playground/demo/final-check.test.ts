@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { runFinalCheck, type FinalCheck } from '../../../src/playground/demo/final-check.ts';
+import { type FinalCheck, runFinalCheck } from '../../../src/playground/demo/final-check.ts';
 import { keyOf, textOf } from '../../../src/playground/demo/write-keys.ts';
 import {
   aDemoCluster,

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
-import { startDemoBackup } from '../../../src/playground/commands/start-recording.ts';
+import { startDemoBackup } from '../../../src/playground/commands/start-demo-backup.ts';
+import { renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
+import type { DashboardState } from '../../../src/playground/demo/dashboard-state.ts';
 import { type DemoView, plainView } from '../../../src/playground/demo/demo-view.ts';
 import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
-import { renderDemoDashboard } from '../../../src/playground/demo/picture.ts';
-import type { DashboardState } from '../../../src/playground/demo/picture-state.ts';
 import { type DemoOptions, runDemo } from '../../../src/playground/demo/run-demo.ts';
 import type { Step } from '../../../src/playground/demo/step.ts';
 import { type EtcdBinaries, isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';

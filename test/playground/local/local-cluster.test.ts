@@ -17,7 +17,7 @@ import {
 } from '../../../src/playground/local/cluster-layout.ts';
 import { listenOn } from '../../../src/playground/local/listen-on.ts';
 import { type LocalCluster, startLocalCluster } from '../../../src/playground/local/local-cluster.ts';
-import { killOrphans, findOrphans } from '../../../src/playground/local/orphans.ts';
+import { findOrphans, killOrphans } from '../../../src/playground/local/orphans.ts';
 import { identityOf, isAlive } from '../../../src/playground/local/process-identity.ts';
 import {
   aLocalCluster,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import { memberNameOf, peerUrlOf } from '../../../src/model/naming.ts';
-import { planSize, type SizeFacts, initialReplicas } from '../../../src/playground/local/plan-size.ts';
+import { initialReplicas, planSize, type SizeFacts } from '../../../src/playground/local/plan-size.ts';
 import { NAMES } from '../../support/a-member-view.ts';
 import { anAgentStatus } from '../../support/an-agent-status.ts';
 

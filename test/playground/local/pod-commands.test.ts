@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { blockToTry, namesOf, pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import { agentCommand, etcdCommand, type PodTemplate } from '../../../src/playground/local/pod-commands.ts';
-import { LOW_MEMORY_ENVIRONMENT } from '../../../src/runtime/frugal-process.ts';
+import { LOW_MEMORY_ENVIRONMENT } from '../../../src/runtime/low-memory-settings.ts';
 
 const BLOCK = blockToTry(0, 0);
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { runDoctorChecks } from '../../../src/plugin/diagnose/diagnosis.ts';
+import { runDoctorChecks } from '../../../src/plugin/diagnose/doctor-checks.ts';
 import { explain } from '../../../src/plugin/diagnose/explanation.ts';
 import { explanationText } from '../../../src/plugin/output/explanation-text.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';

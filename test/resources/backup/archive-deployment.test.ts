@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
-import { BACKUP_CONFIG_VARIABLE, parseBackupJobConfig } from '../../../src/resources/backup/backup-order.ts';
-import { aResolvedBackup } from './a-backup-blueprint.ts';
+import {
+  BACKUP_CONFIG_VARIABLE,
+  parseBackupJobConfig,
+} from '../../../src/resources/backup/backup-job-config.ts';
+import { aResolvedBackup } from './resolved-backup-fixture.ts';
 
 type Pod = {
   readonly metadata: { readonly labels: Readonly<Record<string, string>> };

@@ -5,7 +5,7 @@ import type { ResourceRequirements } from '../../../src/api/types/kubernetes.ts'
 import type { PodTemplateSpec } from '../../../src/api/types/pod-template-spec.ts';
 import { type JobPod, podOf } from '../../../src/resources/backup/job-pod.ts';
 import { RESTORE_RESOURCES } from '../../../src/resources/container-resources.ts';
-import { someSettings } from '../a-blueprint.ts';
+import { someSettings } from '../resolved-spec-fixture.ts';
 
 const podSchema = v.object({
   spec: v.looseObject({

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AzureStore } from '../../../src/api/types/backup-store.ts';
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import { chooseBackup } from '../../../src/operator/restore/restore-source-of.ts';
+import { chooseBackup } from '../../../src/operator/restore/choose-backup.ts';
 import { archiveDeployment } from '../../../src/resources/backup/archive-deployment.ts';
-import type { ResolvedBackup } from '../../../src/resources/backup/backup-blueprint.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
-import { parseBackupJobConfig } from '../../../src/resources/backup/backup-order.ts';
+import { parseBackupJobConfig } from '../../../src/resources/backup/backup-job-config.ts';
 import { checkJob } from '../../../src/resources/backup/check-job.ts';
-import { drillCronJob, drillNameOf } from '../../../src/resources/backup/drill-job.ts';
 import { validateJobPodTemplate } from '../../../src/resources/backup/job-pod-settings.ts';
 import { oneOffBackupSpec } from '../../../src/resources/backup/one-off-backup.ts';
+import type { ResolvedBackup } from '../../../src/resources/backup/resolved-backup.ts';
+import { drillCronJob, drillNameOf } from '../../../src/resources/backup/restore-test-job.ts';
 import { runNameOf } from '../../../src/resources/backup/run-name.ts';
 import { selectorLabelsOf } from '../../../src/resources/labels.ts';
-import { aResolvedBackup } from './a-backup-blueprint.ts';
+import { aResolvedBackup } from './resolved-backup-fixture.ts';
 
 type Template = {
   metadata: { labels: Record<string, string>; annotations?: Record<string, string> };

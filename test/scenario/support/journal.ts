@@ -1,5 +1,5 @@
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
-import type { AgentLine } from '../../../src/playground/local/agent-line.ts';
+import type { AgentLine } from '../../../src/playground/local/agent-log-line.ts';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 
 export type SaidLine = { readonly ordinal: number; readonly atMs: number; readonly line: AgentLine };

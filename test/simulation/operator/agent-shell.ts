@@ -1,5 +1,5 @@
 /** Connects the shipped agents to the operator and to restore Jobs. */
-import { StatusPublisher } from '../../../src/agent/http/status-board.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import type { AgentPorts } from '../agent-process.ts';
 import type { Agent } from '../agent-state.ts';

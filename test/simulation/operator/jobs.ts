@@ -1,11 +1,11 @@
 /** The Job controller, the garbage collector, and the Jobs of restores and backups with their object store. */
-import { dataPathForRecovery } from '../../../src/agent/decide/restore/held-data.ts';
+import { dataPathForRecovery } from '../../../src/agent/decide/restore/recovery-fence.ts';
 import { startRevisionOf } from '../../../src/model/revision-bump.ts';
 import {
   parseRestoreJobConfig,
   RESTORE_CONFIG_VARIABLE,
   type RestoreJobConfig,
-} from '../../../src/resources/restore/restore-order.ts';
+} from '../../../src/resources/restore/restore-job-config.ts';
 import { indexAt } from '../etcd-state.ts';
 import { createRestoredData } from '../foreign-cluster.ts';
 import { revisionAt } from './agent-shell.ts';

@@ -1,4 +1,4 @@
-/** Checks the invariants of restores (docs/SPEC.md) at every step, from facts that the operator cannot see. */
+/** Checks the invariants of restores (docs/contributing/agent-spec.md) at every step, from facts that the operator cannot see. */
 import type { EtcdId } from '../../../src/model/member.ts';
 import { indexAt } from '../etcd-state.ts';
 import type { Volume } from '../kube-state.ts';

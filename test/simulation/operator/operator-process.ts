@@ -1,10 +1,10 @@
 /** Runs the shipped operator, and starts a new process without any memory whenever it dies. */
 import { setMaxListeners } from 'node:events';
-import { runControllers } from '../../../src/operator/operate.ts';
 import { createOperatorMetrics } from '../../../src/operator/operator-metrics.ts';
+import { runControllers } from '../../../src/operator/run-controllers.ts';
 import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
-import type { HttpClientResult, HttpClient } from '../../../src/runtime/http-client.ts';
-import { someSettings } from '../../resources/a-blueprint.ts';
+import type { HttpClient, HttpClientResult } from '../../../src/runtime/http-client.ts';
+import { someSettings } from '../../resources/resolved-spec-fixture.ts';
 import { addressOf } from './member-objects.ts';
 import { type Connection, objectApiOf } from './object-api.ts';
 import type { Json } from './object-store.ts';

@@ -1,5 +1,5 @@
 /** The state of one run: the agents' simulated world, the API server, and what only the judge knows. */
-import type { StatusPublisher } from '../../../src/agent/http/status-board.ts';
+import type { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import { parseRestoreRecord, type RestoreRecord } from '../../../src/model/restore-record.ts';
 import type { Agent } from '../agent-state.ts';

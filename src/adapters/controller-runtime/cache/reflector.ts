@@ -3,8 +3,8 @@ import type { Clock } from '../../../runtime/clock.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
 import type { ObjectReader } from '../../kube/object-api.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
-import { type ReflectorNotification, type ReflectorTiming, listAndWatch } from './follow-scope.ts';
-import { type Change, type CachedObject, keyOf, ObjectStore } from './object-store.ts';
+import { listAndWatch, type ReflectorNotification, type ReflectorTiming } from './list-watch.ts';
+import { type CachedObject, type Change, keyOf, ObjectStore } from './object-store.ts';
 
 type ReflectorOptions<T> = {
   readonly reader: ObjectReader;
@@ -84,12 +84,7 @@ type Partition<T> = {
 };
 
 function createPartition<T>(options: ReflectorOptions<T>, namespace: string | undefined): Partition<T> {
-  const {
-    clock,
-    timing = DEFAULT_TIMING,
-    onNotification: onNotification = () => {},
-    labelSelector,
-  } = options;
+  const { clock, timing = DEFAULT_TIMING, onNotification = () => {}, labelSelector } = options;
   const store = new ObjectStore(options.transform);
   const synced = Promise.withResolvers<void>();
   let isSynced = false;

@@ -1,5 +1,5 @@
 import { pause } from '../../../runtime/abort.ts';
-import { type BackoffRule, backoffDelayMs } from '../../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { RecordClient } from '../../kube/object-api.ts';
 import { failureText } from '../../kube/outcome.ts';

@@ -1,4 +1,4 @@
-import { type BackoffRule, backoffDelayMs } from '../../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 
 /** The result of processing a key. */

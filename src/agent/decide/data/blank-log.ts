@@ -7,8 +7,8 @@
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
-import { wait } from '../because.ts';
-import { isSeedOf, markerOf, recordOf, isMarkedAsFormed } from '../startup/ownership.ts';
+import { wait } from '../no-action.ts';
+import { isMarkedAsFormed, isSeedOf, markerOf, recordOf } from '../startup/ownership.ts';
 
 /** Returns the decision for own data with a blank WAL, or undefined if etcd may start. */
 export function decideBlankLog(

@@ -5,7 +5,7 @@
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { memberNameOf } from '../../../model/naming.ts';
-import { wait } from '../because.ts';
+import { wait } from '../no-action.ts';
 
 /** The DNS name of a StatefulSet's Pod: POD.SERVICE.NAMESPACE.svc, and optionally the cluster domain. */
 const POD_URL = /^https?:\/\/(?<pod>[^.]+-\d+)\.[^.]+\.(?<namespace>[^.]+)\.svc[.:]/;

@@ -11,10 +11,10 @@ import type { Marker } from '../../../model/marker.ts';
 import { isStarted } from '../../../model/member.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
-import { wait } from '../because.ts';
 import { findQuorum } from '../membership/quorum.ts';
+import { wait } from '../no-action.ts';
 import { markerOf } from '../startup/ownership.ts';
-import { isLogMarkedClean } from './log-note.ts';
+import { isLogMarkedClean } from './clean-log-marker.ts';
 
 /**
  * A 3.6 leader keeps its raft log in memory since its start, and sends all of it to a new member unless it has made an

@@ -8,8 +8,8 @@ import type { Marker } from '../../../model/marker.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
-import { stayOut, wait } from '../because.ts';
 import { findQuorum } from '../membership/quorum.ts';
+import { stayOut, wait } from '../no-action.ts';
 import { markerOf } from '../startup/ownership.ts';
 
 /** Returns the decision for own data whose member was removed, or undefined if there is no evidence of a removal. */

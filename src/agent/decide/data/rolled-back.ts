@@ -3,10 +3,10 @@
  * acknowledged, so together with a lagging member it could elect a leader that lacks them. The data counts as lost and
  * is never started.
  */
-import { appliedBy, rolledBackFrom } from '../../../model/applied-note.ts';
+import { appliedBy, rolledBackFrom } from '../../../model/applied-index-record.ts';
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
-import { wait } from '../because.ts';
+import { wait } from '../no-action.ts';
 
 /** Returns the decision for rolled-back data, or undefined if there is no evidence of a rollback. */
 export function decideRolledBack(view: MemberView): Decision | undefined {

@@ -13,8 +13,8 @@ import type { Intent, Self } from '../../../model/member-view.ts';
 import type { Volume, Wal } from '../../../model/volume.ts';
 import { isMarkedAsRemoved } from '../data/removed-data.ts';
 import { findQuorum } from '../membership/quorum.ts';
-import { decideDeparture, chooseNextLeader } from './departure.ts';
 import { type LeaveCause, type LeaveVerdict, type LeaveView, retryLeave } from './leave-verdict.ts';
+import { chooseNextLeader, decideDeparture } from './scale-down.ts';
 
 /**
  * How long the hook waits for an etcd that shows no sign of running, in ms. A terminating Pod does not restart its

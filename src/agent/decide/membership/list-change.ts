@@ -13,8 +13,8 @@ import { type MemberView, waitedMs } from '../../../model/member-view.ts';
 import { isListedAs, memberNameOf } from '../../../model/naming.ts';
 import type { Sibling } from '../../../model/sibling.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
-import { wait } from '../because.ts';
-import { TIMEOUTS_MS } from '../patience.ts';
+import { wait } from '../no-action.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 import type { Quorum } from './quorum.ts';
 
 /**

@@ -3,7 +3,7 @@ import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { peerUrlOf } from '../../../model/naming.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
-import { wait } from '../because.ts';
+import { wait } from '../no-action.ts';
 import { findQuorum } from './quorum.ts';
 
 /**

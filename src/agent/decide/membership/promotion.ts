@@ -3,10 +3,10 @@ import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
 import { isOwnPodStaying, type MemberView, waitedMs } from '../../../model/member-view.ts';
 import { isListedAs, memberNameOf, ordinalOfMember, ordinalOfPeerUrl } from '../../../model/naming.ts';
-import { stayOut, wait } from '../because.ts';
 import { isMarkedAsRemoved, markRemoval } from '../data/removed-data.ts';
-import { TIMEOUTS_MS, PROMOTION_LAG_MAX } from '../patience.ts';
+import { stayOut, wait } from '../no-action.ts';
 import { markerOf, recordOf } from '../startup/ownership.ts';
+import { PROMOTION_LAG_MAX, TIMEOUTS_MS } from '../timeouts.ts';
 import { findQuorum, type Quorum } from './quorum.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { Decision } from '../../../model/decision.ts';
 import type { LeaderReport, VotersReport } from '../../../model/voters-report.ts';
-import { wait } from '../because.ts';
+import { wait } from '../no-action.ts';
 
 /** A linearizable member list, with a leader that accepts membership changes. */
 export type Quorum = Extract<VotersReport, { kind: 'linearizable' }> & { readonly leader: LeaderReport };

@@ -1,4 +1,4 @@
-import type { DiskLatency } from '../../../model/disk-pace.ts';
+import type { DiskLatency } from '../../../model/disk-latency.ts';
 import { type Member, votersOf } from '../../../model/member.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import { ordinalOfMember } from '../../../model/naming.ts';

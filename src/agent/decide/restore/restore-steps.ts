@@ -3,7 +3,7 @@ import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
 import { markerOf, versionedRecordOf } from '../startup/ownership.ts';
-import { isFencedForRecovery } from './held-data.ts';
+import { isFencedForRecovery } from './recovery-fence.ts';
 
 /**
  * Stops an etcd that runs on fenced or replaced data. The operator deletes the Pod instead, unless that would delete

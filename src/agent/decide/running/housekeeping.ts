@@ -4,13 +4,13 @@ import { isStarted, learnersOf } from '../../../model/member.ts';
 import { type Intent, isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
 import { ordinalListed } from '../../../model/naming.ts';
 import type { PeerContact } from '../../../model/voters-report.ts';
-import { wait } from '../because.ts';
-import { compareHashes, resolveCorruptAlarm } from '../data/differing-data.ts';
+import { compareHashes, resolveCorruptAlarm } from '../data/inconsistent-data.ts';
 import { findQuorum, type Quorum } from '../membership/quorum.ts';
 import { removeMember } from '../membership/remove-member.ts';
-import { TIMEOUTS_MS } from '../patience.ts';
-import { decideSpaceAlarm, disarmSpaceAlarm } from '../space/space.ts';
+import { wait } from '../no-action.ts';
+import { decideSpaceAlarm, disarmSpaceAlarm } from '../space/nospace-alarm.ts';
 import { recordOf } from '../startup/ownership.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 import { moveLeaderToHealthierNode } from './late-heartbeats.ts';
 import { moveLeaderToFasterDisk } from './slow-disk.ts';
 

@@ -4,10 +4,10 @@
  */
 import type { Decision } from '../../../model/decision.ts';
 import { isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
-import { decideLeadershipTransfer } from '../membership/hand-over.ts';
 import type { Quorum } from '../membership/quorum.ts';
 import { isDiskSlow, servingVoters } from '../membership/serving-voters.ts';
-import { TIMEOUTS_MS } from '../patience.ts';
+import { decideLeadershipTransfer } from '../membership/transfer-leadership.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /** The threshold of late heartbeats per follower, out of the 100 that each should receive in 10 s. */
 const LATE_PER_FOLLOWER_MIN = 10;

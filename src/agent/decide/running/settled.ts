@@ -2,7 +2,7 @@ import type { Decision } from '../../../model/decision.ts';
 import type { EtcdStatus } from '../../../model/local-etcd.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { describeLowSpace } from '../space/space.ts';
+import { describeLowSpace } from '../space/nospace-alarm.ts';
 import { describeLateHeartbeats } from './late-heartbeats.ts';
 import { describeSlowDisk } from './slow-disk.ts';
 

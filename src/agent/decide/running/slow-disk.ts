@@ -5,9 +5,9 @@
  */
 import type { Decision } from '../../../model/decision.ts';
 import { isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
-import { decideLeadershipTransfer } from '../membership/hand-over.ts';
 import type { Quorum } from '../membership/quorum.ts';
 import { isDiskSlow, SLOW_DISK_MS, servingVoters } from '../membership/serving-voters.ts';
+import { decideLeadershipTransfer } from '../membership/transfer-leadership.ts';
 
 /** How many times faster the other disk must be. */
 const SPEEDUP_MIN = 2;

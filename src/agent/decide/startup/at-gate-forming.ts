@@ -3,11 +3,11 @@ import { type FormingRecord, tokenOf, type UnformedRecord } from '../../../model
 import type { Marker } from '../../../model/marker.ts';
 import { type MemberView, waitedMs } from '../../../model/member-view.ts';
 import { memberNameOf } from '../../../model/naming.ts';
-import { wait } from '../because.ts';
-import { TIMEOUTS_MS } from '../patience.ts';
-import { waitForRestoreSpace } from '../restore/room-to-restore.ts';
+import { wait } from '../no-action.ts';
+import { waitForRestoreSpace } from '../restore/restore-space.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 import { isSeedOf, versionedRecordOf } from './ownership.ts';
-import { isLeftOut, waitForVolumes } from './unheard-volumes.ts';
+import { isLeftOut, waitForVolumes } from './unconfirmed-volumes.ts';
 
 /** Returns the decision for an empty volume if the record shows that the cluster was never formed. */
 export function decideUnformed(

@@ -5,9 +5,9 @@
 import type { Decision } from '../../../model/decision.ts';
 import type { MemberView } from '../../../model/member-view.ts';
 import type { Wal } from '../../../model/volume.ts';
-import { wait } from '../because.ts';
-import { extractFatalError, indicatesDamagedData, indicatesEtcdTooOld } from '../data/last-words.ts';
-import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../patience.ts';
+import { extractFatalError, indicatesDamagedData, indicatesEtcdTooOld } from '../data/termination-message.ts';
+import { wait } from '../no-action.ts';
+import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../timeouts.ts';
 
 /** Returns the decision after failed starts, or undefined if etcd should be started again. */
 export function decideFailedStarts(

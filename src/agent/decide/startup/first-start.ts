@@ -3,10 +3,10 @@ import { type FormedRecord, tokenOf } from '../../../model/formation-record.ts';
 import { type MemberView, waitedMs } from '../../../model/member-view.ts';
 import { memberNameOf, ordinalOfPeerUrl } from '../../../model/naming.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
-import { wait } from '../because.ts';
-import { waitForListChange, maySiblingRegister } from '../membership/list-change.ts';
+import { maySiblingRegister, waitForListChange } from '../membership/list-change.ts';
 import type { Quorum } from '../membership/quorum.ts';
-import { TIMEOUTS_MS } from '../patience.ts';
+import { wait } from '../no-action.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /**
  * Starts etcd as the registered learner `self` when no listed peer would block the start. Each peer URL must resolve,

@@ -1,4 +1,3 @@
-import type { RollbackRecord } from '../../../model/data-return.ts';
 import {
   type FormationRecord,
   type FormingRecord,
@@ -7,6 +6,7 @@ import {
 } from '../../../model/formation-record.ts';
 import type { Marker } from '../../../model/marker.ts';
 import type { MemberView } from '../../../model/member-view.ts';
+import type { RollbackRecord } from '../../../model/rollback-record.ts';
 import type { Wal } from '../../../model/volume.ts';
 
 /**

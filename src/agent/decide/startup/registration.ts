@@ -12,11 +12,11 @@ import {
   peerUrlOf,
 } from '../../../model/naming.ts';
 import type { ContactedMember } from '../../../model/voters-report.ts';
-import { wait } from '../because.ts';
+import { chooseVoterForChange } from '../membership/choose-voter.ts';
 import { waitForFirstStarts } from '../membership/list-change.ts';
 import type { Quorum } from '../membership/quorum.ts';
-import { chooseVoterForChange } from '../membership/voter-to-ask.ts';
-import { TIMEOUTS_MS } from '../patience.ts';
+import { wait } from '../no-action.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /** Registers this member as a learner when that cannot block other members or conflict with their changes. */
 export function decideRegistration(view: MemberView, record: FormedRecord, quorum: Quorum): Decision {

@@ -1,8 +1,8 @@
 import type { Decision } from '../../../model/decision.ts';
 import type { LocalEtcd } from '../../../model/local-etcd.ts';
 import type { MemberView } from '../../../model/member-view.ts';
-import { wait } from '../because.ts';
-import { TIMEOUTS_MS } from '../patience.ts';
+import { wait } from '../no-action.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 import { markerOf } from './ownership.ts';
 
 /** Returns the decision while etcd is starting. The agent always waits; only the reason differs. */

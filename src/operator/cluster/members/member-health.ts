@@ -1,6 +1,6 @@
 /** Determines which members vote, lead and serve, from agent reports and kubelet readiness probes. */
 import type { AgentStatus } from '../../../model/agent-status.ts';
-import { isRestoreRollbackReason, isNoQuorumReason } from '../../../resources/diagnosis/attention.ts';
+import { isNoQuorumReason, isRestoreRollbackReason } from '../../../resources/diagnosis/reason-categories.ts';
 import type { AgentReport, ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { FIRST_ANSWER_MS_MAX } from '../observe/agent-watch.ts';
 import { clusterIdOf, generationOf } from './formation.ts';

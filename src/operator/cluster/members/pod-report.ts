@@ -1,4 +1,4 @@
-import { needsManualIntervention } from '../../../resources/diagnosis/attention.ts';
+import { needsManualIntervention } from '../../../resources/diagnosis/reason-categories.ts';
 import { withRemedy } from '../../../resources/diagnosis/remedies.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { freshStatus, reportsServing } from './member-health.ts';

@@ -2,7 +2,7 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { quorumOf } from '../../../model/member.ts';
-import { isNoQuorumReason } from '../../../resources/diagnosis/attention.ts';
+import { isNoQuorumReason } from '../../../resources/diagnosis/reason-categories.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { generationOf } from './formation.ts';
 import { freshStatus, isAgentUnresponsive, waitsWithoutData } from './member-health.ts';

@@ -1,6 +1,6 @@
 /** The surviving members of a cluster that has lost quorum. */
 
-import { rolledBackFrom } from '../../../model/applied-note.ts';
+import { rolledBackFrom } from '../../../model/applied-index-record.ts';
 import type { LogEnd } from '../../../model/last-entry.ts';
 import type { Survivor } from '../../../model/survivor.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';

@@ -3,9 +3,9 @@
 import { parseAgentStatus } from '../../../model/agent-status.ts';
 import type { AgentReport } from '../../../resources/read/observed-cluster.ts';
 import { pause } from '../../../runtime/abort.ts';
-import { type BackoffRule, backoffDelayMs } from '../../../runtime/back-off.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { HttpClientResult, HttpClient } from '../../../runtime/http-client.ts';
+import type { HttpClient, HttpClientResult } from '../../../runtime/http-client.ts';
 import { urlHostOf } from '../../../runtime/ip-address.ts';
 import { parseJson } from '../../../runtime/parse-json.ts';
 

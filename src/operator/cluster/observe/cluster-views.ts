@@ -1,18 +1,18 @@
 /** The views: in-memory caches of the API server's objects, reduced to the fields that the operator uses. */
 
-import type { ReflectorNotification } from '../../../adapters/controller-runtime/cache/follow-scope.ts';
+import type { ReflectorNotification } from '../../../adapters/controller-runtime/cache/list-watch.ts';
 import { type Change, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../../adapters/controller-runtime/cache/reflector.ts';
 import type { ObjectReader } from '../../../adapters/kube/object-api.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../../api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { APPLIED_KINDS, CLAIM } from '../../../resources/kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../../../resources/labels.ts';
 import type { TypedCluster } from '../../../resources/read/observed-cluster.ts';
 import { readCluster } from '../../../resources/read/read-cluster.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { type VersionMark, versionMarkOf } from '../../objects/live-mark.ts';
-import { type CachedPart, toCachedPart } from './keep-parts.ts';
+import { type VersionMark, versionMarkOf } from '../../objects/version-mark.ts';
+import { type CachedPart, toCachedPart } from './cached-parts.ts';
 
 /** A cached child object: its cluster, a version marker that shows changes, and the cached part of its content. */
 type Child = VersionMark & {

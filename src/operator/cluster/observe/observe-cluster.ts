@@ -12,11 +12,11 @@ import type {
   ObservedStatefulSet,
 } from '../../../resources/read/observed-cluster.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import { isOwnedByOtherCluster } from '../../objects/is-ours.ts';
-import type { VersionMark } from '../../objects/live-mark.ts';
+import { isOwnedByOtherCluster } from '../../objects/ownership.ts';
+import type { VersionMark } from '../../objects/version-mark.ts';
 import type { AgentWatch } from './agent-watch.ts';
+import type { CachedPart } from './cached-parts.ts';
 import { type ClusterViews, splitKey } from './cluster-views.ts';
-import type { CachedPart } from './keep-parts.ts';
 import type { KnownSchedules } from './known-schedules.ts';
 import type { OwnWrites } from './own-writes.ts';
 import type { Warnings } from './warnings.ts';

@@ -4,7 +4,7 @@ import type { ObjectReader } from '../../../adapters/kube/object-api.ts';
 import type { PodProblem } from '../../../resources/read/observed-cluster.ts';
 import { readEvent } from '../../../resources/read/read-event.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { StuckObject } from './suspects.ts';
+import type { StuckObject } from './stuck-objects.ts';
 
 /** Events are polled at an interval of half the time that the object has been stuck, within these limits. */
 const POLL_MS_MIN = 2_000;

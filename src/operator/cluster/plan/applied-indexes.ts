@@ -1,7 +1,7 @@
 /**
  * Decides when to record the voters' applied indexes. Agents use this record to detect a volume that was rolled back.
  */
-import { type AppliedIndexRecord, appliedBy } from '../../../model/applied-note.ts';
+import { type AppliedIndexRecord, appliedBy } from '../../../model/applied-index-record.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';

@@ -6,8 +6,8 @@
 import type { UnformedRecord } from '../../../model/formation-record.ts';
 import { podNameOf } from '../../../model/naming.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { ordinalsOf } from '../members/health-gaps.ts';
 import { freshStatus } from '../members/member-health.ts';
-import { ordinalsOf } from '../members/wholeness.ts';
 
 type NewVolumesPlan =
   | { readonly kind: 'none' }

@@ -6,8 +6,8 @@ import type { BlockedRecord, FormationRecord, UnformedRecord } from '../../../mo
 import { type EtcdId, etcdIdOfHex } from '../../../model/member.ts';
 import { podNameOf } from '../../../model/naming.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { ordinalsOf } from '../members/health-gaps.ts';
 import { freshStatus } from '../members/member-health.ts';
-import { ordinalsOf } from '../members/wholeness.ts';
 
 export type OldDataPlan =
   /** Formation is not blocked by old data. */

@@ -1,15 +1,15 @@
 import type { Reason } from '../../../model/reason.ts';
-import { isDataMismatchReason } from '../../../resources/diagnosis/attention.ts';
+import { isDataMismatchReason } from '../../../resources/diagnosis/reason-categories.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import { formatHealthGaps, type HealthGap, healthGapsOf, serviceOf } from '../members/health-gaps.ts';
 import { freshStatus, isMember, lastStatus, leaderIdOf } from '../members/member-health.ts';
 import { isListedVoter } from '../members/membership.ts';
-import { type HealthGap, healthGapsOf, formatHealthGaps, serviceOf } from '../members/wholeness.ts';
 import {
+  FAULT_TOLERANT_VOTERS_MIN,
+  findEarlyReplacement,
   isTooSmallToRoll,
   nextEarlyReplacementMs,
-  findEarlyReplacement,
-  FAULT_TOLERANT_VOTERS_MIN,
-} from './out-of-turn.ts';
+} from './early-replacement.ts';
 
 /** The Pod to replace next so that it gets the current template. */
 export type RolloutPlan =

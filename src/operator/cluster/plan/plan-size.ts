@@ -4,10 +4,10 @@ import type { Problem } from '../../../model/problem.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../members/formation.ts';
 import { hasQuorum } from '../members/has-quorum.ts';
+import { formatHealthGaps, healthGapAt, ordinalsOf } from '../members/health-gaps.ts';
 import { freshStatus, isHealthyVoter } from '../members/member-health.ts';
 import { type ListedMember, mayVote, membershipOf } from '../members/membership.ts';
-import { healthGapAt, formatHealthGaps, ordinalsOf } from '../members/wholeness.ts';
-import { isTooSmallToRoll } from './out-of-turn.ts';
+import { isTooSmallToRoll } from './early-replacement.ts';
 
 /** The replica count for the StatefulSet, and the reason if it differs from the spec. */
 export type SizePlan = {

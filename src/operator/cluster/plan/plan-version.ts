@@ -9,10 +9,10 @@ import type { Problem } from '../../../model/problem.ts';
 import { versionStep } from '../../../model/version-step.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../members/formation.ts';
+import { formatHealthGaps, type HealthGap, healthGapsOf } from '../members/health-gaps.ts';
 import { lastStatus } from '../members/member-health.ts';
 import { membershipOf } from '../members/membership.ts';
-import { type HealthGap, healthGapsOf, formatHealthGaps } from '../members/wholeness.ts';
-import { findOldWalEntries } from './old-logs.ts';
+import { findOldWalEntries } from './old-wal-entries.ts';
 import { desiredSizeOf } from './plan-size.ts';
 
 /** The etcd version for the Pod template, and the reason if it differs from the spec. */

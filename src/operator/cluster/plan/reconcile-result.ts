@@ -1,6 +1,6 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
-import type { AuthOutcome } from '../../auth/auth-keeper.ts';
+import type { AuthOutcome } from '../../auth/auth-reconciler.ts';
 import type { Expiry } from '../../tls/expiry.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import type { TlsPlan } from './plan-tls.ts';

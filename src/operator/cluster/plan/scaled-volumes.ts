@@ -6,8 +6,8 @@
 
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../members/formation.ts';
+import { healthGapsOf, ordinalsOf } from '../members/health-gaps.ts';
 import { membershipOf } from '../members/membership.ts';
-import { healthGapsOf, ordinalsOf } from '../members/wholeness.ts';
 import { desiredSizeOf } from './plan-size.ts';
 
 /**

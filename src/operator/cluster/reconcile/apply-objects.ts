@@ -1,13 +1,13 @@
 import type { ObjectReader } from '../../../adapters/kube/object-api.ts';
-import { ETCD_CLUSTER } from '../../../api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import type { AppliedObject } from '../../../resources/applied-object.ts';
 import { clusterObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
 import { appliedKindOf, CRON_JOB } from '../../../resources/kinds.ts';
 import { defragCronJob } from '../../../resources/maintenance/defrag-cron-job.ts';
-import { isDefragScheduled } from '../../../resources/maintenance/defrag-wish.ts';
+import { isDefragScheduled } from '../../../resources/maintenance/defrag-settings.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
-import { isManagedForCluster, ownerUidOf } from '../../objects/is-ours.ts';
+import { isManagedForCluster, ownerUidOf } from '../../objects/ownership.ts';
 import { volumesToDelete } from '../plan/scaled-volumes.ts';
 import { nameTaken } from './name-taken.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';

@@ -1,5 +1,5 @@
 import { RESTORE_ANNOTATION } from '../../../api/annotations.ts';
-import { ETCD_RESTORE } from '../../../api/own-kinds.ts';
+import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
 import { isFrozenForRestore, restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { blockedBy, CONTINUE, failed } from './step.ts';

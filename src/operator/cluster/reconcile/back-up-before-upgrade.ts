@@ -1,4 +1,4 @@
-import { ensureSafetyBackup } from '../../backup/make-last-backup.ts';
+import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import { formationOf } from '../members/formation.ts';
 import type { ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE } from './step.ts';

@@ -3,7 +3,7 @@
  * members had. An EtcdRestore performs the recovery.
  */
 import { RESTORE_FINALIZER } from '../../../api/annotations.ts';
-import { ETCD_RESTORE } from '../../../api/own-kinds.ts';
+import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../../api/types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../../api/types/etcd-restore.ts';
 import { ownerReferenceOf } from '../../../resources/object-metadata.ts';

@@ -1,7 +1,7 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem.ts';
-import type { CertificateOutcome } from '../../tls/certificate-keeper.ts';
-import type { ReconciledCertificates } from '../../tls/certificate-request.ts';
+import type { ReconciledCertificates } from '../../tls/certificate-options.ts';
+import type { CertificateOutcome } from '../../tls/certificate-reconciler.ts';
 import { nameTaken } from './name-taken.ts';
 
 /** The names for a RoleBinding that lets the operator manage Secrets in a namespace. */

@@ -1,7 +1,7 @@
 import { claimTemplateOf } from '../../../resources/claim-template.ts';
 import { CLAIM, STATEFUL_SET } from '../../../resources/kinds.ts';
 import type { ObservedClaim } from '../../../resources/read/observed-cluster.ts';
-import { toCachedPart } from '../observe/keep-parts.ts';
+import { toCachedPart } from '../observe/cached-parts.ts';
 import { planStorageCorrection } from '../plan/storage-correction.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
 import { CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './step.ts';

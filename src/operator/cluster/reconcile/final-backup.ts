@@ -4,18 +4,22 @@
 
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
 import { failureText } from '../../../adapters/kube/outcome.ts';
-import { ETCD_BACKUP } from '../../../api/own-kinds.ts';
+import { ETCD_BACKUP } from '../../../api/custom-resource-kinds.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CLAIM } from '../../../resources/kinds.ts';
 import { readBackup } from '../../../resources/read/read-backup.ts';
-import type { SafetyBackupStatus } from '../../backup/judge-last-backup.ts';
-import { safetyBackupStatusOf, SAFETY_BACKUP_MS_MAX, operationIdOf } from '../../backup/judge-last-backup.ts';
-import type { SafetyBackupDeps } from '../../backup/make-last-backup.ts';
-import { ensureSafetyBackup } from '../../backup/make-last-backup.ts';
+import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
+import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
+import type { SafetyBackupStatus } from '../../backup/safety-backup-status.ts';
+import {
+  operationIdOf,
+  SAFETY_BACKUP_MS_MAX,
+  safetyBackupStatusOf,
+} from '../../backup/safety-backup-status.ts';
 import { sentenceOf } from '../../backup/workload-problems.ts';
 import { formationOf } from '../members/formation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { isEphemeral } from '../plan/out-of-turn.ts';
+import { isEphemeral } from '../plan/early-replacement.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
 import type { Step } from './step.ts';
 import { CONTINUE, unlessChanged } from './step.ts';

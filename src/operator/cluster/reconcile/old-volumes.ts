@@ -7,7 +7,7 @@ import { ORDINAL_MAX } from '../../../model/naming.ts';
 import { CLAIM } from '../../../resources/kinds.ts';
 import { selectorLabelsOf } from '../../../resources/labels.ts';
 import { claimNameOf } from '../../../resources/names.ts';
-import { toCachedPart } from '../observe/keep-parts.ts';
+import { toCachedPart } from '../observe/cached-parts.ts';
 import type { ReconcileContext } from './reconcile-step.ts';
 import { failed, type ReconcileStepResult } from './step.ts';
 

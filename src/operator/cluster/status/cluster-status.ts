@@ -5,7 +5,7 @@
 import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
 import { formatEtcdVersion } from '../../../model/etcd-version.ts';
 import { serviceHostOf } from '../../../model/naming.ts';
-import { isAgentWarningReason } from '../../../resources/diagnosis/attention.ts';
+import { isAgentWarningReason } from '../../../resources/diagnosis/reason-categories.ts';
 import { objectNamesOf } from '../../../resources/names.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';

@@ -4,8 +4,8 @@ import type { AgentStatus } from '../../../model/agent-status.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import {
   freshStatus,
-  isMember,
   isAgentUnresponsive,
+  isMember,
   lastStatus,
   leaderIdOf,
   raftNumber,

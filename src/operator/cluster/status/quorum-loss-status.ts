@@ -8,7 +8,7 @@ import { generationOf } from '../members/formation.ts';
 import { freshStatus, whyUnhealthy } from '../members/member-health.ts';
 import { mayVote, membershipOf } from '../members/membership.ts';
 import { survivorsOf } from '../members/survivors.ts';
-import { isEphemeral } from '../plan/out-of-turn.ts';
+import { isEphemeral } from '../plan/early-replacement.ts';
 import { desiredSizeOf } from '../plan/plan-size.ts';
 
 /** Describes a cluster that is known to have lost quorum. */

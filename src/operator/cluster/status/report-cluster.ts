@@ -3,7 +3,7 @@
 import type { EventRecorder } from '../../../adapters/controller-runtime/events/event-recorder.ts';
 import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
 import { failureText } from '../../../adapters/kube/outcome.ts';
-import { ETCD_CLUSTER } from '../../../api/own-kinds.ts';
+import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import type { AuthChange } from '../../../model/etcd-auth.ts';
 import { selectorTextOf } from '../../../resources/labels.ts';
 import { PORTS } from '../../../resources/ports.ts';
@@ -12,7 +12,7 @@ import type { Expiry } from '../../tls/expiry.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/own-writes.ts';
 import type { Announce, Reconciled } from '../plan/reconcile-result.ts';
-import { type ClusterStats, computeClusterStats, isHibernatedOrDeleting } from './cluster-figures.ts';
+import { type ClusterStats, computeClusterStats, isHibernatedOrDeleting } from './cluster-stats.ts';
 import { clusterStatus } from './cluster-status.ts';
 import { findingsOf } from './conditions/findings.ts';
 import { authEvents } from './events/auth-events.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { aLiveObject, aPage, aStatus } from '../../../support/scripted-api-server.ts';
-import { startReflector } from './followed-server.ts';
+import { startReflector } from './reflector-fixture.ts';
 
 const bookmark = (resourceVersion: number) => ({ metadata: { resourceVersion: String(resourceVersion) } });
 

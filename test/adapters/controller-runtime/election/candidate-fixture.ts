@@ -1,12 +1,12 @@
 import type { TestContext } from 'node:test';
 import {
-  type ElectionOutcome,
   type ElectionNotification,
+  type ElectionOutcome,
   runLeaseElection,
   type Term,
 } from '../../../../src/adapters/controller-runtime/election/lease-election.ts';
-import type { ManualTime } from './a-manual-time.ts';
 import type { FakeRecords } from './fake-records.ts';
+import type { ManualTime } from './manual-time.ts';
 
 export const NAME = 'quorate-operator';
 

@@ -1,6 +1,6 @@
 import { describe } from 'node:test';
 import { fakeRecords } from './fake-records.ts';
-import { itMeetsRecordContract } from './record-keeper-contract.ts';
+import { itMeetsRecordContract } from './record-client-contract.ts';
 
 describe('the fake records', () => {
   itMeetsRecordContract(async () => ({ records: fakeRecords(), namespace: 'ns' }));

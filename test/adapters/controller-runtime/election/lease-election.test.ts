@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { readLease } from '../../../../src/adapters/controller-runtime/election/lease-record.ts';
-import { aManualTime, type ManualTime } from './a-manual-time.ts';
 import { aCandidate, NAME } from './candidate-fixture.ts';
 import { type FakeMode, type FakeRecords, fakeRecords } from './fake-records.ts';
+import { aManualTime, type ManualTime } from './manual-time.ts';
 
 function recordOf(leases: FakeRecords) {
   const lease = leases.get(NAME);

@@ -1,4 +1,4 @@
-import { FAILED_STARTS_MAX } from '../../../../src/agent/decide/patience.ts';
+import { FAILED_STARTS_MAX } from '../../../../src/agent/decide/timeouts.ts';
 import type { LogTail } from '../../../../src/model/log-tail.ts';
 import type { MemberView, Self } from '../../../../src/model/member-view.ts';
 import type { ContactedMember, PeerContact, VotersReport } from '../../../../src/model/voters-report.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { needsCleanLogMark } from '../../../../src/agent/decide/data/log-note.ts';
+import { needsCleanLogMark } from '../../../../src/agent/decide/data/clean-log-marker.ts';
 import { needsLogScan } from '../../../../src/agent/decide/data/old-log.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/observation-plan.ts';
 import type { LogTail } from '../../../../src/model/log-tail.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import {

@@ -5,9 +5,9 @@ import {
   LEAVE_UNSEEN_MAX_MS,
   leaveBudgetMs,
 } from '../../../../src/agent/decide/leave/decide-leave.ts';
-import { LEAVE_TURN_MAX_MS } from '../../../../src/agent/decide/leave/departure.ts';
 import type { LeaveVerdict, LeaveView } from '../../../../src/agent/decide/leave/leave-verdict.ts';
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { LEAVE_TURN_MAX_MS } from '../../../../src/agent/decide/leave/scale-down.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { EtcdId } from '../../../../src/model/member.ts';
 import type { Volume } from '../../../../src/model/volume.ts';

@@ -1,10 +1,10 @@
 import { LEAVE_UNSEEN_MAX_MS } from '../../../../src/agent/decide/leave/decide-leave.ts';
-import { LEAVE_TURN_MAX_MS } from '../../../../src/agent/decide/leave/departure.ts';
 import type {
   LeaveReason,
   LeaveVerdict,
   LeaveView,
 } from '../../../../src/agent/decide/leave/leave-verdict.ts';
+import { LEAVE_TURN_MAX_MS } from '../../../../src/agent/decide/leave/scale-down.ts';
 import { type Known, unknown } from '../../../../src/model/known.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { Intent } from '../../../../src/model/member-view.ts';

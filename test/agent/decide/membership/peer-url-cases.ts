@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { EtcdStatus } from '../../../../src/model/local-etcd.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';

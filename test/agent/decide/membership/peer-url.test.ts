@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { decideLeave } from '../../../../src/agent/decide/leave/decide-leave.ts';
-import { planObservation } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/observation-plan.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
 import { aLeaveView, ledBy } from '../../../support/a-leave-view.ts';
 import {

@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS, PROMOTION_LAG_MAX } from '../../../../src/agent/decide/patience.ts';
+import { PROMOTION_LAG_MAX, TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';

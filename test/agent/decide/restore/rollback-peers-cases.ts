@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { known } from '../../../../src/model/known.ts';
 import {
   aHistory,
@@ -20,7 +20,7 @@ import {
   LISTED,
   NOT_LISTED,
   RESTORE_MARKER,
-} from './return-cases.ts';
+} from './restore-rollback-cases.ts';
 
 /** The agent of ordinal 0 does not respond, and its Pod is running. */
 const FROZEN = [aSibling(0), ...AT_THE_GATE.slice(1)];

@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { clientUrlOf } from '../../../../src/model/naming.ts';
 import { aSelf, NAMES, NOW_MS } from '../../../support/a-member-view.ts';
 import type { DecisionCase } from '../decision-case.ts';

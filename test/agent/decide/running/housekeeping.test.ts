@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { membershipKeyOf } from '../../../../src/agent/decide/data/differing-data.ts';
+import { membershipKeyOf } from '../../../../src/agent/decide/data/inconsistent-data.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { shouldKeepComparing } from '../../../../src/agent/decide/running/housekeeping.ts';
 import { known } from '../../../../src/model/known.ts';

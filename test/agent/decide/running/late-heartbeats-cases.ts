@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import { aHistory, memberId, NOW_MS, running } from '../../../support/a-member-view.ts';
 import type { DecisionCase } from '../decision-case.ts';

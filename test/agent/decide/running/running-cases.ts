@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS, QUARANTINE_KEEP } from '../../../../src/agent/decide/patience.ts';
+import { QUARANTINE_KEEP, TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { EtcdStatus, LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';

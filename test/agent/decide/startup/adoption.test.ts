@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/wants.ts';
+import { planObservation } from '../../../../src/agent/decide/observation-plan.ts';
 import { unknown } from '../../../../src/model/known.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Volume } from '../../../../src/model/volume.ts';

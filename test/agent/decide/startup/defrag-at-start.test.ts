@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { emptyHistory, updateHistory } from '../../../../src/agent/decide/remember.ts';
+import { emptyHistory, updateHistory } from '../../../../src/agent/decide/history.ts';
 import type { Decision } from '../../../../src/model/decision.ts';
 import type { History, MemberView } from '../../../../src/model/member-view.ts';
 import { aMember, anIntent, aQuorum, dataVolume, memberId, NOW_MS } from '../../../support/a-member-view.ts';

@@ -1,5 +1,5 @@
-import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
-import type { ContainerTermination } from '../../../../src/model/container-end.ts';
+import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
+import type { ContainerTermination } from '../../../../src/model/container-termination.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Volume } from '../../../../src/model/volume.ts';

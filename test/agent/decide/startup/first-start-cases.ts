@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import type { Sibling } from '../../../../src/model/sibling.ts';
 import type { ContactedMember, PeerContact } from '../../../../src/model/voters-report.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { tokenOf } from '../../../../src/model/formation-record.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
 import {

@@ -1,4 +1,4 @@
-import { TIMEOUTS_MS } from '../../../../src/agent/decide/patience.ts';
+import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { FormationRecord } from '../../../../src/model/formation-record.ts';
 import { known, unknown } from '../../../../src/model/known.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { emptyHistory, updateHistory } from '../../../../src/agent/decide/remember.ts';
+import { emptyHistory, updateHistory } from '../../../../src/agent/decide/history.ts';
 import type { Decision } from '../../../../src/model/decision.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
 import {

@@ -5,7 +5,7 @@ import { OwnWrites } from '../../../../src/operator/cluster/observe/own-writes.t
 import { CONFIG_MAP } from '../../../../src/resources/kinds.ts';
 import { ownerReferenceOf } from '../../../../src/resources/object-metadata.ts';
 import { aManualClock } from '../../../support/a-clock.ts';
-import { aClusterObjectSet, viewsOf, type ClusterObjectSet } from '../../any-world.ts';
+import { aClusterObjectSet, type ClusterObjectSet, viewsOf } from '../../cluster-objects-fixture.ts';
 
 /** Returns how the formation record is observed if its owner has this UID. */
 function recordOf(ownerUid: string | undefined): unknown {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { AppliedIndexRecord } from '../../../../src/model/applied-note.ts';
+import type { AppliedIndexRecord } from '../../../../src/model/applied-index-record.ts';
 import {
   APPLIED_INDEX_INTERVAL_MS_MIN,
   planAppliedIndexes,

@@ -8,7 +8,7 @@ import {
   version,
 } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { anyFormedCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 
 /** A cluster whose size, version and template all differ from the spec. */
 const edited = anObservedCluster(5).wanting({ size: 3, version: '3.6.17' }).set({ updateRevision: 'r2' });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import fc from '../../../support/fast-check.ts';
-import { ScaleUpgradeSimulation, type Edit } from './a-small-world.ts';
+import { type Edit, ScaleUpgradeSimulation } from './scale-upgrade-simulation.ts';
 
 const IMAGES = ['3.5.35', '3.6.15', '3.6.16', '3.7.3'];
 const TICKS_MAX = 80;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { TemplateEditSimulation, DEFECTS, type Defect } from './a-corrected-world.ts';
+import { DEFECTS, type Defect, TemplateEditSimulation } from './template-edit-simulation.ts';
 
 /** Far more than any rollout of three members takes. */
 const TICKS = 30;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { healthGapsOf } from '../../../../src/operator/cluster/members/health-gaps.ts';
 import { isHealthyVoter } from '../../../../src/operator/cluster/members/member-health.ts';
-import { healthGapsOf } from '../../../../src/operator/cluster/members/wholeness.ts';
 import {
   isRollingOut,
   planRollout,
@@ -9,7 +9,7 @@ import {
 } from '../../../../src/operator/cluster/plan/plan-rollout.ts';
 import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { anyFormedCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 import { CASES, edited, leaderless } from './plan-rollout-cases.ts';
 
 describe('a rollout', () => {

@@ -4,7 +4,7 @@ import { isHealthyVoter } from '../../../../src/operator/cluster/members/member-
 import { planSize } from '../../../../src/operator/cluster/plan/plan-size.ts';
 import fc from '../../../support/fast-check.ts';
 import { assertFacts } from '../message-facts.ts';
-import { anyFormedCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 import { CASES } from './plan-size-cases.ts';
 
 describe('the replica count', () => {

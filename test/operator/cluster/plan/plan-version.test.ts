@@ -12,7 +12,7 @@ import {
   version,
 } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { anyFormedCluster } from './a-troubled-cluster.ts';
+import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 
 type Case = readonly [behavior: string, observed: AnObservedCluster, expected: string];
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { StorageSpec } from '../../../../src/api/types/storage-spec.ts';
 import { planStorageCorrection } from '../../../../src/operator/cluster/plan/storage-correction.ts';
 import { claimTemplateOf } from '../../../../src/resources/claim-template.ts';
-import { aResolvedSpec } from '../../../resources/a-blueprint.ts';
+import { aResolvedSpec } from '../../../resources/resolved-spec-fixture.ts';
 import { blocked, unformed } from '../../../support/a-member-view.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { KubeObject, LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { Outcome } from '../../../../src/adapters/kube/outcome.ts';
 import { AppliedObjects } from '../../../../src/operator/objects/applied-objects.ts';
-import { versionMarkOf } from '../../../../src/operator/objects/live-mark.ts';
+import { versionMarkOf } from '../../../../src/operator/objects/version-mark.ts';
 import type { AppliedObject } from '../../../../src/resources/applied-object.ts';
 
 const KEY = 'ns/demo';

@@ -9,7 +9,7 @@ import {
 } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
 import { assertFacts } from '../message-facts.ts';
-import { anyFormedCluster } from '../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../plan/arbitrary-formed-cluster.ts';
 import { CASES, healthy, twoVolumesLost } from './cluster-status-cases.ts';
 
 describe('the phase of a cluster', () => {

@@ -4,12 +4,12 @@ import type { EtcdClusterStatus, MemberStatus } from '../../../../src/api/types/
 import {
   COUNTERS_WRITE_MS_MIN,
   MEMBERS_WRITE_MS_MIN,
-  statusChange,
   MESSAGES_WRITE_MS_MIN,
+  statusChange,
 } from '../../../../src/operator/cluster/status/status-change.ts';
 import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
-import { anyFormedCluster } from '../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../plan/arbitrary-formed-cluster.ts';
 
 const fresh = anObservedCluster().status;
 const written: EtcdClusterStatus = { ...fresh, lastUpdateTime: '2026-01-02T03:04:05Z' };

@@ -1,5 +1,8 @@
 import { asExternalReason } from '../../../../api/condition-reasons.ts';
-import { needsManualIntervention, isDataMismatchReason } from '../../../../resources/diagnosis/attention.ts';
+import {
+  isDataMismatchReason,
+  needsManualIntervention,
+} from '../../../../resources/diagnosis/reason-categories.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../../members/formation.ts';
 import {

@@ -6,7 +6,7 @@ import type { Problem } from '../../../../model/problem.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { formationOf } from '../../members/formation.ts';
-import { isAnyMemberServing, freshStatus, mayServe, waitsWithoutData } from '../../members/member-health.ts';
+import { freshStatus, isAnyMemberServing, mayServe, waitsWithoutData } from '../../members/member-health.ts';
 import { mayHaveVoted, membershipOf } from '../../members/membership.ts';
 import { planOldData } from '../../plan/old-data.ts';
 import { desiredSizeOf } from '../../plan/plan-size.ts';

@@ -17,7 +17,7 @@ import { failureOf, lossOfData } from './failure.ts';
 import { featuresOf, knownBugsOf } from './known-bugs.ts';
 import { progressingCondition } from './progressing.ts';
 import { quorumLostCondition } from './quorum-loss.ts';
-import { whyWritesAreRejected } from './refused-writes.ts';
+import { whyWritesAreRejected } from './rejected-writes.ts';
 import { tlsVerdict } from './tls-condition.ts';
 
 /** Returns one finding for each condition, in any state of the cluster and its spec. */

@@ -5,10 +5,10 @@ import type {
 } from '../../../../api/types/cluster-status.ts';
 import type { Condition } from '../../../../api/types/kubernetes.ts';
 import {
+  isAgentWarningReason,
   isDestructiveReason,
   needsManualIntervention,
-  isAgentWarningReason,
-} from '../../../../resources/diagnosis/attention.ts';
+} from '../../../../resources/diagnosis/reason-categories.ts';
 import { EVENT_REASONS, type EventReason } from './event-reasons.ts';
 
 /** An Event to record about the cluster. */

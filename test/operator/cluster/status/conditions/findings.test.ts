@@ -8,7 +8,7 @@ import {
   NOW_MS,
 } from '../../../../support/an-observed-cluster.ts';
 import fc from '../../../../support/fast-check.ts';
-import { anyFormedCluster } from '../../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../../plan/arbitrary-formed-cluster.ts';
 import { TABLE } from './findings-cases.ts';
 
 const healthy = anObservedCluster(3);

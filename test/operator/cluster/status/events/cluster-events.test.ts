@@ -15,7 +15,7 @@ import {
 } from '../../../../support/an-observed-cluster.ts';
 import fc from '../../../../support/fast-check.ts';
 import { assertFacts } from '../../message-facts.ts';
-import { anyFormedCluster } from '../../plan/a-troubled-cluster.ts';
+import { anyFormedCluster } from '../../plan/arbitrary-formed-cluster.ts';
 
 const healthy = anObservedCluster(3);
 const leaderless = {

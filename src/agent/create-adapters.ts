@@ -1,0 +1,169 @@
+/** Creates all of the agent's connections to external systems. This is the only module that names the adapters. */
+
+import { readFile } from 'node:fs/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
+import { type NameServer, parseResolvConf } from '../adapters/dns/resolv-conf.ts';
+import { resolveUrlHost } from '../adapters/dns/resolve-url-host.ts';
+import type { Resolver } from '../adapters/dns/resolver.ts';
+import { type BootStatusApi, createBootStatusApi } from '../adapters/etcd/boot-status.ts';
+import { createEtcd3Clients, type DialUrlResolver } from '../adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MaintenanceApi } from '../adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MemberApi } from '../adapters/etcd/etcd3-member-api.ts';
+import type { MaintenanceApi, MemberApi } from '../adapters/etcd/member-api.ts';
+import { createPeerHttp, type PeerHttp } from '../adapters/etcd/peer-http.ts';
+import { createEtcdPerformanceApi, type EtcdPerformanceApi } from '../adapters/etcd/performance-api.ts';
+import { createFileVolumeStore } from '../adapters/volume/file-volume-store.ts';
+import type { VolumeStore } from '../adapters/volume/volume-store.ts';
+import { clientUrlOf, hostOf, peerUrlOf } from '../model/naming.ts';
+import type { Clock } from '../runtime/clock.ts';
+import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
+import { urlHostOf } from '../runtime/ip-address.ts';
+import { trackOutboundSockets } from '../runtime/outbound-sockets.ts';
+import { fetchRestored } from './act/fetch-restored.ts';
+import type { PerformDeps } from './act/perform.ts';
+import { stopEtcd } from './act/stop-etcd.ts';
+import type { AgentMetrics } from './agent-metrics.ts';
+import type { AgentConfig } from './config.ts';
+import { checkRestoreSpace } from './decide/restore/restore-space.ts';
+import type { ClusterApi } from './kubernetes/cluster-api.ts';
+import { createHttpClusterApi } from './kubernetes/http-cluster-api.ts';
+import { type AddressBook, createAddressBook, type KnownName } from './observe/address-book.ts';
+import { type AgentHttp, createAgentHttp } from './observe/agent-http.ts';
+import type { MemberCertificates } from './tls/member-certificates.ts';
+
+/** Each connection needs a handshake, which uses more CPU than all the requests of one observation. */
+const API_CONNECTIONS_MAX = 2;
+
+export type AgentAdapters = {
+  readonly agents: AgentHttp;
+  readonly api: ClusterApi;
+  readonly resolver: Resolver;
+  readonly addresses: AddressBook;
+  readonly members: MemberApi;
+  readonly maintenance: MaintenanceApi;
+  readonly peers: PeerHttp;
+  readonly boot: BootStatusApi;
+  readonly etcdPace: EtcdPerformanceApi;
+  readonly volume: VolumeStore;
+  readonly fetchRestored: PerformDeps['fetchRestored'];
+  readonly stopEtcd: PerformDeps['stopEtcd'];
+  readonly close: () => Promise<void>;
+};
+
+/** Creates the adapters of one agent. Their sockets close when `signal` aborts. */
+export async function createAgentAdapters(
+  config: AgentConfig,
+  clock: Clock,
+  metrics: AgentMetrics,
+  certificates: MemberCertificates,
+  signal: AbortSignal,
+): Promise<AgentAdapters> {
+  const sockets = trackOutboundSockets();
+  const servers: readonly NameServer[] =
+    config.dnsServers ?? parseResolvConf(await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
+  const [ownAddress] = config.podAddresses;
+  const resolver = dnsPacketResolver({ servers, ownAddress, nowMs: () => clock.nowMs() });
+  const own = { host: hostOf(config.names, config.ordinal), address: ownAddress };
+  const addresses = createAddressBook(resolver, own, signal);
+  const peerHttp = createHttpClient({
+    lookup: addresses.lookup,
+    identity: () => certificates.materialOf('peer'),
+  });
+  const http = createHttpClient({
+    lookup: addresses.lookup,
+    identity: () => certificates.materialOf('agent'),
+  });
+  const apiHttp = createHttpClient({ connectionsMax: API_CONNECTIONS_MAX });
+  const ownUrl = clientUrlOf(config.names, config.ordinal);
+  const clients = createEtcd3Clients(
+    createUrlResolver(resolver, own, ownUrl),
+    () => certificates.etcdClientMaterial,
+  );
+  const peers = createPeerHttp(peerHttp);
+  const metricsUrl = `http://${urlHostOf(ownAddress)}:${config.metricsPort}`;
+  const volume = createFileVolumeStore(config.volume, clock, config.volumeBytes);
+  return {
+    agents: createAgentHttp(http),
+    api: openApi(config, clock, withCallCounter(apiHttp, metrics)),
+    resolver,
+    addresses,
+    members: withReadLatency(createEtcd3MemberApi(clients), ownUrl, clock, metrics),
+    maintenance: createEtcd3MaintenanceApi(clients),
+    peers,
+    boot: createBootStatusApi(peerHttp, peers, metricsUrl, peerUrlOf(config.names, config.ordinal)),
+    etcdPace: createEtcdPerformanceApi(peerHttp, metricsUrl),
+    volume,
+    fetchRestored: (source, fetchSignal) =>
+      fetchRestored(
+        source,
+        {
+          volume: config.volume,
+          identity: certificates.materialOf('agent'),
+          checkFreeSpace: async (bytes) => checkRestoreSpace(await volume.measure(), bytes, config),
+        },
+        fetchSignal,
+      ),
+    stopEtcd: () => stopEtcd(config.gate),
+    close: async () => {
+      sockets.end();
+      // Let gRPC notice the closed sockets first. A client that is closed while connecting lingers for a second.
+      await nextTurn();
+      clients.close();
+      await Promise.all([http.close(), peerHttp.close(), apiHttp.close()]);
+    },
+  };
+}
+
+/** Returns a function that resolves a member's URL with quorate's resolver. The local etcd needs no lookup (F58). */
+function createUrlResolver(resolver: Resolver, own: KnownName, ownUrl: string): DialUrlResolver {
+  return async (clientUrl, signal) =>
+    clientUrl === ownUrl
+      ? clientUrl.replace(own.host, urlHostOf(own.address))
+      : resolveUrlHost(resolver, clientUrl, signal);
+}
+
+function openApi(config: AgentConfig, clock: Clock, http: HttpClient): ClusterApi {
+  const { apiTokenFile, apiCaFile } = config;
+  return createHttpClusterApi({
+    http,
+    clock,
+    apiUrl: config.apiUrl,
+    readAccess: async () => ({
+      ...(apiTokenFile === undefined ? {} : { token: (await readFile(apiTokenFile, 'utf8')).trim() }),
+      ...(apiCaFile === undefined ? {} : { ca: await readFile(apiCaFile, 'utf8') }),
+    }),
+    namespace: config.names.namespace,
+    statefulSet: config.names.cluster,
+    recordConfigMap: config.recordConfigMap,
+  });
+}
+
+function withCallCounter(http: HttpClient, metrics: AgentMetrics): HttpClient {
+  return {
+    ...http,
+    send: async (request, signal) => {
+      const answer = await http.send(request, signal);
+      metrics.apiCalls.inc({ method: request.method ?? 'GET', answered: String(answer.kind === 'answered') });
+      return answer;
+    },
+  };
+}
+
+/**
+ * Measures read latency. Every observation of a settled member lists the members linearizably through the local etcd,
+ * which is the same kind of read that clients make.
+ */
+function withReadLatency(members: MemberApi, ownUrl: string, clock: Clock, metrics: AgentMetrics): MemberApi {
+  return {
+    ...members,
+    listMembers: async (clientUrl, linearizable, signal) => {
+      const startedMs = clock.nowMs();
+      const answer = await members.listMembers(clientUrl, linearizable, signal);
+      if (linearizable && clientUrl === ownUrl && !signal.aborted) {
+        metrics.recordRequest('read', answer.kind === 'answered' ? clock.nowMs() - startedMs : undefined);
+      }
+      return answer;
+    },
+  };
+}

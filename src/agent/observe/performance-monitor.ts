@@ -1,0 +1,76 @@
+import type { EtcdPerformanceApi, EtcdPerformanceCounters } from '../../adapters/etcd/performance-api.ts';
+import type { MemberView } from '../../model/member-view.ts';
+import type { Clock } from '../../runtime/clock.ts';
+
+type PerformanceMonitorDeps = { readonly etcdPace: EtcdPerformanceApi; readonly clock: Clock };
+
+type Sample = { readonly syncMs: number | undefined; readonly lateHeartbeats: number };
+
+/** The length of one sample. A measurement needs two consecutive samples, so that a single spike does not count. */
+const SAMPLE_MS = 10_000;
+/** With fewer syncs, the average is not meaningful and a slow disk does no harm. */
+const SYNCS_MIN = 5;
+
+/** Measures etcd's performance from its WAL fsync latency and its late heartbeats. */
+export class EtcdPerformanceMonitor {
+  readonly #deps: PerformanceMonitorDeps;
+  #before: (EtcdPerformanceCounters & { readonly readAtMs: number }) | undefined;
+  #samples: readonly Sample[] = [];
+
+  constructor(deps: PerformanceMonitorDeps) {
+    this.#deps = deps;
+  }
+
+  async observe(
+    { etcd }: MemberView,
+    signal: AbortSignal,
+  ): Promise<Pick<MemberView, 'diskPace' | 'lateHeartbeats'>> {
+    const { etcdPace, clock } = this.#deps;
+    // On an unhealthy node, etcd misses responses. That is when the measurement matters, so keep the earlier readings.
+    if (etcd.kind === 'unresponsive') {
+      return {};
+    }
+    // A learner does not affect leader election, and measuring must not delay its join.
+    if (etcd.kind !== 'running' || etcd.status.isLearner) {
+      this.#before = undefined;
+      this.#samples = [];
+      return {};
+    }
+    const nowMs = clock.nowMs();
+    if (this.#before === undefined || nowMs - this.#before.readAtMs >= SAMPLE_MS) {
+      const pace = await etcdPace.read(signal);
+      if (pace === undefined) {
+        return {};
+      }
+      const sample = sampleBetween(this.#before, pace);
+      this.#samples = sample === undefined ? [] : [...this.#samples.slice(-1), sample];
+      this.#before = { ...pace, readAtMs: nowMs };
+    }
+    return this.#samples.length < 2 ? {} : summaryOf(this.#samples);
+  }
+}
+
+function summaryOf(samples: readonly Sample[]): Pick<MemberView, 'diskPace' | 'lateHeartbeats'> {
+  const syncMs = samples.flatMap((sample) => sample.syncMs ?? []);
+  return {
+    lateHeartbeats: Math.min(...samples.map((sample) => sample.lateHeartbeats)),
+    ...(syncMs.length === samples.length
+      ? { diskPace: { quickerMs: Math.min(...syncMs), slowerMs: Math.max(...syncMs) } }
+      : {}),
+  };
+}
+
+/** Returns the sample between two readings, or undefined for the first reading and after an etcd restart. */
+function sampleBetween(
+  before: EtcdPerformanceCounters | undefined,
+  after: EtcdPerformanceCounters,
+): Sample | undefined {
+  if (before === undefined || after.syncs < before.syncs) {
+    return undefined;
+  }
+  const syncs = after.syncs - before.syncs;
+  return {
+    syncMs: syncs < SYNCS_MIN ? undefined : ((after.syncSeconds - before.syncSeconds) / syncs) * 1_000,
+    lateHeartbeats: after.lateHeartbeats - before.lateHeartbeats,
+  };
+}

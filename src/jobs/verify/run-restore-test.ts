@@ -1,0 +1,87 @@
+/**
+ * The entry point of a restore test Job, which restores the latest state of a schedule and reports the result in the
+ * EtcdBackup status.
+ */
+
+import { transitionTime } from '../../api/transition-time.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { Condition } from '../../api/types/kubernetes.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
+import {
+  BACKUP_CONFIG_VARIABLE,
+  parseBackupJobConfig,
+  STATUS_OWNERS,
+} from '../../resources/backup/backup-job-config.ts';
+import { schedulePickOf, WORK_PATH } from '../../resources/restore/restore-job-config.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import { problemOf } from '../lifecycle/job-errors.ts';
+import type { Environment } from '../lifecycle/job-status.ts';
+import { openJobStatus } from '../lifecycle/job-status.ts';
+import { openJobStore } from '../lifecycle/open-job-store.ts';
+import { readBackupStatus } from '../lifecycle/read-backup-status.ts';
+import { backupFolderOf } from '../lifecycle/report-catalog.ts';
+import { findEtcdContainerBinaries } from '../restore/etcd-binaries.ts';
+import { verifyBackup } from './verify-backup.ts';
+
+/** Runs the Job. On failure, reports the error in the status and then rejects. */
+export async function runRestoreTest(
+  environment: Environment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
+  await using status = openJobStatus(environment, logger);
+  const before = await readBackupStatus(status.api, config.backup, signal);
+  const report = (
+    conditionStatus: Condition['status'],
+    problem: Problem,
+    lastVerifiedTime: string | undefined,
+  ): Promise<void> => {
+    const verified = { type: 'Verified', status: conditionStatus };
+    const lastTransitionTime = transitionTime(before.conditions, verified, timestampOf(Date.now()));
+    const conditions = [
+      { ...verified, ...problem, observedGeneration: config.backup.generation, lastTransitionTime },
+    ];
+    // Server-side apply removes a field that its owner omits, so a failure report repeats the time of the last success.
+    const fields = { conditions, ...(lastVerifiedTime === undefined ? {} : { lastVerifiedTime }) };
+    return status.writerOf(config.backup, STATUS_OWNERS.drill).writeResult(fields, signal);
+  };
+  try {
+    const message = await testRestore(config, before, signal);
+    logger.info(message);
+    await report('True', { reason: 'Restored', message }, timestampOf(Date.now()));
+  } catch (error) {
+    if (errorCode(error) === 'BACKUP_MISSING' && before.lastSuccessfulTime === undefined) {
+      await report(
+        'Unknown',
+        { reason: 'BackupAwaited', message: 'The schedule has not stored a backup yet.' },
+        undefined,
+      );
+      return;
+    }
+    await report('False', problemOf(error), before.lastVerifiedTime).catch(() => undefined);
+    throw error;
+  }
+}
+
+async function testRestore(
+  config: BackupJobConfig,
+  status: EtcdBackupStatus,
+  signal: AbortSignal,
+): Promise<string> {
+  await using opened = await openJobStore(config);
+  const programs = await findEtcdContainerBinaries(signal);
+  const pick = {
+    ...schedulePickOf(backupFolderOf(config), config.backup.name, status),
+    clusterUid: config.cluster.uid,
+  };
+  const deps = { ...opened, programs, clock: systemClock };
+  const { manifest, revision } = await verifyBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
+  const replayed = revision - BigInt(manifest.etcd.revision);
+  const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
+  return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That etcd served revision ${revision}.`;
+}

@@ -1,0 +1,116 @@
+/**
+ * Starts a safety backup (before an upgrade or restore) or a final backup (before deletion) if a store is known, and
+ * returns its status.
+ */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ObjectReader, RecordClient } from '../../adapters/kube/object-api.ts';
+import { type Failure, failureText, type Outcome } from '../../adapters/kube/outcome.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
+import type { CachedBackup } from '../../resources/read/read-backup.ts';
+import { readBackup } from '../../resources/read/read-backup.ts';
+import { type SafetyBackupStatus, safetyBackupStatusOf } from './safety-backup-status.ts';
+
+export type SafetyBackupDeps = {
+  readonly reader: Pick<ObjectReader, 'read' | 'list'>;
+  readonly records: Pick<RecordClient, 'create'>;
+};
+
+type SafetyBackupRequest = {
+  readonly namespace: string;
+  readonly cluster: string;
+  /**
+   * The ID of the operation that waits for the backup, such as `end-1a2b3c4d`. It is part of the backup's name, so it
+   * must be the same in every call.
+   */
+  readonly operationId: string;
+  /**
+   * The EtcdBackup whose store is used. If undefined, the store of one of the cluster's schedules is used, if there is
+   * any.
+   */
+  readonly templateName: string | undefined;
+  readonly nowMs: number;
+};
+
+/** Enough to find a schedule, although each retained run also has an EtcdBackup. */
+const BACKUPS_MAX = 500;
+
+/** Creates the backup if it does not exist, and returns its status. Returns undefined if no store is known. */
+export async function ensureSafetyBackup(
+  { reader, records }: SafetyBackupDeps,
+  { namespace, cluster, operationId, templateName, nowMs }: SafetyBackupRequest,
+  signal: AbortSignal,
+): Promise<SafetyBackupStatus | undefined> {
+  const name = safetyBackupName(cluster, operationId);
+  const found = await reader.read(ETCD_BACKUP, { namespace, name }, signal);
+  if (found.kind === 'done') {
+    const createdAtMs = Date.parse(found.value.metadata.creationTimestamp ?? '');
+    return safetyBackupStatusOf(readBackup(found.value).status, createdAtMs, nowMs);
+  }
+  if (found.kind !== 'not-found') {
+    return statusAfterFailure(found);
+  }
+  const template = await findTemplate(reader, { namespace, cluster, templateName }, signal);
+  if (template === undefined || 'kind' in template) {
+    return template;
+  }
+  const { apiVersion, kind } = ETCD_BACKUP;
+  const object = {
+    apiVersion,
+    kind,
+    metadata: { name, namespace },
+    spec: oneOffBackupSpec(template, cluster),
+  };
+  const created = await records.create(ETCD_BACKUP, object, signal);
+  return created.kind === 'done' || created.kind === 'conflict'
+    ? { kind: 'under-way' }
+    : statusAfterFailure(created);
+}
+
+/** Abandons the backup if the API server rejected the request, for example because the namespace is being deleted. */
+function statusAfterFailure(failure: Failure): SafetyBackupStatus {
+  return failure.kind === 'refused'
+    ? { kind: 'given-up', why: `failed to create an EtcdBackup: ${failureText(failure)}` }
+    : { kind: 'under-way' };
+}
+
+async function findTemplate(
+  reader: SafetyBackupDeps['reader'],
+  { namespace, cluster, templateName }: Pick<SafetyBackupRequest, 'namespace' | 'cluster' | 'templateName'>,
+  signal: AbortSignal,
+): Promise<CachedBackup | SafetyBackupStatus | undefined> {
+  if (templateName !== undefined) {
+    const found = await reader.read(ETCD_BACKUP, { namespace, name: templateName }, signal);
+    return found.kind === 'not-found'
+      ? {
+          kind: 'given-up',
+          why: `EtcdBackup ${templateName}, which specifies the store, does not exist in this namespace`,
+        }
+      : templateIn(found);
+  }
+  const page = await reader.list(ETCD_BACKUP, { namespace, limit: BACKUPS_MAX }, signal);
+  if (page.kind !== 'done') {
+    return statusAfterFailure(page);
+  }
+  return page.value.items
+    .map((object) => readBackup(object))
+    .find(
+      ({ spec, invalid }) =>
+        invalid === undefined &&
+        spec.schedule !== undefined &&
+        spec.suspend !== true &&
+        spec.clusterName === cluster,
+    );
+}
+
+function templateIn(found: Outcome<LiveObject>): CachedBackup | SafetyBackupStatus {
+  if (found.kind !== 'done') {
+    return statusAfterFailure(found);
+  }
+  const backup = readBackup(found.value);
+  const { invalid, name } = backup;
+  return invalid === undefined
+    ? backup
+    : { kind: 'given-up', why: `EtcdBackup ${name} cannot be used: ${invalid}` };
+}

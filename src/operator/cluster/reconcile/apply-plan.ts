@@ -1,0 +1,114 @@
+/** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
+
+import type { ObjectReader, ObjectWriter, RecordClient } from '../../../adapters/kube/object-api.ts';
+import { resolveSpec } from '../../../resources/resolve-spec.ts';
+import type { ResourceSettings } from '../../../resources/resource-settings.ts';
+import { specForVersion } from '../../../resources/spec-for-version.ts';
+import type { AppliedObjects } from '../../objects/applied-objects.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { OwnWrites } from '../observe/own-writes.ts';
+import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import { bytesWhileGrowing } from '../plan/volume-growth.ts';
+import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-objects.ts';
+import { applyOldDataDecision } from './apply-old-data-decision.ts';
+import { awaitRestore, freezeForRestore } from './await-restore.ts';
+import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
+import { beginRecovery } from './begin-recovery.ts';
+import { confirmNewVolumes } from './confirm-new-volumes.ts';
+import { correctStorage } from './correct-storage.ts';
+import { createMemberPvcs } from './create-pvcs.ts';
+import { deleteVolumes } from './delete-volumes.ts';
+import { ensureClusterFinalizer } from './ensure-finalizer.ts';
+import { ensureRecord } from './ensure-record.ts';
+import { growVolumes } from './grow-volumes.ts';
+import { protectPvcsFromPruning } from './protect-pvcs.ts';
+import { type ClusterAuthOutcome, type ReconcileAuthDeps, reconcileClusterAuth } from './reconcile-auth.ts';
+import {
+  type ClusterTlsOutcome,
+  type ReconcileCertificatesDeps,
+  reconcileClusterCertificates,
+} from './reconcile-certificates.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
+import { recordAppliedIndexes } from './record-applied-indexes.ts';
+import { replaceLostVolumes } from './replace-lost-volumes.ts';
+import { rollOut } from './rollout.ts';
+import { blockedBy, type ReconcileStepResult, runSteps } from './step.ts';
+
+export type ApplyClusterPlanDeps = {
+  readonly settings: ResourceSettings;
+  readonly reader: Pick<ObjectReader, 'read' | 'list'>;
+  readonly writer: ObjectWriter;
+  readonly records: RecordClient;
+  readonly applied: AppliedObjects;
+  readonly own: OwnWrites;
+  readonly announce: ReconcileContext['announce'];
+  readonly encryption: ReconcileCertificatesDeps;
+  readonly auth: ReconcileAuthDeps;
+};
+
+export type ClusterPlanOutcome = {
+  /** Undefined if the reconcile stopped before this step. */
+  readonly tls?: ClusterTlsOutcome;
+  readonly auth?: ClusterAuthOutcome;
+  /** The step at which the reconcile stopped. `end` is its result. */
+  readonly step: string;
+  readonly end: ReconcileStepResult;
+};
+
+/**
+ * The order ensures that every object finds its dependencies, and that agents find a formation record. Volume expansion
+ * and the defragmentation schedule come last, because they may fail permanently.
+ */
+const STEPS: readonly ReconcileStep[] = [
+  ensureClusterFinalizer,
+  ensureRecord,
+  awaitRestore,
+  beginRecovery,
+  applyOldDataDecision,
+  freezeForRestore,
+  correctStorage,
+  createMemberPvcs,
+  backUpBeforeUpgrade,
+  applyObjects,
+  removeSurplus,
+  rollOut,
+  deleteVolumes,
+  protectPvcsFromPruning,
+  replaceLostVolumes,
+  growVolumes,
+  confirmNewVolumes,
+  applyDefragSchedule,
+];
+
+/** Runs the steps. Each step does what is possible now, and the next reconcile does the rest. */
+export async function applyClusterPlan(
+  deps: ApplyClusterPlanDeps,
+  observed: ClusterObservation,
+  plan: ClusterPlan,
+  signal: AbortSignal,
+): Promise<ClusterPlanOutcome> {
+  const { name, namespace, uid, cluster } = observed;
+  const { version } = plan.version;
+  const tls = await reconcileClusterCertificates(deps.encryption, observed, version, signal);
+  if (tls.resolved === undefined) {
+    // Pods without certificates could not join the cluster, so nothing is created. Existing Pods keep running.
+    const { problem } = tls.result;
+    const end: ReconcileStepResult =
+      problem === undefined
+        ? { kind: 'failed', why: 'the certificates are not available' }
+        : blockedBy(problem);
+    return { tls, step: 'certificates', end };
+  }
+  const spec = specForVersion(cluster.spec, version, observed.statefulSet?.templateImage);
+  const source = { name, namespace, uid, spec, volumeBytes: bytesWhileGrowing(observed) };
+  const resolved = resolveSpec(source, deps.settings, tls.resolved);
+  if ('reason' in resolved) {
+    return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } }; // prose-check: allow
+  }
+  const context: ReconcileContext = { ...deps, observed, plan, resolved };
+  const result = await runSteps(STEPS, context, signal);
+  // These two run regardless of the result of the steps, because etcd may be serving anyway.
+  const recorded = await runSteps([recordAppliedIndexes], context, signal);
+  const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
+  return { tls, auth, ...(result.end.kind === 'continue' ? recorded : result) };
+}

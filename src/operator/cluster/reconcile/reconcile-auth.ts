@@ -1,0 +1,137 @@
+/** Reconciles etcd authentication with the spec: selects the members to connect to, and reports the result. */
+
+import type { AuthChange } from '../../../model/etcd-auth.ts';
+import type { EtcdVersion } from '../../../model/etcd-version.ts';
+import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
+import { objectMetadata } from '../../../resources/object-metadata.ts';
+import { PORTS } from '../../../resources/ports.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { urlHostOf } from '../../../runtime/ip-address.ts';
+import type {
+  AuthMember,
+  AuthOutcome,
+  AuthReconcileRequest,
+  AuthReconciler,
+} from '../../auth/auth-reconciler.ts';
+import { clusterIdOf } from '../members/formation.ts';
+import { isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../plan/auth-intent.ts';
+import type { AuthResult } from '../plan/reconcile-result.ts';
+import { certificateProblem } from './certificate-problem.ts';
+import { isSettled, type ReconcileCertificatesDeps } from './reconcile-certificates.ts';
+
+export type ReconcileAuthDeps = {
+  readonly reconciler: AuthReconciler;
+  readonly encryption: Pick<ReconcileCertificatesDeps, 'identities' | 'clusterDomain' | 'secretsAccess'>;
+};
+
+export type ClusterAuthOutcome = {
+  /** Undefined if no member could be queried. */
+  readonly result: AuthResult | undefined;
+  /** The changes that this reconcile made. */
+  readonly changes: readonly AuthChange[];
+  readonly againAtMs: number | undefined;
+};
+
+/** Reconciles authentication. Contacts no member if authentication is disabled and should stay disabled. */
+export async function reconcileClusterAuth(
+  deps: ReconcileAuthDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  signal: AbortSignal,
+): Promise<ClusterAuthOutcome> {
+  if (!isAuthDesired(observed) && !mayAuthBeOn(observed)) {
+    return { result: { kind: 'off' }, changes: [], againAtMs: undefined };
+  }
+  const clusterId = clusterIdOf(observed);
+  const members = membersToQuery(deps, observed);
+  if (clusterId === undefined || members.length === 0) {
+    return { result: undefined, changes: [], againAtMs: undefined };
+  }
+  if (isAuthDesired(observed) && !isAuthAnnounced(observed)) {
+    // First let the status show that authentication is being enabled. If this operator is replaced after enabling it,
+    // the next operator then knows that authentication may be on.
+    return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
+  }
+  const { outcome, changes, againAtMs } = await deps.reconciler.reconcile(
+    authOf(deps, observed, version, clusterId, members),
+    signal,
+  );
+  return { result: resultOf(deps, observed, outcome), changes, againAtMs };
+}
+
+function authOf(
+  { encryption: { identities } }: ReconcileAuthDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  clusterId: string,
+  members: readonly AuthMember[],
+): AuthReconcileRequest {
+  const { key, namespace, name, uid: ownerUid } = observed;
+  const names = objectNamesOf(name);
+  return {
+    key,
+    namespace,
+    names,
+    clusterId,
+    members,
+    auth: isAuthDesired(observed) ? observed.cluster.spec.security?.auth : undefined,
+    mayEnable: mayEnable(observed),
+    metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
+    identity: () => identities.asRoot(key),
+  };
+}
+
+/**
+ * Returns whether all members require client TLS. After authentication is enabled, clients without a certificate have
+ * no access.
+ */
+function mayEnable(observed: ObservedCluster): boolean {
+  return observed.statefulSet?.tls.client === 'tls' && isSettled(observed);
+}
+
+/**
+ * Returns the healthy voters that accept a client certificate. The leader is first, because the others only forward
+ * changes to it.
+ */
+function membersToQuery(
+  { encryption: { clusterDomain } }: ReconcileAuthDeps,
+  observed: ClusterObservation,
+): readonly AuthMember[] {
+  const leaderId = leaderIdOf(observed);
+  const names = objectNamesOf(observed.name);
+  return observed.pods
+    .filter((pod) => pod.tls.client !== 'plain' && isHealthyVoter(observed, pod))
+    .toSorted((a, b) => Number(isMember(observed, b, leaderId)) - Number(isMember(observed, a, leaderId)))
+    .flatMap(({ name: pod, podIP }) =>
+      podIP === undefined
+        ? []
+        : [
+            {
+              clientUrl: clientUrlOf(memberHostOf(names, pod, observed.namespace, clusterDomain)),
+              dialUrl: clientUrlOf(urlHostOf(podIP)),
+            },
+          ],
+    );
+}
+
+function clientUrlOf(host: string): string {
+  return `https://${host}:${PORTS.client}`;
+}
+
+function resultOf(
+  { encryption: { secretsAccess } }: ReconcileAuthDeps,
+  { namespace }: ClusterObservation,
+  outcome: AuthOutcome,
+): AuthResult | undefined {
+  switch (outcome.kind) {
+    case 'unknown':
+      return undefined;
+    case 'forbidden':
+    case 'name-taken':
+      return { kind: 'blocked', problem: certificateProblem(outcome, namespace, secretsAccess) };
+    default:
+      return outcome;
+  }
+}

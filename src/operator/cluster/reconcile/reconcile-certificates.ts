@@ -1,0 +1,176 @@
+/** Reconciles the certificates of a cluster, and plans the next step of a switch to or from TLS. */
+
+import type { EtcdVersion } from '../../../model/etcd-version.ts';
+import { podNameOf } from '../../../model/naming.ts';
+import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
+import { objectMetadata } from '../../../resources/object-metadata.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { isPlain, PLAIN, type ResolvedTls } from '../../../resources/tls-mode.ts';
+import type { ClusterCertificateOptions, ReconciledCertificates } from '../../tls/certificate-options.ts';
+import type { CertificateReconciler } from '../../tls/certificate-reconciler.ts';
+import { certificateUsersOf } from '../../tls/desired-leaves.ts';
+import type { OperatorIdentities } from '../../tls/operator-identities.ts';
+import { CLIENT_RELOAD_MS, rotationText } from '../../tls/rotation.ts';
+import { healthGapsOf, ordinalsOf } from '../members/health-gaps.ts';
+import { freshStatus } from '../members/member-health.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { mayAuthBeOn } from '../plan/auth-intent.ts';
+import { desiredSizeOf } from '../plan/plan-size.ts';
+import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
+import type { TlsResult } from '../plan/reconcile-result.ts';
+import { certificateProblem, type SecretsAccess } from './certificate-problem.ts';
+
+export type ReconcileCertificatesDeps = {
+  readonly certificates: CertificateReconciler;
+  readonly identities: OperatorIdentities;
+  readonly clusterDomain: string;
+  /** The names for the suggested command that grants the operator access to Secrets. */
+  readonly secretsAccess: SecretsAccess | undefined;
+};
+
+export type ClusterTlsOutcome = {
+  readonly result: TlsResult;
+  /** The TLS settings for new Pods. Undefined if their certificates are not available. */
+  readonly resolved: ResolvedTls | 'plain' | undefined;
+  readonly againAtMs: number | undefined;
+};
+
+/** Changing the value of this annotation requests a new CA. */
+const ROTATE_ANNOTATION = 'etcd.etcd.io/rotate-authority';
+
+export async function reconcileClusterCertificates(
+  deps: ReconcileCertificatesDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  signal: AbortSignal,
+): Promise<ClusterTlsOutcome> {
+  const switchDeadlineMs = clientSwitchDeadlineMs(observed);
+  const plan = planTls({
+    security: observed.cluster.spec.security,
+    template: observed.statefulSet?.tls ?? null,
+    isSettled: isSettled(observed),
+    modes: observed.pods.map(({ tls }) => tls),
+    haveClientsHadTime: observed.nowMs >= switchDeadlineMs,
+    mayAuthBeOn: mayAuthBeOn(observed),
+  });
+  if (needsNoCertificates(plan)) {
+    return { result: resultOf(plan), resolved: 'plain', againAtMs: undefined };
+  }
+  const outcome = await reconcileSecrets(
+    deps,
+    observed,
+    plan,
+    certificatesOf(deps, observed, version),
+    signal,
+  );
+  const { againAtMs } = outcome;
+  return plan.isForClients && againAtMs !== undefined
+    ? { ...outcome, againAtMs: Math.min(switchDeadlineMs, againAtMs) }
+    : outcome;
+}
+
+/**
+ * Renews the members' certificates while all other changes are blocked, which can last for months. Returns undefined if
+ * the members have no certificates.
+ */
+export async function renewCertificates(
+  deps: ReconcileCertificatesDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+  signal: AbortSignal,
+): Promise<ClusterTlsOutcome | undefined> {
+  const mode = observed.statefulSet?.tls ?? PLAIN;
+  if (isPlain(mode)) {
+    return undefined;
+  }
+  const plan = { mode, goal: tlsGoalOf(observed.cluster.spec.security), isForClients: false };
+  const request = { ...certificatesOf(deps, observed, version), isRenewOnly: true };
+  return reconcileSecrets(deps, observed, plan, request, signal);
+}
+
+async function reconcileSecrets(
+  deps: ReconcileCertificatesDeps,
+  observed: ClusterObservation,
+  plan: TlsPlan,
+  request: ClusterCertificateOptions,
+  signal: AbortSignal,
+): Promise<ClusterTlsOutcome> {
+  const reconciled = await deps.certificates.reconcile(request, signal);
+  if (reconciled.kind !== 'kept') {
+    const problem = certificateProblem(reconciled, observed.namespace, deps.secretsAccess);
+    // Report the last known expiry times, because certificates still expire while their Secrets cannot be read.
+    const expiries = deps.certificates.expiriesOf(observed.key);
+    return { result: { ...resultOf(plan), problem, expiries }, resolved: undefined, againAtMs: undefined };
+  }
+  await deps.identities.setAuthority(observed.key, reconciled);
+  const { expiries, problem, againAtMs } = reconciled;
+  return {
+    result: { ...resultOf(plan), problem, rotation: rotationOf(reconciled), expiries },
+    resolved: resolveTls(plan, reconciled),
+    againAtMs,
+  };
+}
+
+/** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */
+function clientSwitchDeadlineMs({ pods }: ObservedCluster): number {
+  return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENT_RELOAD_MS;
+}
+
+/** Returns whether every member runs with the current template and serves under its URL in the member list. */
+export function isSettled(observed: ObservedCluster): boolean {
+  const { statefulSet, pods } = observed;
+  return (
+    statefulSet !== undefined &&
+    statefulSet.updateRevision !== null &&
+    pods.every(({ revision }) => revision === statefulSet.updateRevision) &&
+    healthGapsOf(observed).length === 0
+  );
+}
+
+function resultOf(plan: TlsPlan): TlsResult {
+  return { ...plan, problem: undefined, rotation: undefined, expiries: [] };
+}
+
+function certificatesOf(
+  { clusterDomain }: ReconcileCertificatesDeps,
+  observed: ClusterObservation,
+  version: EtcdVersion,
+): ClusterCertificateOptions {
+  const { name, namespace, uid: ownerUid } = observed;
+  const names = objectNamesOf(name);
+  return {
+    names,
+    namespace,
+    clusterDomain,
+    tls: observed.cluster.spec.security?.tls ?? {},
+    hosts: ordinalsOf(desiredSizeOf(observed)).map((ordinal) =>
+      memberHostOf(names, podNameOf(name, ordinal), namespace, clusterDomain),
+    ),
+    users: certificateUsersOf(observed.cluster.spec.security ?? {}),
+    request: observed.cluster.metadata.annotations?.[ROTATE_ANNOTATION] ?? '',
+    statuses: observed.pods.map((pod) => freshStatus(observed, pod)),
+    isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),
+    isRenewOnly: false,
+    metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
+  };
+}
+
+function resolveTls(
+  { mode }: TlsPlan,
+  { trust, ca, takenNames }: ReconciledCertificates,
+): ResolvedTls | 'plain' {
+  const { client, peer } = trust;
+  const { aside: _, ...bare } = mode;
+  return isPlain(mode)
+    ? 'plain'
+    : {
+        ...bare,
+        ...(takenNames.length === 0 ? {} : { aside: takenNames }),
+        trust: { client, peer },
+        isPeerNamed: ca.provided === undefined,
+      };
+}
+
+function rotationOf({ step, trustStep }: ReconciledCertificates): string | undefined {
+  return [step, trustStep].flatMap((each) => rotationText(each) ?? []).join('; ') || undefined;
+}

@@ -1,0 +1,151 @@
+/**
+ * Deletes a cluster in order: the StatefulSet with its Pods, then the formation record, and the finalizer last. A
+ * deletion with `--cascade=orphan` retains all objects and removes only the finalizer.
+ */
+
+import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
+import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
+import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kinds.ts';
+import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
+import { ownerUidOf } from '../../objects/ownership.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { Announce } from '../plan/reconcile-result.ts';
+import { FINALIZER } from './ensure-finalizer.ts';
+import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
+import { CONTINUE, failed, type ReconcileStepResult, runSteps, type Step, unlessChanged } from './step.ts';
+
+type TeardownContext = SafetyBackupDeps & {
+  readonly observed: ClusterObservation;
+  readonly writer: ObjectWriter;
+  readonly announce: Announce;
+};
+
+/** After this step has run, or may have run, the cluster may no longer exist. */
+export const LAST_STEP = 'finalizer';
+
+/** Pods terminate within their grace period, and each removed Pod triggers a reconcile. */
+const POD_TERMINATION_MS = 30_000;
+
+const removeSet: Step<TeardownContext> = {
+  name: 'statefulset',
+  run: async ({ observed, writer }, signal) => {
+    const { statefulSet } = observed;
+    if (statefulSet === undefined || statefulSet.deleting) {
+      return CONTINUE;
+    }
+    const place = { namespace: observed.namespace, name: observed.name };
+    // Without Pods, Kubernetes does not update the owners of the volumes when the retention policy changes.
+    const retainsVolumes =
+      statefulSet.replicas === 0 &&
+      observed.pods.length === 0 &&
+      observed.cluster.spec.backupBeforeDelete !== undefined;
+    const options = { uid: statefulSet.uid, propagation: retainsVolumes ? 'Orphan' : 'Foreground' } as const;
+    const outcome = await writer.remove(STATEFUL_SET, place, options, signal);
+    return unlessChanged('the StatefulSet', outcome);
+  },
+};
+
+const awaitPods: Step<TeardownContext> = {
+  name: 'pods',
+  run: async ({ observed }) => {
+    const { pods, statefulSet } = observed;
+    return pods.length === 0 && statefulSet === undefined
+      ? CONTINUE
+      : {
+          kind: 'wait',
+          why: `waiting for ${pods.map((pod) => pod.name).join(', ') || 'the StatefulSet'} to terminate`,
+          afterMs: POD_TERMINATION_MS,
+        };
+  },
+};
+
+/**
+ * Deletes the formation record explicitly. A new cluster of the same name must not find this record, and could be
+ * created before the garbage collector removes it.
+ */
+const removeRecord: Step<TeardownContext> = {
+  name: 'formation-record',
+  run: async ({ observed, writer }, signal) => {
+    const key = keyOfRecord(observed.name);
+    const live = observed.markOf(key);
+    if (live === undefined) {
+      return CONTINUE;
+    }
+    const place = { namespace: observed.namespace, name: key.metadata.name };
+    const outcome = await writer.remove(CONFIG_MAP, place, { uid: live.uid }, signal);
+    return unlessChanged('the formation record', outcome);
+  },
+};
+
+/**
+ * Removes the finalizer. The remaining objects are owned by the cluster and are garbage-collected with it. Volumes are
+ * retained or deleted according to the StatefulSet's retention policy.
+ */
+const removeFinalizer: Step<TeardownContext> = {
+  name: LAST_STEP,
+  run: async ({ observed, writer }, signal) => {
+    const { name, namespace, uid, cluster } = observed;
+    const { finalizers = [] } = cluster.metadata;
+    if (!finalizers.includes(FINALIZER)) {
+      return CONTINUE;
+    }
+    const outcome = await writer.removeFinalizer(
+      ETCD_CLUSTER,
+      { name, namespace, uid, finalizers },
+      FINALIZER,
+      signal,
+    );
+    return unlessChanged('the finalizer', outcome);
+  },
+};
+
+const TEARDOWN_STEPS: readonly Step<TeardownContext>[] = [
+  awaitFinalBackup,
+  removeSet,
+  awaitPods,
+  deleteBackedUpVolumes,
+  removeRecord,
+  removeFinalizer,
+];
+
+/** Runs the teardown steps that are possible now. Returns the name and the result of the step that stopped. */
+export async function tearDownCluster(
+  context: TeardownContext,
+  signal: AbortSignal,
+): Promise<{ readonly step: string; readonly end: ReconcileStepResult }> {
+  const isOrphaned = await checkOrphaned(context, signal);
+  return typeof isOrphaned === 'boolean'
+    ? runSteps(isOrphaned ? [removeFinalizer] : TEARDOWN_STEPS, context, signal)
+    : { step: 'orphans', end: isOrphaned };
+}
+
+/** The garbage collector's finalizer on an object that is being deleted without its dependents. */
+const ORPHAN_FINALIZER = 'orphan';
+/** The garbage collector removes that finalizer, which triggers a reconcile. */
+const ORPHANED_MS = 10_000;
+
+/**
+ * Returns whether the cluster's objects were orphaned, in which case the cluster no longer owns the StatefulSet. Waits
+ * until the garbage collector has finished, and changes nothing before then.
+ */
+async function checkOrphaned(
+  { observed, reader }: TeardownContext,
+  signal: AbortSignal,
+): Promise<boolean | ReconcileStepResult> {
+  const { cluster, statefulSet, namespace, name } = observed;
+  if (cluster.metadata.finalizers?.includes(ORPHAN_FINALIZER) === true) {
+    return {
+      kind: 'wait',
+      why: 'waiting for the garbage collector to orphan the objects of the cluster',
+      afterMs: ORPHANED_MS,
+    };
+  }
+  if (statefulSet === undefined || statefulSet.deleting) {
+    return false;
+  }
+  const found = await reader.read(STATEFUL_SET, { namespace, name }, signal);
+  if (found.kind === 'done') {
+    return ownerUidOf(found.value) !== observed.uid;
+  }
+  return found.kind === 'not-found' ? false : failed('the StatefulSet', found);
+}

@@ -1,0 +1,21 @@
+import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import { CLUSTER_LABEL, MANAGED_BY } from '../../resources/labels.ts';
+
+/** Returns whether a quorate operator created the object for the cluster with this name. */
+export function isManagedForCluster(
+  { metadata: { labels = {} } }: Pick<LiveObject, 'metadata'>,
+  cluster: string,
+): boolean {
+  return labels[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/managed-by'] === MANAGED_BY;
+}
+
+/** Returns the UID of the EtcdCluster that owns the object, or undefined if there is none. */
+export function ownerUidOf({ metadata }: Pick<KubeObject, 'metadata'>): string | undefined {
+  return metadata.ownerReferences?.find(({ kind }) => kind === ETCD_CLUSTER.kind)?.uid;
+}
+
+/** Returns whether the owner is a different cluster from `uid`, such as a deleted cluster with the same name. */
+export function isOwnedByOtherCluster(ownerUid: string | undefined, uid: string): boolean {
+  return ownerUid !== undefined && ownerUid !== uid;
+}

@@ -1,0 +1,79 @@
+/** Determines which backup a restore uses and where it is stored. Pure. */
+
+import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
+import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
+import type { PointInTime } from '../../api/types/times.ts';
+import type { Objection } from '../../model/restore/checks.ts';
+import type { PodSettings } from '../../resources/backup/store-identity.ts';
+import { podSettingsOf } from '../../resources/backup/store-identity.ts';
+import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
+import { schedulePickOf } from '../../resources/restore/restore-job-config.ts';
+
+export type ChosenBackup = {
+  readonly store: BackupStore;
+  readonly encryption: BackupEncryption | undefined;
+  readonly pick: BackupPick;
+  /** What the restore inherits from its EtcdBackup, so that it has the same cloud identity. */
+  readonly inherited?: PodSettings;
+};
+
+/** The fields of an EtcdBackup that a restore needs. */
+export type KnownBackup = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly spec: EtcdBackupSpec;
+  readonly status: EtcdBackupStatus;
+  readonly ignoredPredecessor?: string | undefined;
+};
+
+/** Returns the backup that `spec` selects, or why it cannot be used. `backup` is the object named by `backupName`. */
+export function chooseBackup(
+  { backupName, source, pointInTime, history }: EtcdRestoreSpec,
+  backup: KnownBackup | undefined,
+): ChosenBackup | Objection {
+  const selected = history === undefined ? {} : { history };
+  if (source !== undefined) {
+    const { path, encryption, ...store } = source;
+    const pick =
+      pointInTime === undefined
+        ? { kind: 'named' as const, name: path }
+        : { kind: 'newest' as const, folder: path, ...until(pointInTime) };
+    return { store, encryption, pick: { ...pick, ...selected } };
+  }
+  if (backup === undefined) {
+    const message = `EtcdBackup ${backupName} does not exist in this namespace. To restore a stored backup without its EtcdBackup, use spec.source.`;
+    return { reason: 'BackupMissing', message };
+  }
+  const { spec, status, name, namespace } = backup;
+  const { encryption } = spec;
+  const folder = `${namespace}/${spec.clusterName}/`;
+  const common = { store: spec, encryption, inherited: podSettingsOf(backup) };
+  if (spec.schedule !== undefined) {
+    const { predecessor, clusterUID } = status.catalog ?? {};
+    const own =
+      clusterUID !== undefined && predecessor !== undefined && predecessor === backup.ignoredPredecessor
+        ? { clusterUid: clusterUID }
+        : {};
+    return {
+      ...common,
+      pick: { ...schedulePickOf(folder, name, status), ...until(pointInTime), ...selected, ...own },
+    };
+  }
+  if (pointInTime !== undefined) {
+    const message = `EtcdBackup ${name} is a single backup, so pointInTime cannot select another point. Remove pointInTime, or set backupName to a schedule.`;
+    return { reason: 'SpecInvalid', message, isFinal: true };
+  }
+  const { storagePath = '', phase } = status;
+  const at = storagePath.lastIndexOf(`/${folder}`);
+  return phase !== 'Completed' || at < 0
+    ? { reason: 'BackupMissing', message: `EtcdBackup ${name} has not completed.` }
+    : { ...common, pick: { kind: 'named', name: storagePath.slice(at + 1), ...selected } };
+}
+
+function until({ time, revision }: PointInTime = {}): { untilMs?: number; untilRevision?: number } {
+  return {
+    ...(time === undefined ? {} : { untilMs: Date.parse(time) }),
+    ...(revision === undefined ? {} : { untilRevision: revision }),
+  };
+}

@@ -1,0 +1,214 @@
+/**
+ * Runs the controllers while this process is the leader: watches objects and agents, and reconciles each cluster that
+ * changes.
+ */
+
+import type { ReflectorNotification } from '../adapters/controller-runtime/cache/list-watch.ts';
+import {
+  createEventRecorder,
+  type EventRecorder,
+} from '../adapters/controller-runtime/events/event-recorder.ts';
+import {
+  createWorkQueue,
+  type QueueNotification,
+  type WorkQueue,
+} from '../adapters/controller-runtime/queue/work-queue.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-api.ts';
+import type { ResourceType } from '../adapters/kube/resource-type.ts';
+import type { ResourceSettings } from '../resources/resource-settings.ts';
+import type { Clock } from '../runtime/clock.ts';
+import type { HttpClient } from '../runtime/http-client.ts';
+import type { Logger } from '../runtime/logger.ts';
+import { AuthReconciler, type OpenAuthClient } from './auth/auth-reconciler.ts';
+import { clusterToBackUp } from './backup/cluster-to-back-up.ts';
+import { createBackupController } from './backup/controller.ts';
+import { type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
+import { AgentWatch } from './cluster/observe/agent-watch.ts';
+import { ClusterUidTracker } from './cluster/observe/cluster-uid-tracker.ts';
+import { type ClusterViews, createClusterViews } from './cluster/observe/cluster-views.ts';
+import { KnownSchedules } from './cluster/observe/known-schedules.ts';
+import { observeCluster } from './cluster/observe/observe-cluster.ts';
+import { OwnWrites } from './cluster/observe/own-writes.ts';
+import { Warnings } from './cluster/observe/warnings.ts';
+import type { SecretsAccess } from './cluster/reconcile/certificate-problem.ts';
+import { AppliedObjects } from './objects/applied-objects.ts';
+import type { OperatorMetrics } from './operator-metrics.ts';
+import { createRestoreController } from './restore/controller.ts';
+import { CertificateReconciler } from './tls/certificate-reconciler.ts';
+import type { Issuer } from './tls/issuer.ts';
+import { OperatorIdentities } from './tls/operator-identities.ts';
+
+type OperateDeps = {
+  readonly api: ObjectReader & ObjectWriter & RecordClient;
+  /** The client for requests to agents. */
+  readonly http: HttpClient;
+  readonly agentPort: number;
+  readonly settings: ResourceSettings;
+  /** A message about a misconfiguration that the administrator must fix. It is shown in the status of every cluster. */
+  readonly advice?: string | undefined;
+  readonly secretsAccess: SecretsAccess | undefined;
+  /** Undefined means all namespaces. */
+  readonly namespaces: readonly string[] | undefined;
+  readonly workers: number;
+  readonly instance: string;
+  readonly metrics: OperatorMetrics;
+  readonly clock: Clock;
+  readonly random: () => number;
+  readonly logger: Logger;
+  /** Called once the caches are synced, just before reconciling starts. */
+  readonly onReady: (queue: WorkQueue) => void;
+  readonly agentTlsPort: number;
+  readonly issuer: Issuer;
+  /** Connects to a cluster's etcd. */
+  readonly openAuthClient: OpenAuthClient;
+};
+
+const COMPONENT = 'quorate-operator';
+
+/** Runs the controllers until `signal` fires. The next leader does not need any of their in-memory state. */
+export async function runControllers(deps: OperateDeps, signal: AbortSignal): Promise<void> {
+  const { api, clock, random, namespaces } = deps;
+  const queue = createWorkQueue({
+    work: (key, workSignal) => reconcileCluster(reconcile, key, workSignal),
+    workers: deps.workers,
+    clock,
+    random,
+    onNotification: (notification) => reportQueue(deps, notification),
+  });
+  const onChange = (cluster: string): void => {
+    queue.add(cluster);
+    restores.enqueue(cluster);
+    backups.enqueue(cluster);
+  };
+  const onNotification = (type: ResourceType, notification: ReflectorNotification): void =>
+    logWatchFailure(deps.logger, type, notification);
+  const views = createClusterViews({ reader: api, namespaces, clock, random, onChange, onNotification });
+  const source = { component: COMPONENT, instance: deps.instance };
+  const events = createEventRecorder({ events: api, source, clock, random });
+  const reconcile = reconcileDepsOf(deps, { views, events, onChange }, signal);
+  const common = {
+    reader: api,
+    writer: api,
+    namespaces,
+    clock,
+    random,
+    onNotification,
+    settings: deps.settings,
+  };
+  // Until the caches are synced, an object that is missing from them may still exist.
+  const onceSynced = async (work: () => Promise<void>): Promise<void> => {
+    await views.whenSynced(signal);
+    if (!signal.aborted) {
+      await work();
+    }
+  };
+  const observe = (key: string) => observeCluster(reconcile, key);
+  const clusterOf = (key: string) => clusterToBackUp(observe(key), deps.settings);
+  const restores = createRestoreController({
+    ...{ ...common, records: api, observe },
+    signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
+    onQueueNotification: (notification) => logQueue(deps.logger, notification),
+  });
+  const backups = createBackupController({
+    ...{
+      ...common,
+      clusterOf,
+      events,
+      childOf: views.child,
+      schedules: reconcile.schedules,
+      logger: deps.logger,
+    },
+    onQueueNotification: (notification) => logQueue(deps.logger, notification),
+  });
+  await Promise.all([
+    views.run(signal),
+    events.run(signal),
+    onceSynced(async () => {
+      deps.onReady(queue);
+      await queue.run(signal);
+    }),
+    onceSynced(() => backups.run(signal)),
+    onceSynced(() => restores.run(signal)),
+  ]);
+}
+
+type Watchers = {
+  readonly views: ClusterViews;
+  readonly events: EventRecorder;
+  readonly onChange: (cluster: string) => void;
+};
+
+function reconcileDepsOf(
+  deps: OperateDeps,
+  { views, events, onChange }: Watchers,
+  signal: AbortSignal,
+): ReconcileDeps & { readonly schedules: KnownSchedules } {
+  const { api, http, clock, random, logger, settings, issuer, metrics, agentPort, agentTlsPort } = deps;
+  const { clusterDomain } = settings;
+  const nowMs = (): number => Date.parse(clock.timestamp());
+  const secrets = api;
+  const identities = new OperatorIdentities({ secrets, issuer, nowMs });
+  const certificates = new CertificateReconciler({ secrets, writer: api, issuer, nowMs, random });
+  const encryption = { certificates, identities, clusterDomain, secretsAccess: deps.secretsAccess };
+  const secureHttp = (cluster: string): HttpClient | undefined => identities.httpOf(cluster);
+  const own = new OwnWrites();
+  return {
+    views,
+    advice: deps.advice,
+    agents: new AgentWatch({ http, secureHttp, agentPort, agentTlsPort, clock, random, onChange }, signal),
+    clock,
+    logger,
+    settings,
+    reader: api,
+    writer: api,
+    records: api,
+    applied: new AppliedObjects(api),
+    own,
+    incarnations: new ClusterUidTracker(),
+    encryption,
+    auth: { reconciler: new AuthReconciler({ secrets, open: deps.openAuthClient, nowMs }), encryption },
+    warnings: new Warnings(api, clock),
+    schedules: new KnownSchedules(onChange),
+    report: { writer: api, events, metrics, own, clusterDomain },
+  };
+}
+
+function reportQueue({ logger, metrics }: OperateDeps, notification: QueueNotification): void {
+  metrics.observeQueue(notification);
+  logQueue(logger, notification);
+}
+
+function logQueue(logger: Logger, notification: QueueNotification): void {
+  switch (notification.kind) {
+    case 'finished':
+      if (notification.error !== undefined) {
+        const { key: cluster, error, retryInMs } = notification;
+        logger.warn({ cluster, err: error instanceof Error ? error : undefined, retryInMs }, String(error));
+      }
+      return;
+    case 'overdue':
+      logger.error({ cluster: notification.key }, 'reconcile timed out and was canceled');
+      return;
+    case 'dropped':
+      logger.error(
+        { cluster: notification.key },
+        'the work queue is full; dropped a reconcile request for this cluster',
+      );
+      return;
+    case 'started':
+      return;
+  }
+}
+
+function logWatchFailure(
+  logger: Logger,
+  { plural }: ResourceType,
+  notification: ReflectorNotification,
+): void {
+  if (notification.kind === 'failed') {
+    logger.warn(
+      { objects: plural, during: notification.during, retryInMs: notification.retryInMs },
+      notification.why,
+    );
+  }
+}

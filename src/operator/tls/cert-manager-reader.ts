@@ -1,0 +1,165 @@
+/** Requests member certificates from cert-manager, and reads the issued certificates. */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { failureText } from '../../adapters/kube/outcome.ts';
+import { SECRET } from '../../resources/kinds.ts';
+import { alternateSecretName } from '../../resources/names.ts';
+import { readSecret } from '../objects/cluster-secrets.ts';
+import {
+  CERTIFICATE,
+  certificateObject,
+  isIssuedInto,
+  issuedNameOf,
+  secretToIssueInto,
+  unreadyMessageOf,
+  withCertificateOwner,
+} from './cert-manager-objects.ts';
+import { secretMissing, type Unusable, unusableBecause } from './certificate-problems.ts';
+import type { CertificateSource } from './certificate-source.ts';
+import type { ProvidedPems, ProvidedSide } from './provided-certificates.ts';
+import { dataIn } from './secret-contents.ts';
+import type { CertificateSourceRequest, SourceReaderDeps } from './source-request.ts';
+
+type IssuerSource = Extract<CertificateSource, { kind: 'issuer' }>;
+
+type Issued = {
+  readonly texts: Readonly<Record<ProvidedSide, ProvidedPems>> | Unusable;
+  /** Why cert-manager will not issue new certificates, although earlier ones exist. */
+  readonly problem: Unusable['problem'] | undefined;
+};
+
+/**
+ * Reads the issued certificates, even if no new request can be made, because cert-manager renews them automatically.
+ * @throws SecretsError
+ */
+export async function readIssued(
+  deps: SourceReaderDeps,
+  source: IssuerSource,
+  request: CertificateSourceRequest,
+  signal: AbortSignal,
+): Promise<Issued> {
+  const server = await readSide(deps, source, 'server', request, signal);
+  const peer = await readSide(deps, source, 'peer', request, signal);
+  const problem = server.problem ?? peer.problem;
+  if ('kind' in server.texts) {
+    return { texts: server.texts, problem };
+  }
+  return 'kind' in peer.texts
+    ? { texts: peer.texts, problem }
+    : { texts: { server: server.texts, peer: peer.texts }, problem };
+}
+
+type IssuedSide = {
+  readonly texts: ProvidedPems | Unusable;
+  readonly problem: Unusable['problem'] | undefined;
+};
+
+async function readSide(
+  deps: SourceReaderDeps,
+  source: IssuerSource,
+  side: ProvidedSide,
+  request: CertificateSourceRequest,
+  signal: AbortSignal,
+): Promise<IssuedSide> {
+  const { issuer, caSecret } = source;
+  const { name, secret } = await findSecret(deps, side, request, signal);
+  const rejection = request.isRenewOnly
+    ? undefined
+    : await requestCertificate(deps, source, { side, name, secret }, request, signal);
+  const issued = secret === undefined ? new Map<string, string>() : dataIn(secret);
+  const { namespace } = request;
+  if ((issued.get('tls.crt') ?? '') === '') {
+    return { texts: rejection ?? pending(name, issuer.name, undefined), problem: undefined };
+  }
+  const trusted =
+    caSecret === undefined ? secret : await readSecret(deps.secrets, { namespace, name: caSecret }, signal);
+  if (trusted === undefined) {
+    const texts = secretMissing(caSecret ?? name, namespace, 'security.tls.caSecret', 'ca.crt');
+    return { texts, problem: undefined };
+  }
+  const texts: ProvidedPems = {
+    certificate: issued.get('tls.crt') ?? '',
+    key: issued.get('tls.key') ?? '',
+    ca: dataIn(trusted).get('ca.crt') ?? '',
+    certificateFrom: `Secret ${name}`,
+    caFrom: `Secret ${caSecret ?? name}`,
+    remedies: {
+      certificate: `This Secret is managed by cert-manager. To check the Certificate, run: kubectl --namespace ${namespace} describe certificate ${name}.`,
+      ca:
+        caSecret === undefined
+          ? `This Secret is managed by cert-manager, so store the CA of issuer ${issuer.name} in ca.crt of your own Secret. Then set spec.security.tls.caSecret to that Secret, in addition to issuerRef.`
+          : `Store the CA of issuer ${issuer.name} in ca.crt, in PEM format.`,
+    },
+  };
+  return { texts, problem: rejection?.problem };
+}
+
+/**
+ * Finds the Secret that cert-manager writes for one side. If another owner has taken its name, the fallback name is
+ * used.
+ */
+async function findSecret(
+  { secrets }: SourceReaderDeps,
+  side: ProvidedSide,
+  { names, namespace }: CertificateSourceRequest,
+  signal: AbortSignal,
+): Promise<{ readonly name: string; readonly secret: LiveObject | undefined }> {
+  const usual = issuedNameOf(names, side);
+  const secret = await readSecret(secrets, { namespace, name: usual }, signal);
+  if (secret === undefined || isIssuedInto(secret, names)) {
+    return { name: usual, secret };
+  }
+  const name = alternateSecretName(usual);
+  return { name, secret: await readSecret(secrets, { namespace, name }, signal) };
+}
+
+type TargetSecret = {
+  readonly side: ProvidedSide;
+  readonly name: string;
+  readonly secret: LiveObject | undefined;
+};
+
+/** Applies the Certificate. Returns why it is not issued, or undefined if there is no problem. */
+async function requestCertificate(
+  deps: SourceReaderDeps,
+  { issuer }: IssuerSource,
+  { side, name, secret }: TargetSecret,
+  { desiredLeaves, metadataOf }: CertificateSourceRequest,
+  signal: AbortSignal,
+): Promise<Unusable | undefined> {
+  const leaf = desiredLeaves.find((each) => each.name === side);
+  if (leaf === undefined) {
+    return undefined;
+  }
+  const metadata = metadataOf(name);
+  const outcome = await deps.writer.apply(CERTIFICATE, certificateObject(metadata, leaf, issuer), signal);
+  if (outcome.kind === 'not-found') {
+    return unusableBecause('IssuerUnavailable', NO_CERT_MANAGER);
+  }
+  if (outcome.kind !== 'done') {
+    return unusableBecause(
+      'IssuerUnavailable',
+      `Failed to request Certificate ${name} from cert-manager: ${failureText(outcome)}`,
+    );
+  }
+  // cert-manager leaves a Secret behind unless the Certificate owns it. If the owner cannot be set, the Secret remains.
+  if (secret === undefined) {
+    await deps.secrets.create(SECRET, secretToIssueInto(metadata, outcome.value), signal);
+  } else {
+    const owned = withCertificateOwner(secret, outcome.value);
+    await (owned === undefined ? undefined : deps.secrets.update(SECRET, owned, signal));
+  }
+  const message = unreadyMessageOf(outcome.value);
+  return message === undefined ? undefined : pending(name, issuer.name, message);
+}
+
+const NO_CERT_MANAGER =
+  'spec.security.tls.issuerRef requires cert-manager, but this Kubernetes cluster does not serve the cert-manager.io/v1 API. Install cert-manager, or use autoTLS or certificateSecret instead.';
+
+function pending(name: string, issuer: string, message: string | undefined): Unusable {
+  const detail = message === undefined ? 'no reason is reported yet' : `cert-manager reports: ${message}`;
+  return unusableBecause(
+    'IssuerPending',
+    `Waiting for cert-manager to issue Certificate ${name} with issuer ${issuer}; ${detail}.`,
+  );
+}

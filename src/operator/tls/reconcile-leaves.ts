@@ -1,0 +1,182 @@
+/** Reconciles the leaf certificates of one cluster, both operator-issued and user-provided. */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { CertificateFacts, KeyPair, LeafRequest } from '../../adapters/pki/certificate.ts';
+import { type LeafStep, planLeaf } from '../../adapters/pki/plan-leaf.ts';
+import { readCertificate } from '../../adapters/pki/read-certificate.ts';
+import type { TlsSpec } from '../../api/types/security-spec.ts';
+import type { LeafName } from '../../model/certificates.ts';
+import type { AppliedMetadata } from '../../resources/applied-object.ts';
+import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
+import { type ClusterCa, caFacts, signerOf, trustBundleOf } from './cluster-ca.ts';
+import { type DesiredLeaf, rotationPeriodOf } from './desired-leaves.ts';
+import type { Expiry } from './expiry.ts';
+import type { Issuer } from './issuer.ts';
+import { chooseLeaf, type TrustOptions } from './provided-trust.ts';
+import type { StoredSecrets } from './read-secrets.ts';
+import type { RotationStep } from './rotation.ts';
+import { dataIn, leafSecret, pairOf, readLeaf } from './secret-contents.ts';
+
+type ReconcileLeavesDeps = {
+  readonly issuer: Pick<Issuer, 'leaf'>;
+  readonly secrets: ClusterSecrets;
+  readonly nowMs: () => number;
+  readonly tls: TlsSpec;
+  readonly metadataOf: (name: string) => AppliedMetadata;
+  /** See `ClusterCertificateOptions`. */
+  readonly isRenewOnly: boolean;
+};
+
+type LeavesOptions = {
+  readonly desiredLeaves: readonly DesiredLeaf[];
+  readonly storedSecrets: StoredSecrets;
+  /** The CAs as they are now stored. */
+  readonly ca: ClusterCa;
+  readonly trustOptions: TrustOptions;
+  readonly trustStep: RotationStep;
+};
+
+export type ReconciledLeaves = {
+  readonly pairs: ReadonlyMap<LeafName, KeyPair>;
+  readonly expiries: readonly Expiry[];
+  readonly againAtMs: number;
+};
+
+type ReconciledLeaf = { readonly pair: KeyPair | undefined; readonly againAtMs: number };
+
+const NEVER_MS = Number.POSITIVE_INFINITY;
+
+/** Brings every leaf certificate up to date. @throws SecretsError */
+export async function reconcileLeaves(
+  deps: ReconcileLeavesDeps,
+  leaves: LeavesOptions,
+  signal: AbortSignal,
+): Promise<ReconciledLeaves> {
+  const pairs = new Map<LeafName, KeyPair>();
+  const expiries: Expiry[] = [];
+  let againAtMs = NEVER_MS;
+  for (const desiredLeaf of leaves.desiredLeaves.filter((each) => shouldReconcile(deps, leaves, each))) {
+    const { name, secret } = desiredLeaf;
+    const result = await reconcileLeaf(deps, leaves, desiredLeaf, signal);
+    const facts = readCertificate(result.pair?.certificate ?? '');
+    againAtMs = Math.min(againAtMs, result.againAtMs);
+    if (result.pair !== undefined && facts !== undefined) {
+      pairs.set(name, result.pair);
+      expiries.push({
+        certificate: name,
+        secret: deps.secrets.nameOf(secret),
+        notAfterMs: facts.notAfterMs,
+      });
+    }
+  }
+  return { pairs, expiries, againAtMs };
+}
+
+/** In renew-only mode, a lost certificate of the cluster is replaced, but a new user does not get a certificate. */
+function shouldReconcile(
+  { isRenewOnly }: ReconcileLeavesDeps,
+  { storedSecrets }: LeavesOptions,
+  { name }: DesiredLeaf,
+): boolean {
+  return !isRenewOnly || storedSecrets.leaves.has(name) || !name.startsWith('user/');
+}
+
+function reconcileLeaf(
+  deps: ReconcileLeavesDeps,
+  leaves: LeavesOptions,
+  leaf: DesiredLeaf,
+  signal: AbortSignal,
+): Promise<ReconciledLeaf> {
+  const choice =
+    leaf.name === 'server' || leaf.name === 'peer'
+      ? chooseLeaf(leaves.trustOptions, leaves.trustStep, leaf.name)
+      : 'own';
+  switch (choice) {
+    case 'own':
+      return reconcileOwnLeaf(deps, leaves, leaf, signal);
+    case 'nothing':
+      return Promise.resolve({ pair: undefined, againAtMs: NEVER_MS });
+    default:
+      return storeLeaf(deps, leaves, leaf, choice, signal);
+  }
+}
+
+async function reconcileOwnLeaf(
+  deps: ReconcileLeavesDeps,
+  leaves: LeavesOptions,
+  leaf: DesiredLeaf,
+  signal: AbortSignal,
+): Promise<ReconciledLeaf> {
+  const nowMs = deps.nowMs();
+  const signer = signerOf(leaves.ca);
+  const { pair, step, request } = planOwnLeaf(deps, leaves, leaf);
+  switch (step.kind) {
+    case 'rest':
+      return { pair, againAtMs: step.againAtMs };
+    case 'store-trust':
+      return pair === undefined ? { pair, againAtMs: NEVER_MS } : storeLeaf(deps, leaves, leaf, pair, signal);
+    case 'issue':
+      // If the CA's key is lost, the CA must be replaced first.
+      return caFacts(signer).canSign
+        ? storeLeaf(deps, leaves, leaf, await deps.issuer.leaf(signer, request, nowMs), signal)
+        : { pair, againAtMs: NEVER_MS };
+  }
+}
+
+function planOwnLeaf(
+  { nowMs, tls, isRenewOnly }: ReconcileLeavesDeps,
+  { storedSecrets, ca }: LeavesOptions,
+  { name, request: desired }: DesiredLeaf,
+): { readonly pair: KeyPair | undefined; readonly step: LeafStep; readonly request: LeafRequest } {
+  const secret = storedSecrets.leaves.get(name);
+  const stored = secret === undefined ? undefined : readLeaf(secret, ca, sideOf(name));
+  // In renew-only mode, the certificate keeps its current names.
+  const request = isRenewOnly ? { ...desired, ...namesIn(stored?.stored.facts) } : desired;
+  const step = planLeaf({
+    nowMs: nowMs(),
+    stored: secret === undefined ? null : (stored?.stored ?? 'unreadable'),
+    request,
+    isRotated: tls.autoRotate !== false,
+    periodMs: rotationPeriodOf(tls),
+  });
+  return { pair: stored?.pair, step, request };
+}
+
+function namesIn(facts: CertificateFacts | undefined): Partial<LeafRequest> {
+  if (facts === undefined) {
+    return {};
+  }
+  const { commonName, dnsNames, ipAddresses, usages } = facts;
+  return { commonName, dnsNames, ipAddresses, usages };
+}
+
+/** Writes the Secret only if the certificate or its trusted CAs have changed. */
+async function storeLeaf(
+  { secrets, metadataOf }: ReconcileLeavesDeps,
+  { storedSecrets, ca }: LeavesOptions,
+  { name, secret }: DesiredLeaf,
+  pair: KeyPair,
+  signal: AbortSignal,
+): Promise<ReconciledLeaf> {
+  const before = storedSecrets.leaves.get(name);
+  const trust = trustBundleOf(ca, sideOf(name));
+  if (!isStored(before, pair, trust)) {
+    await secrets.write(before, leafSecret(metadataOf(secret), pair, trust), signal);
+  }
+  return { pair, againAtMs: NEVER_MS };
+}
+
+function isStored(secret: LiveObject | undefined, pair: KeyPair, trust: string): boolean {
+  const stored = pairOf(secret);
+  return (
+    secret !== undefined &&
+    stored?.certificate === pair.certificate &&
+    stored.key === pair.key &&
+    dataIn(secret).get('ca.crt') === trust
+  );
+}
+
+/** Users trust the same CAs as clients. */
+function sideOf(name: LeafName): 'client' | 'peer' | 'agent' {
+  return name === 'peer' || name === 'agent' ? name : 'client';
+}

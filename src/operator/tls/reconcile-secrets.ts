@@ -1,0 +1,189 @@
+/**
+ * Reconciles the certificate Secrets of one cluster: writes each Secret that is missing, due for renewal, or not as
+ * desired.
+ */
+
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
+import { CLUSTER_LABEL } from '../../resources/labels.ts';
+import { ClusterSecrets } from '../objects/cluster-secrets.ts';
+import { ownerUidOf } from '../objects/ownership.ts';
+import { type AdvancedCas, advanceCas } from './advance-cas.ts';
+import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-options.ts';
+import { type Unusable, unusableBecause } from './certificate-problems.ts';
+import { type CertificateSource, sourceOf } from './certificate-source.ts';
+import { type ClusterCa, caFacts } from './cluster-ca.ts';
+import { type DesiredLeaf, desiredLeavesOf } from './desired-leaves.ts';
+import { domainsInUse } from './domains-in-use.ts';
+import type { Expiry } from './expiry.ts';
+import type { Issuer } from './issuer.ts';
+import {
+  hasAllSides,
+  readStoredSecrets,
+  reportOf,
+  type StoredSecrets,
+  trustDigestsOf,
+} from './read-secrets.ts';
+import { type ReconciledLeaves, reconcileLeaves } from './reconcile-leaves.ts';
+import { isRotationInProgress } from './rotation.ts';
+import { caSecretOf } from './secret-contents.ts';
+import { type CertificateSourceResult, readSource } from './source-reader.ts';
+
+export type ReconcileSecretsDeps = {
+  readonly secrets: RecordClient;
+  /** Applies cert-manager Certificates. */
+  readonly writer: Pick<ObjectWriter, 'apply'>;
+  readonly issuer: Issuer;
+  /** The wall clock, which determines whether certificates are valid. */
+  readonly nowMs: () => number;
+  readonly random: () => number;
+};
+
+/** The state from the last reconcile of a cluster. It matches the Secrets unless they were deleted. */
+export type CertificateCache = {
+  /** The CAs as they were last stored. */
+  readonly ca: ClusterCa | undefined;
+  readonly expiries: readonly Expiry[];
+  /** See `OwnCaView`. */
+  readonly missingSinceMs: number | undefined;
+};
+
+/** The state that a reconcile reads before it writes anything. */
+type Observed = {
+  readonly secrets: ClusterSecrets;
+  readonly source: CertificateSource;
+  readonly sourceResult: CertificateSourceResult;
+  readonly desiredLeaves: readonly DesiredLeaf[];
+  readonly storedSecrets: StoredSecrets;
+};
+
+/** Operator-issued Secrets rarely change, and running members do not need an immediate repair. */
+const OWN_POLL_MS = 600_000;
+/** Shorter, because a user who renews a certificate waits for it to take effect. */
+const PROVIDED_POLL_MS = 60_000;
+/** A rotation also waits for time to pass, which triggers no event. */
+const ROTATION_POLL_MS = 10_000;
+
+/** Returns the result, and the state to cache for the next reconcile. @throws SecretsError */
+export async function reconcileSecrets(
+  deps: ReconcileSecretsDeps,
+  cluster: ClusterCertificateOptions,
+  cache: CertificateCache,
+  signal: AbortSignal,
+): Promise<{ readonly outcome: ReconciledCertificates | Unusable; readonly cache: CertificateCache }> {
+  const observed = await observeSecrets(deps, cluster, cache.ca, signal);
+  const { secrets, source, sourceResult, storedSecrets, desiredLeaves } = observed;
+  const { tls, metadataOf, names } = cluster;
+  const blocker = whyCaCannotBeCreated(cluster, observed);
+  if (blocker !== undefined) {
+    return { outcome: blocker, cache };
+  }
+  // Members without certificates wait for the user-provided ones. All other certificates are still renewed.
+  const isWaiting = sourceResult.kind === 'unusable' && !hasAllSides(storedSecrets);
+  const isRenewOnly = cluster.isRenewOnly || isWaiting;
+  const isMissing = storedSecrets.ca !== undefined && storedSecrets.caFrom === 'leaves';
+  const missingSinceMs = isMissing ? (cache.missingSinceMs ?? deps.nowMs()) : undefined;
+  const advanced = await advanceCas(deps, {
+    storedSecrets,
+    sourceResult,
+    members: reportOf(cluster.statuses, storedSecrets),
+    isCaProvided: source.kind === 'ca' && sourceResult.kind !== 'own',
+    request: cluster.request,
+    isRotated: tls.autoRotate !== false,
+    isRenewOnly,
+    missingSinceMs,
+  });
+  if (advanced.isToBeStored) {
+    await secrets.write(
+      storedSecrets.secret,
+      caSecretOf(metadataOf(names.caSecret), advanced.caToStore),
+      signal,
+    );
+  }
+  const leafDeps = { ...deps, secrets, tls, metadataOf, isRenewOnly };
+  const leaves = await reconcileLeaves(leafDeps, { desiredLeaves, storedSecrets, ...advanced }, signal);
+  const result = resultOf(deps, cluster, observed, advanced, leaves);
+  const ca = isMissing && !advanced.isToBeStored ? undefined : advanced.caToStore;
+  return {
+    outcome: isWaiting ? sourceResult : result,
+    cache: { ca, expiries: result.expiries, missingSinceMs },
+  };
+}
+
+async function observeSecrets(
+  deps: ReconcileSecretsDeps,
+  cluster: ClusterCertificateOptions,
+  cachedCa: ClusterCa | undefined,
+  signal: AbortSignal,
+): Promise<Observed> {
+  const { names, namespace, clusterDomain, tls, users } = cluster;
+  const desiredLeavesIn = (domains: readonly string[]) =>
+    desiredLeavesOf(names, namespace, domains, tls, users);
+  const uid = ownerUidOf({ metadata: cluster.metadataOf(names.caSecret) });
+  const secrets = new ClusterSecrets(deps.secrets, { namespace, name: names.cluster, uid });
+  const storedSecrets = await readStoredSecrets(
+    secrets,
+    names,
+    desiredLeavesIn([clusterDomain]),
+    cachedCa,
+    signal,
+  );
+  const desiredLeaves = desiredLeavesIn(domainsInUse(cluster, storedSecrets));
+  const source = sourceOf(tls);
+  const sourceResult = await readSource(deps, source, { ...cluster, desiredLeaves }, signal);
+  return { secrets, source, sourceResult, desiredLeaves, storedSecrets };
+}
+
+/** Returns why a cluster without a CA cannot get one now. */
+function whyCaCannotBeCreated(
+  { isInUse, isRenewOnly: isHeld, names, namespace }: ClusterCertificateOptions,
+  { storedSecrets, sourceResult }: Observed,
+) {
+  if (storedSecrets.ca !== undefined) {
+    return undefined;
+  }
+  if (isInUse) {
+    // With a new CA, members would present certificates that the others do not trust until all have restarted.
+    return unusableBecause(
+      'SecretMissing',
+      `The CA and certificate Secrets of this cluster are missing (${names.caSecret}, ${names.agentSecret} and others). Members keep running with their current certificates. Restore the Secrets from a backup. Otherwise, delete all Pods; the operator creates new Secrets once no member is running (never do this if storage.medium is Ephemeral, because the data is deleted with the Pods): kubectl --namespace ${namespace} delete pod --selector ${CLUSTER_LABEL}=${names.cluster}`,
+    );
+  }
+  if (isHeld) {
+    return unusableBecause(
+      'SecretMissing',
+      'The cluster has no certificates, and the operator does not create any while changes to the cluster are on hold.',
+    );
+  }
+  return sourceResult.kind === 'unusable' ? sourceResult : undefined;
+}
+
+function resultOf(
+  { nowMs }: ReconcileSecretsDeps,
+  { names }: ClusterCertificateOptions,
+  { secrets, source, sourceResult, desiredLeaves }: Observed,
+  { ca, step, trustStep }: AdvancedCas,
+  leaves: ReconciledLeaves,
+): ReconciledCertificates {
+  const authority: Expiry = {
+    certificate: 'authority',
+    secret: secrets.nameOf(names.caSecret),
+    notAfterMs: caFacts(ca.current).notAfterMs,
+  };
+  const pollMs = isRotationInProgress(step, trustStep)
+    ? ROTATION_POLL_MS
+    : source.kind === 'own'
+      ? OWN_POLL_MS
+      : PROVIDED_POLL_MS;
+  return {
+    kind: 'kept',
+    ca,
+    agent: leaves.pairs.get('agent'),
+    trust: trustDigestsOf(ca),
+    step,
+    trustStep,
+    problem: 'problem' in sourceResult ? sourceResult.problem : undefined,
+    expiries: [authority, ...leaves.expiries],
+    takenNames: desiredLeaves.map(({ secret }) => secret).filter((name) => secrets.nameOf(name) !== name),
+    againAtMs: Math.min(nowMs() + pollMs, leaves.againAtMs),
+  };
+}

@@ -1,0 +1,31 @@
+/** Parses the location of a backup on the command line: a file, or an object in a bucket. */
+
+import { basename, dirname, resolve } from 'node:path';
+import { s3SettingsOf } from '../../adapters/storage/parse-store-url.ts';
+import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
+import { BACKUP_EXTENSIONS } from '../../catalog/backup-names.ts';
+
+type BackupLocation = {
+  readonly settings: StoreSettings;
+  /** The name of the backup in the store, without a file extension. */
+  readonly name: string;
+};
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const S3 = /^s3:\/\/([^/]+)\/(.+)$/;
+
+/** Parses a location such as `before.db` or `s3://bucket/etcd/before`. Returns undefined if it names no object. */
+export function parseBackupLocation(text: string, environment: Environment): BackupLocation | undefined {
+  const [, bucket, key] = S3.exec(text) ?? [];
+  if (bucket !== undefined && key !== undefined) {
+    return { settings: s3SettingsOf(bucket, '', environment), name: key.replace(BACKUP_EXTENSIONS, '') };
+  }
+  const path = resolve(text);
+  return /^\w+:\/\//.test(text) || text.endsWith('/')
+    ? undefined
+    : {
+        settings: { kind: 'folder', folder: dirname(path) },
+        name: basename(path).replace(BACKUP_EXTENSIONS, ''),
+      };
+}

@@ -1,0 +1,113 @@
+/** Scales the StatefulSet of a local cluster to the desired size in safe steps, as the operator does on Kubernetes. */
+import { parseFormationRecord } from '../../model/formation-record.ts';
+import type { ClusterNames } from '../../model/naming.ts';
+import { pause } from '../../runtime/abort.ts';
+import type { AgentStatusResult } from './agent-client.ts';
+import { type ApiState, desiredSizeOf, setInitialReplicas, setReplicas } from './api-state.ts';
+import type { ApiStore } from './api-store.ts';
+import { type ClusterPaths, formationNameOf } from './cluster-layout.ts';
+import { initialReplicas, planSize } from './plan-size.ts';
+import { sizeOnVolumes } from './size-on-volumes.ts';
+
+type SizeReconcilerDeps = {
+  readonly store: ApiStore;
+  readonly names: ClusterNames;
+  readonly paths: ClusterPaths;
+  readonly fetchAgentStatus: (ordinal: number, signal: AbortSignal) => Promise<AgentStatusResult>;
+  /** Called when a step fails. The step is retried. */
+  readonly onError: (error: unknown) => void;
+};
+
+/** Agents poll settled members once per second, and this interval adds to that delay. */
+const POLL_MS = 100;
+
+export class SizeReconciler {
+  readonly #deps: SizeReconcilerDeps;
+  readonly #stopping = new AbortController();
+  #unsubscribe: () => void = () => undefined;
+  #isRunning = false;
+  #held: string | undefined;
+
+  constructor(deps: SizeReconcilerDeps) {
+    this.#deps = deps;
+  }
+
+  /** A sentence that explains why the number of Pods differs from the desired size. Undefined if they are equal. */
+  get held(): string | undefined {
+    return this.#held;
+  }
+
+  /** Starts reconciling. Call this before any Pod is created: an existing cluster may need more Pods than desired. */
+  async start(isNew: boolean): Promise<void> {
+    const { store, paths } = this.#deps;
+    if (!isNew) {
+      const onVolumes = await sizeOnVolumes(paths, this.#stopping.signal);
+      store.update((state) => setInitialReplicas(state, initialReplicas(desiredSizeOf(state), onVolumes)));
+    }
+    this.#unsubscribe = store.subscribe(() => this.#wake());
+    this.#wake();
+  }
+
+  stop(): void {
+    this.#unsubscribe();
+    this.#stopping.abort();
+  }
+
+  #wake(): void {
+    if (!this.#isRunning && !this.#hasDesiredSize()) {
+      this.#isRunning = true;
+      void this.#run();
+    }
+  }
+
+  #hasDesiredSize(): boolean {
+    const state = this.#deps.store.read();
+    return desiredSizeOf(state) === state.statefulSet.replicas;
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#stopping;
+    while (!this.#hasDesiredSize() && !signal.aborted) {
+      try {
+        await this.#takeStep(signal);
+      } catch (error) {
+        this.#deps.onError(error);
+      }
+      await pause(POLL_MS, signal);
+    }
+    this.#held = undefined;
+    this.#isRunning = false;
+  }
+
+  async #takeStep(signal: AbortSignal): Promise<void> {
+    const { store, names, paths, fetchAgentStatus } = this.#deps;
+    const { statefulSet, pods } = store.read();
+    const results = await Promise.all(
+      pods.map(async ({ ordinal }) => ({ ordinal, word: await fetchAgentStatus(ordinal, signal) })),
+    );
+    const onVolumes = statefulSet.replicas === 0 ? await sizeOnVolumes(paths, signal) : 0;
+    const now = store.read();
+    if (signal.aborted || now.statefulSet.replicas !== statefulSet.replicas) {
+      return;
+    }
+    const step = planSize({
+      names,
+      desired: desiredSizeOf(now),
+      replicas: statefulSet.replicas,
+      pods: now.pods.map(({ ordinal }) => ordinal),
+      statuses: new Map(
+        results.flatMap(({ ordinal, word }) => (word.kind === 'answers' ? [[ordinal, word.status]] : [])),
+      ),
+      sizeOnVolumes: onVolumes,
+      isUnformed: isUnformed(now),
+    });
+    this.#held = step.held;
+    store.update((state) => setReplicas(state, step.replicas));
+  }
+}
+
+function isUnformed({ statefulSet, configMaps }: ApiState): boolean {
+  const name = formationNameOf(statefulSet.name);
+  const record = parseFormationRecord(configMaps.find((each) => each.name === name)?.data['record'] ?? '');
+  return !('invalid' in record) && record.phase === 'Unformed';
+}

@@ -1,0 +1,225 @@
+/** The checks of `kubectl etcd doctor`, in order of importance. */
+import { quorumOf } from '../../model/member.ts';
+import { suggestCommand } from '../../resources/diagnosis/diagnosis-table.ts';
+import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
+import type { Examination } from '../inspect/examination.ts';
+import { checkMemory, checkSpace, checkStorageClass } from './capacity-checks.ts';
+import { good, type Verdict } from './check-verdict.ts';
+import type { ClusterProblem } from './cluster-problem.ts';
+import { findClusterProblems, trueCondition } from './find-problems.ts';
+import { isSetupInProgress } from './normal-steps.ts';
+
+export type Finding = { readonly about: string } & Verdict;
+
+type Check = (observation: Examination, programs: CommandPrefixes) => Verdict;
+
+/** Older warnings in etcd's log may no longer apply. */
+const RECENT_MS = 10 * 60_000;
+/** Members reconnect to each other within this time after the last readiness change. */
+const SETTLED_MS = 10_000;
+/** Fewer warnings are treated as transient. */
+const WARNINGS_MIN = 3;
+
+const CHECKS: Readonly<Record<string, Check>> = {
+  operator: (observation, programs) =>
+    checkProblems(observation, programs, ['OperatorSilent'], 'the cluster status is up to date'),
+  quorum: checkQuorum,
+  members: (observation, programs) =>
+    checkProblems(observation, programs, undefined, 'no member is stuck or needs manual intervention'),
+  DNS: checkEtcdLog(
+    /no such host|server misbehaving|lookup .* on /,
+    'no recent DNS errors between members',
+    'get endpointslices',
+  ),
+  ports: checkEtcdLog(
+    /connection refused|i\/o timeout|no route to host/,
+    'no recent connection errors between members',
+    'get networkpolicy',
+  ),
+  TLS: checkCondition('TLSReady', /certificate|tls:/),
+  users: checkCondition('AuthReady', /authentication failed|invalid auth token/),
+  disks: checkEtcdLog(
+    /slow fdatasync|slow disk|apply request took too long/,
+    'no recent slow-disk warnings',
+    'get pvc',
+  ),
+  space: checkSpace,
+  memory: checkMemory,
+  versions: checkVersions,
+  clock: checkEtcdLog(/clock drift|clock difference/, 'no recent clock drift warnings', 'get pods -o wide'),
+  StorageClass: checkStorageClass,
+  policies: checkPolicies,
+  backups: checkBackups,
+};
+
+export function runDoctorChecks(observation: Examination, programs: CommandPrefixes): readonly Finding[] {
+  return Object.entries(CHECKS).map(([about, check]) => ({ about, ...check(observation, programs) }));
+}
+
+const BACKUP_REASONS = [
+  'BackupLate',
+  'BackupRetried',
+  'BackupFailed',
+  'PredecessorBackups',
+  'ArchiveInterrupted',
+  'RestoreWaits',
+];
+
+/** Reasons that a check other than `members` reports. */
+const REPORTED_ELSEWHERE: ReadonlySet<string> = new Set([
+  'OperatorSilent',
+  ...BACKUP_REASONS,
+  'KnownBugs',
+  'QuorumLost',
+  'NoQuorum',
+  'Hibernating',
+]);
+
+function checkProblems(
+  observation: Examination,
+  programs: CommandPrefixes,
+  reasons: readonly string[] | undefined,
+  goodMessage: string,
+): Verdict {
+  const isRelevant = ({ reason }: ClusterProblem): boolean =>
+    reasons === undefined ? !REPORTED_ELSEWHERE.has(reason) : reasons.includes(reason);
+  const problem = findClusterProblems(observation).find(isRelevant);
+  return problem === undefined
+    ? good(goodMessage)
+    : {
+        verdict: 'bad',
+        message: messageOf(problem),
+        remedy: suggestCommand(problem, { ...observation, programs }),
+      };
+}
+
+function messageOf({ member, message }: ClusterProblem): string {
+  return member === undefined || message.includes(member) ? message : `${member}: ${message}`;
+}
+
+function checkQuorum({ cluster, pods = [] }: Examination, { program }: CommandPrefixes): Verdict {
+  const voters = (cluster.status?.members ?? []).filter(({ role }) => role === 'Leader' || role === 'Voter');
+  const serving = voters.filter(({ name }) => pods.some((pod) => pod.name === name && pod.ready)).length;
+  const needed = quorumOf(voters.length);
+  const why = `${program} why ${cluster.metadata.name}`;
+  const counted = `${serving} of ${voters.length} voters are serving (quorum is ${needed})`;
+  if (voters.length === 0) {
+    return cluster.spec.size === 0
+      ? good('not needed, because the cluster is hibernated')
+      : { verdict: 'unknown', message: 'no voters have been reported yet', remedy: why };
+  }
+  if (serving < needed && cluster.status?.phase === 'Creating') {
+    return { verdict: 'unknown', message: `${counted}; the cluster is still being created`, remedy: why };
+  }
+  if (serving < needed) {
+    return { verdict: 'bad', message: `${counted}, so the cluster cannot accept writes`, remedy: why };
+  }
+  // Pods on a lost node stay ready until Kubernetes notices the loss.
+  if (trueCondition(cluster, 'QuorumLost') !== undefined) {
+    return {
+      verdict: 'bad',
+      message: 'quorum is lost, although the Pods are still marked ready; the cluster cannot accept writes',
+      remedy: why,
+    };
+  }
+  return serving === needed && voters.length > 1
+    ? { verdict: 'warning', message: `${counted}; one more failure stops all writes`, remedy: why }
+    : good(counted);
+}
+
+/** Builds a check that warns if etcd has recently and repeatedly logged a warning that matches `pattern`. */
+function checkEtcdLog(pattern: RegExp, goodMessage: string, kubectlArgs: string): Check {
+  return ({ complaints, atMs, pods = [] }, { kubectl }) => {
+    // Connection errors are expected while members start and stop.
+    const changedMs = Math.max(0, ...pods.map(({ readySinceMs = 0 }) => readySinceMs)) + SETTLED_MS;
+    const recent = complaints.filter(
+      (each) =>
+        each.atMs > Math.max(atMs - RECENT_MS, changedMs) &&
+        (pattern.test(each.message) || pattern.test(each.error)),
+    );
+    const last = recent.at(-1);
+    return last === undefined || recent.length < WARNINGS_MIN
+      ? good(goodMessage)
+      : {
+          verdict: 'warning',
+          message: `${last.member} logged this warning (${recent.length} recent matches in the cluster): ${[last.message, last.error].filter(Boolean).join(': ')}`,
+          remedy: `${kubectl} ${kubectlArgs}`,
+        };
+  };
+}
+
+function checkCondition(conditionType: 'TLSReady' | 'AuthReady', pattern: RegExp): Check {
+  return (observation, programs) => {
+    const found = observation.cluster.status?.conditions?.find(({ type }) => type === conditionType);
+    if (found === undefined) {
+      return {
+        verdict: 'unknown',
+        message: `the operator has not reported the ${conditionType} condition`,
+        remedy: `${programs.program} why ${observation.cluster.metadata.name}`,
+      };
+    }
+    const isDisabled = found.reason === 'PlainText' || found.reason === 'AuthDisabled';
+    const { reason, message } = found;
+    if (isSetupInProgress(reason)) {
+      const remedy = `${programs.program} status ${observation.cluster.metadata.name} --watch`;
+      return { verdict: 'unknown', message, remedy };
+    }
+    return found.status === 'True' || isDisabled
+      ? checkEtcdLog(pattern, message, 'get secrets')(observation, programs)
+      : {
+          verdict: 'bad',
+          message,
+          remedy: suggestCommand({ reason, message }, { ...observation, programs }),
+        };
+  };
+}
+
+function checkVersions(observation: Examination, programs: CommandPrefixes): Verdict {
+  const bugs = observation.cluster.status?.conditions?.find(({ type }) => type === 'UpgradeBlocked');
+  if (bugs !== undefined && (bugs.status === 'True' || bugs.reason === 'KnownBugs')) {
+    const { reason, message } = bugs;
+    return {
+      verdict: 'warning',
+      message,
+      remedy: suggestCommand({ reason, message }, { ...observation, programs }),
+    };
+  }
+  const run = new Set((observation.cluster.status?.members ?? []).flatMap(({ version }) => version ?? []));
+  return good(run.size === 0 ? 'no member has reported its version' : `etcd ${[...run].join(' and ')}`);
+}
+
+function checkPolicies({ cluster, closingPolicies }: Examination, { kubectl }: CommandPrefixes): Verdict {
+  const [denyAll] = closingPolicies;
+  return denyAll === undefined || cluster.spec.security?.networkPolicy === true
+    ? good('no deny-all NetworkPolicy blocks traffic between members')
+    : {
+        verdict: 'bad',
+        message: `NetworkPolicy ${denyAll} denies all ingress, including traffic between members`,
+        remedy: patchCommand(kubectl, cluster.metadata.name, { security: { networkPolicy: true } }),
+      };
+}
+
+function checkBackups(observation: Examination, programs: CommandPrefixes): Verdict {
+  const { cluster, backups: all } = observation;
+  const { lastBackupTime } = cluster.status ?? {};
+  const found = checkProblems(
+    observation,
+    programs,
+    BACKUP_REASONS,
+    `the last backup completed at ${lastBackupTime}`,
+  );
+  if (found.verdict === 'bad' || lastBackupTime !== undefined) {
+    return found;
+  }
+  return all.length === 0
+    ? {
+        verdict: 'warning',
+        message: 'the cluster has no backup and no backup schedule',
+        remedy: 'kubectl explain etcdbackup.spec',
+      }
+    : {
+        verdict: 'warning',
+        message: 'no scheduled backup has completed yet',
+        remedy: `${programs.program} backup ${cluster.metadata.name}`,
+      };
+}

@@ -1,0 +1,268 @@
+/** Finds the problems of a cluster, and orders causes before their consequences. */
+
+import { asExternalReason } from '../../api/condition-reasons.ts';
+import type { Condition } from '../../api/types/kubernetes.ts';
+import { worstCondition } from '../../api/worst-condition.ts';
+import { podNameOf } from '../../model/naming.ts';
+import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
+import { findCause } from '../../resources/diagnosis/diagnosis-table.ts';
+import {
+  isAgentWarningReason,
+  needsManualIntervention,
+} from '../../resources/diagnosis/reason-categories.ts';
+import { withRemedy } from '../../resources/diagnosis/remedies.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import type { Observation } from '../inspect/observation.ts';
+import type { ClusterProblem } from './cluster-problem.ts';
+import { failingBackups, interruptedArchives, waitingRestores } from './job-problems.ts';
+import { isInTransition } from './normal-steps.ts';
+import { stalenessOf } from './stale-status.ts';
+import { contradictionsOf } from './status-contradictions.ts';
+
+/** A new Pod is briefly unschedulable while its volume is provisioned. */
+const PROVISIONING_MS_MAX = 60_000;
+
+/** Returns all problems of the cluster, or only the problems of `member`. */
+export function findClusterProblems(observation: Observation, member?: string): readonly ClusterProblem[] {
+  const claims = findUnboundPvcs(observation);
+  const memberProblems = [
+    ...claims,
+    // If a Pod is waiting for its PVC, the PVC's Event is more specific.
+    ...findStuckPods(observation).filter((each) => claims.every((claim) => claim.member !== each.member)),
+    ...findMissingPods(observation),
+    ...findBlockedAgents(observation),
+  ];
+  if (member !== undefined) {
+    const own = [...memberProblems, ...findWarnings(observation)].filter((each) => each.member === member);
+    return own.length > 0 ? own : findUnreadyMember(observation, member);
+  }
+  const operatorProblems = findOperatorProblems(observation);
+  return distinct([
+    ...findDataLoss(observation),
+    ...memberProblems,
+    ...findHungMembers(observation),
+    ...contradictionsOf(observation).filter(
+      ({ member }) => member === undefined || memberProblems.every((each) => each.member !== member),
+    ),
+    ...operatorProblems,
+    // The conditions of a stale status may no longer apply.
+    ...(operatorProblems.length > 0 ? [] : conditions(observation, memberProblems)),
+    ...waitingRestores(observation),
+    ...failingBackups(observation),
+    ...findWarnings(observation),
+    ...interruptedArchives(observation),
+  ]);
+}
+
+function distinct(problems: readonly ClusterProblem[]): readonly ClusterProblem[] {
+  return problems.filter(
+    ({ reason, member, object }, index) =>
+      problems.findIndex(
+        (each) => each.reason === reason && each.member === member && each.object === object,
+      ) === index,
+  );
+}
+
+export function trueCondition({ status }: Observation['cluster'], type: string): Condition | undefined {
+  return status?.conditions?.find((each) => each.type === type && each.status === 'True');
+}
+
+/** Lost data comes first, because fixing the Pods does not bring the data back. */
+function findDataLoss({ cluster }: Observation): readonly ClusterProblem[] {
+  const lost = trueCondition(cluster, 'DataLost');
+  return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];
+}
+
+function findStuckPods({ pods = [], atMs }: Observation): readonly ClusterProblem[] {
+  return pods.flatMap((pod): readonly ClusterProblem[] => {
+    const { name: member, problem } = pod;
+    if (pod.isNodeLost) {
+      const message = `Node ${pod.nodeName} is not responding. Bring the node back.`;
+      return [{ reason: 'NodeLost', member, message }];
+    }
+    if (problem === undefined || pod.ready) {
+      return [];
+    }
+    if (findCause(problem) === 'VolumeUnbound' && atMs - pod.createdAtMs < PROVISIONING_MS_MAX) {
+      return [];
+    }
+    const { reason, message, container } = problem;
+    const last = pod.ends.at(-1);
+    return reason === 'CrashLoopBackOff' && last?.reason === 'OOMKilled'
+      ? [{ reason: 'OutOfMemory', member, message: `Container ${last.container} was OOMKilled.` }]
+      : [
+          {
+            reason: asExternalReason(reason),
+            member,
+            container,
+            message: withRemedy(message, reason, container),
+          },
+        ];
+  });
+}
+
+function findUnboundPvcs({ claims, recentEvents: events, cluster }: Observation): readonly ClusterProblem[] {
+  return claims
+    .filter(({ hasVolume, deleting }) => !hasVolume && !deleting)
+    .flatMap(({ name, ordinal }): readonly ClusterProblem[] => {
+      const event = events.findLast(({ subject, isWarning }) => subject === name && isWarning);
+      return event === undefined
+        ? []
+        : [
+            {
+              reason: asExternalReason(event.reason),
+              member: `${cluster.metadata.name}-${ordinal}`,
+              message: withRemedy(`The PVC has no volume: ${event.message}`),
+            },
+          ];
+    });
+}
+
+/** Pods are briefly missing while a cluster is created or scaled. In those phases, only a FailedCreate Event counts. */
+function findMissingPods({
+  cluster,
+  pods,
+  replicas,
+  recentEvents: events,
+}: Observation): readonly ClusterProblem[] {
+  const { name } = cluster.metadata;
+  const { size = 0 } = cluster.status ?? {};
+  const expected = Array.from({ length: replicas ?? size }, (_, ordinal) => podNameOf(name, ordinal));
+  const missing = expected.filter((pod) => pods?.every((each) => each.name !== pod) === true);
+  const event = events.findLast(({ subject, reason }) => subject === name && reason === 'FailedCreate');
+  if (missing.length === 0 || (event === undefined && isInTransition(cluster))) {
+    return [];
+  }
+  const names = `${missing.join(', ')} ${missing.length === 1 ? 'has' : 'have'} no Pod`;
+  return event === undefined
+    ? [
+        findCreationFailure(cluster) ?? {
+          reason: 'NoPod',
+          message: `${names}, and Kubernetes reports no reason.`,
+        },
+      ]
+    : [{ reason: asExternalReason(event.reason), message: `${names}: ${withRemedy(event.message)}` }];
+}
+
+/** Returns the failure that keeps the operator from creating the Pods of a cluster that has not lost quorum. */
+function findCreationFailure(cluster: Observation['cluster']): ClusterProblem | undefined {
+  const { phase, conditions = [] } = cluster.status ?? {};
+  const isLost = trueCondition(cluster, 'QuorumLost') !== undefined;
+  const failure = conditions.find((each) => each.type === 'Available' && each.status === 'False');
+  return phase !== 'Failed' || isLost || failure === undefined
+    ? undefined
+    : { reason: asExternalReason(failure.reason), message: failure.message };
+}
+
+/**
+ * Kubernetes restarts an unresponsive etcd only after ten minutes, because it may be busy. That is too long without a
+ * quorum.
+ */
+function findHungMembers({ cluster }: Observation): readonly ClusterProblem[] {
+  const hanging = hangingMembers(cluster);
+  const isLost = trueCondition(cluster, 'QuorumLost') !== undefined;
+  const message = `The cluster cannot accept writes: etcd is running but not responding on ${hanging.join(' and ')}.`;
+  return isLost && hanging.length > 0 ? [{ reason: 'EtcdHangs', message }] : [];
+}
+
+/** Returns the members whose agents need manual intervention, according to the cluster's status. */
+function findBlockedAgents({ cluster }: Observation): readonly ClusterProblem[] {
+  return (cluster.status?.members ?? []).flatMap(({ name: member, reason = '', message = '' }) =>
+    needsManualIntervention(reason)
+      ? [{ reason: asExternalReason(reason), member, message: withRemedy(message, reason) }]
+      : [],
+  );
+}
+
+function findOperatorProblems(observation: Observation): readonly ClusterProblem[] {
+  const { operators, atMs } = observation;
+  const stale = stalenessOf(observation, atMs);
+  const down = unavailableOperator(operators);
+  const since = Math.min(down?.sinceMs ?? atMs, stale?.sinceMs ?? atMs);
+  const sinceText = since === atMs ? '' : ` (since ${timestampOf(since)})`;
+  if (down !== undefined) {
+    const message = `No operator is running${sinceText}, so nothing is scaled, upgraded or backed up, and the status is stale.`;
+    return [{ reason: 'OperatorSilent', message }];
+  }
+  if (stale === undefined) {
+    return [];
+  }
+  const message = `No operator is reconciling this cluster${sinceText}: ${stale.sign}.`;
+  return [{ reason: 'OperatorSilent', message }];
+}
+
+/**
+ * Returns the worst condition, unless it only results from the `known` member problems. Quorum loss is always reported.
+ */
+function conditions(
+  { cluster, pods = [] }: Observation,
+  known: readonly ClusterProblem[],
+): readonly ClusterProblem[] {
+  const { conditions: all = [], quorumLoss } = cluster.status ?? {};
+  const worst = worstCondition(all);
+  if (
+    worst === undefined ||
+    worst.type === 'DataLost' ||
+    (worst.type === 'Progressing' && worst.status === 'True')
+  ) {
+    return [];
+  }
+  const isTransient = isInTransition(cluster) && worst.status !== 'True';
+  const isConsequence = known.length > 0 && worst.type !== 'QuorumLost' && worst.type !== 'UpgradeBlocked';
+  // Quorum returns with the members, unless some are permanently lost. That is unknown while any Pod is still ready.
+  const isPermanent =
+    known.length === 0 &&
+    !pods.some(({ ready }) => ready) &&
+    (quorumLoss?.lostMembers?.length ?? 0) > 0 &&
+    quorumLoss?.nextRecovery !== undefined &&
+    quorumLoss.cause !== 'ScaledDown';
+  const lost = isPermanent ? 'QuorumLost' : 'NoQuorum';
+  const reason = worst.type === 'QuorumLost' ? lost : asExternalReason(worst.reason);
+  return isTransient || isConsequence ? [] : [{ reason, message: worst.message }];
+}
+
+/** Returns issues that do not affect availability yet, but need action. */
+function findWarnings({ cluster, backups }: Observation): readonly ClusterProblem[] {
+  const { members = [], conditions: all = [] } = cluster.status ?? {};
+  return [
+    ...members.flatMap(({ name: member, reason = '', message = '' }) =>
+      isAgentWarningReason(reason)
+        ? [{ reason: asExternalReason(reason), member, message: withRemedy(message, reason) }]
+        : [],
+    ),
+    ...all.flatMap(({ type, status, reason, message }) =>
+      // A schedule that can be read reports its problem itself.
+      (type === 'BackupReady' &&
+        status === 'False' &&
+        !backups.some((each) => each.isSchedule && each.status.phase === 'Failed')) ||
+      type === 'PredecessorFound' ||
+      reason === 'KnownBugs' ||
+      reason === 'CertificateExpiring'
+        ? [{ reason: asExternalReason(reason), message }]
+        : [],
+    ),
+  ];
+}
+
+function findUnreadyMember(observation: Observation, member: string): readonly ClusterProblem[] {
+  const { cluster, pods } = observation;
+  const row = cluster.status?.members?.find(({ name }) => name === member);
+  const pod = pods?.find(({ name }) => name === member);
+  const isStarting =
+    isInTransition(cluster) &&
+    (pod !== undefined || findMissingPods(observation).length === 0) &&
+    trueCondition(cluster, 'QuorumLost') === undefined &&
+    !hangingMembers(cluster).includes(member);
+  if (pod?.ready === true || isStarting) {
+    return [];
+  }
+  return pod === undefined
+    ? [{ reason: 'NoPod', message: `${member} has no Pod.` }]
+    : [
+        {
+          reason: row?.reason === undefined ? 'NotReady' : asExternalReason(row.reason),
+          member,
+          message: row?.message ?? 'The agent has not reported yet.',
+        },
+      ];
+}

@@ -1,0 +1,83 @@
+/** The config that the operator passes to a restore Job. Secrets are not included; they are mounted as files. */
+
+import * as v from 'valibot';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { membersSchema, secretsSchema, storeSchema } from '../backup/backup-job-config.ts';
+
+const text = v.string();
+const count = v.pipe(v.number(), v.integer(), v.minValue(1));
+
+const configSchema = v.object({
+  restore: v.object({ name: text, namespace: text, uid: text, generation: count }),
+  /** Null if the data does not come from a backup. */
+  store: v.nullable(storeSchema),
+  secrets: secretsSchema,
+  isEncrypted: v.boolean(),
+  /**
+   * The data to restore: a backup by its name relative to the store path, the newest state in a directory up to an
+   * optional point in time, or the data of a surviving member, which its agent serves.
+   */
+  pick: v.variant('kind', [
+    v.object({ kind: v.literal('named'), name: text, history: v.exactOptional(text) }),
+    v.object({
+      kind: v.literal('newest'),
+      folder: text,
+      schedule: v.exactOptional(text),
+      untilMs: v.exactOptional(count),
+      untilRevision: v.exactOptional(count),
+      history: v.exactOptional(text),
+      /** If set, the histories of other clusters are ignored. */
+      clusterUid: v.exactOptional(text),
+      /** The last report of the archive: it had stored `revision`, and no newer revision existed at `timeMs`. */
+      archived: v.exactOptional(v.object({ history: text, revision: count, timeMs: v.exactOptional(count) })),
+    }),
+    v.object({ kind: v.literal('survivor'), member: text, url: text, maxLearners: count }),
+  ]),
+  /** The member that the data is built for. It is initially the only member of the cluster. */
+  target: v.object({
+    version: text,
+    memberName: text,
+    peerUrl: text,
+    token: text,
+    bumpsRevision: v.boolean(),
+    revisionFloor: v.optional(v.number(), 0),
+  }),
+  isSecure: v.boolean(),
+  /** The cluster whose data is replaced. Null for a new cluster. */
+  replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
+});
+
+export type RestoreJobConfig = v.InferOutput<typeof configSchema>;
+
+/** Selects a backup in a store. */
+export type BackupPick = Exclude<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
+
+/** Returns the selection for the latest state of a schedule. */
+export function schedulePickOf(
+  folder: string,
+  schedule: string,
+  { archive }: EtcdBackupStatus,
+): Extract<BackupPick, { readonly kind: 'newest' }> {
+  const { history, newestRevision: revision, confirmedTime } = archive ?? {};
+  const timeMs = confirmedTime === undefined ? {} : { timeMs: Date.parse(confirmedTime) };
+  const archived =
+    history === undefined || revision === undefined ? {} : { archived: { history, revision, ...timeMs } };
+  return { kind: 'newest', folder, schedule, ...archived };
+}
+
+/** The environment variable that holds the job config. */
+export const RESTORE_CONFIG_VARIABLE = 'QUORATE_RESTORE_ORDER';
+/** The environment variable that holds the Pod's IP address, from which the seed member downloads the data. */
+export const POD_ADDRESS_VARIABLE = 'QUORATE_POD_IP';
+export const POD_UID_VARIABLE = 'QUORATE_POD_UID';
+export const RESTORE_PORT = 2384;
+/** The mount path of the work volume on which the data is built. */
+export const WORK_PATH = '/work';
+
+/**
+ * Parses the config of a restore Job.
+ * @throws Error that names the first invalid field
+ */
+export function parseRestoreJobConfig(json: string): RestoreJobConfig {
+  return v.parse(configSchema, JSON.parse(json));
+}

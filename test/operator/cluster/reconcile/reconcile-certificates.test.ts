@@ -1,0 +1,86 @@
+/** The certificate status while all other changes to a cluster are blocked. */
+
+import assert from 'node:assert/strict';
+import { describe, it, type TestContext } from 'node:test';
+import { issueCa, issueLeaf } from '../../../../src/adapters/pki/x509-issuer.ts';
+import type { EtcdClusterSpec } from '../../../../src/api/types/etcd-cluster.ts';
+import {
+  reconcileClusterCertificates,
+  renewCertificates,
+} from '../../../../src/operator/cluster/reconcile/reconcile-certificates.ts';
+import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
+import { CertificateReconciler } from '../../../../src/operator/tls/certificate-reconciler.ts';
+import { OperatorIdentities } from '../../../../src/operator/tls/operator-identities.ts';
+import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
+import { anObservedCluster, version } from '../../../support/an-observed-cluster.ts';
+import { seededRandom } from '../../../support/test-seed.ts';
+
+const KEY = 'default/demo';
+const DAY_MS = 86_400_000;
+const VERSION = version('3.6.16');
+const TLS = { client: 'tls', peer: 'tls' } as const;
+const SECURE: EtcdClusterSpec = { security: { tls: {} } };
+
+/** Creates an operator that has issued a cluster's certificates and then only renews them. */
+async function anOperator(t: TestContext) {
+  const records = fakeRecords();
+  const start = anObservedCluster(3).set({ tls: TLS }).wanting(SECURE);
+  let nowMs = start.observed.nowMs;
+  const common = { secrets: records, issuer: { ca: issueCa, leaf: issueLeaf }, nowMs: () => nowMs };
+  const writer = { apply: async () => ({ kind: 'not-found', message: 'no such kind' }) as const };
+  const deps = {
+    certificates: new CertificateReconciler({ ...common, writer, random: seededRandom }),
+    identities: new OperatorIdentities(common),
+    clusterDomain: 'cluster.local',
+    secretsAccess: undefined,
+  };
+  t.after(() => deps.identities.forget(KEY));
+  const around = { key: KEY, namespace: 'default', name: 'demo', uid: 'uid-1' };
+  const unused = {
+    claimTemplates: undefined,
+    olderClaims: [],
+    markOf: () => undefined,
+    hasPodLeft: () => false,
+  };
+  await reconcileClusterCertificates(deps, { ...around, ...start.observed, ...unused }, VERSION, t.signal);
+  return {
+    records,
+    /**
+     * Advances by `days`. Returns the reasons of the blocked plan and of TLSReady, and the number of known
+     * certificates.
+     */
+    renewAfter: async (days: number, spec: EtcdClusterSpec) => {
+      nowMs += days * DAY_MS;
+      const { observed, plan } = start.later(nowMs - start.observed.nowMs).wanting(spec);
+      const outcome = await renewCertificates(deps, { ...around, ...observed, ...unused }, VERSION, t.signal);
+      const findings = findingsOf(observed, {
+        ...plan,
+        ...(outcome === undefined ? {} : { tls: outcome.result }),
+      });
+      const ready = findings.find(({ type }) => type === 'TLSReady');
+      return [plan.blocked?.reason, ready?.reason, outcome?.result.expiries.length];
+    },
+  };
+}
+
+const BLOCKED_SPECS: readonly (readonly [reason: string, spec: EtcdClusterSpec])[] = [
+  ['Paused', { ...SECURE, pause: true }],
+  ['SpecInvalid', { ...SECURE, version: '3.4.0' }],
+];
+
+describe('a cluster whose plan is blocked', () => {
+  for (const [reason, spec] of BLOCKED_SPECS) {
+    it(`still has its certificates reported and renewed (${reason})`, async (t) => {
+      const { renewAfter, records } = await anOperator(t);
+      assert.deepEqual(await renewAfter(1, spec), [reason, 'Encrypted', 5]);
+      assert.deepEqual(await renewAfter(60, spec), [reason, 'Encrypted', 5]);
+      assert.deepEqual(
+        await renewAfter(88, spec),
+        [reason, 'Encrypted', 5],
+        'the original certificates have expired',
+      );
+      records.mode = { kind: 'refused', status: 403, reason: 'Forbidden', message: 'secrets is forbidden' };
+      assert.deepEqual(await renewAfter(1, spec), [reason, 'SecretsForbidden', 5], 'expiry is still tracked');
+    });
+  }
+});

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { type Finding, runDoctorChecks } from '../../../src/plugin/diagnose/doctor-checks.ts';
+import { aCondition, anExamination, aSeenPod, NOW_MS } from '../../support/an-observation.ts';
+
+const PROGRAMS = { program: 'kubectl etcd', kubectl: 'kubectl' };
+const GIB = 1024 ** 3;
+
+function finding(about: string, parts: Parameters<typeof anExamination>[0]): Finding | undefined {
+  return runDoctorChecks(anExamination(parts), PROGRAMS).find((each) => each.about === about);
+}
+
+function complaints(error: string, atMs = NOW_MS - 1_000) {
+  return Array.from({ length: 3 }, () => ({ member: 'demo-1', atMs, message: 'peer', error }));
+}
+
+describe('doctor', () => {
+  it('suggests a command for every finding that is not good, and only for those', () => {
+    const found = runDoctorChecks(anExamination({ pods: [aSeenPod(0)], storageClasses: [] }), PROGRAMS);
+    assert.ok(found.length >= 13);
+    assert.ok(found.every(({ verdict, remedy }) => (verdict === 'good') === (remedy === null)));
+  });
+
+  const cases: Readonly<Record<string, readonly [string, Parameters<typeof anExamination>[0], string]>> = {
+    'a lost majority': ['quorum', { pods: [aSeenPod(0)] }, 'bad'],
+    'a majority on lost nodes whose Pods are still marked ready': [
+      'quorum',
+      { status: { conditions: [aCondition('QuorumLost', 'True', 'NoLeader')] } },
+      'bad',
+    ],
+    'a quorum that tolerates no further failure': ['quorum', { pods: [aSeenPod(0), aSeenPod(1)] }, 'warning'],
+    'names that do not resolve': [
+      'DNS',
+      { complaints: complaints('lookup demo-2: no such host') },
+      'warning',
+    ],
+    'blocked ports': ['ports', { complaints: complaints('dial tcp: i/o timeout') }, 'warning'],
+    'clock drift': ['clock', { complaints: complaints('clock drift') }, 'warning'],
+    'a database that is nearly full': [
+      'space',
+      { status: { members: [{ name: 'demo-0', dbSizeBytes: 1.9 * GIB }] } },
+      'warning',
+    ],
+    'a missing StorageClass': ['StorageClass', { spec: { storage: { storageClassName: 'x' } } }, 'bad'],
+    'a deny-all NetworkPolicy': ['policies', { closingPolicies: ['deny'] }, 'bad'],
+    'a late backup': [
+      'backups',
+      { status: { conditions: [aCondition('BackupReady', 'False', 'BackupLate')] } },
+      'bad',
+    ],
+    'missing certificates': [
+      'TLS',
+      { status: { conditions: [aCondition('TLSReady', 'False', 'SecretMissing')] } },
+      'bad',
+    ],
+  };
+  for (const [what, [about, parts, verdict]] of Object.entries(cases)) {
+    it(`finds ${what}`, () => {
+      assert.equal(finding(about, parts)?.verdict, verdict);
+      assert.notEqual(finding(about, {})?.verdict, verdict);
+    });
+  }
+
+  it('finds a database that outgrows the memory limit, and suggests a sufficient limit', () => {
+    for (const gibibytes of [0.8, 1, 7]) {
+      const status = { members: [{ name: 'demo-0', dbSizeBytes: gibibytes * GIB }] };
+      const found = finding('memory', { status });
+      assert.equal(found?.verdict, 'warning');
+      const { spec } = JSON.parse(found.remedy?.split("'")[1] ?? '');
+      assert.equal(finding('memory', { status, spec })?.verdict, 'good');
+    }
+  });
+
+  it('does not warn if the database fits in memory, or there is no limit', () => {
+    const statusOf = (gibibytes: number) => ({ members: [{ name: 'demo-0', dbSizeBytes: gibibytes * GIB }] });
+    assert.equal(finding('memory', { status: statusOf(0.79) })?.verdict, 'good');
+    const unlimited = { resources: { requests: { memory: '1Gi' } } };
+    assert.equal(finding('memory', { status: statusOf(7), spec: unlimited })?.verdict, 'good');
+  });
+
+  it('ignores connection errors from the time when members were starting', () => {
+    const pods = [aSeenPod(0, { readySinceMs: NOW_MS - 20_000 })];
+    const early = complaints('connection refused', NOW_MS - 30_000);
+    assert.equal(finding('ports', { pods, complaints: early })?.verdict, 'good');
+  });
+});
