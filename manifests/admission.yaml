@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:b5b95f517fec04f1505f96f1868196d18f0040ce2dfff6f5ccd368b8e5173095
+# Sources: sha256:09467ac0785f8cb178f150906d162e59cca6ffe16ed17f9d06476df5eee50081
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:b5b95f517fec04f1505f96f1868196d18f0040ce2dfff6f5ccd368b8e5173095
+# Sources: sha256:09467ac0785f8cb178f150906d162e59cca6ffe16ed17f9d06476df5eee50081
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -288,8 +288,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the key that the description of this reference
-                            names."
+                          description: "The key that holds the value. When absent: the default key in the description of the parent
+                            field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -329,7 +329,7 @@ spec:
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "The node selector of the Pods. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: inherited from the member Pods."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -342,7 +342,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "The tolerations of the Pods. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -351,7 +351,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "The PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                       type: string
                       maxLength: 253
                     spec:
@@ -363,8 +363,8 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                 resources:
                   description: "The compute resources of each container in the backup Pods. They replace the defaults and are
-                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
-                    the cluster has one for etcd."
+                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
+                    if etcd has one."
                   type: object
                   properties:
                     requests:
@@ -522,8 +522,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the key that the description of this reference
-                            names."
+                          description: "The key that holds the value. When absent: the default key in the description of the parent
+                            field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -587,8 +587,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the key that the description of this reference
-                            names."
+                          description: "The key that holds the value. When absent: the default key in the description of the parent
+                            field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -1204,7 +1204,7 @@ spec:
                       description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
                         be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
                         configured to stay within this size, and the emptyDir size limit is 4Gi higher. When
-                        absent: what `volumeClaimTemplate` requests, else 10Gi."
+                        absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                       anyOf:
                         - type: integer
                         - type: string
@@ -1212,7 +1212,7 @@ spec:
                       x-kubernetes-int-or-string: true
                     storageClassName:
                       description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                        what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                        the class in `volumeClaimTemplate`, or the default class of the Kubernetes cluster."
                       type: string
                       maxLength: 253
                     medium:
@@ -1398,14 +1398,14 @@ spec:
                           type: boolean
                           default: true
                         clientTLSEnabled:
-                          description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
+                          description: "Whether to use TLS for client traffic. When absent: the value of `enabled`."
                           type: boolean
                         peerTLSEnabled:
-                          description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
+                          description: "Whether to use TLS for peer traffic between members. When absent: the value of `enabled`."
                           type: boolean
                         autoTLS:
                           description: "Whether the operator issues and renews all certificates. When absent: true unless
-                            `certificateSecret` or `issuerRef` is given."
+                            `certificateSecret` or `issuerRef` is set."
                           type: boolean
                         certificateSecret:
                           description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
@@ -1464,7 +1464,8 @@ spec:
                           type: boolean
                           default: true
                         rotationPeriod:
-                          description: "How often certificates are renewed, such as `720h`. When absent: two thirds of their life."
+                          description: "How often certificates are renewed, such as `720h`. When absent: two thirds of the certificate
+                            lifetime."
                           type: string
                           pattern: ^([0-9]+(s|m|h|d|w))+$
                           maxLength: 16
@@ -1731,8 +1732,8 @@ spec:
                     resources:
                       description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
                         they also apply to the init container that prepares the Pod. They replace the defaults
-                        and are not merged with them. When absent: requests of 20m and 96Mi, a limit of 192Mi,
-                        and one of 500m where `resources` limits the CPU of etcd."
+                        and are not merged with them. When absent: requests of 20m and 96Mi, a memory limit of
+                        192Mi, and a CPU limit of 500m if etcd has a CPU limit."
                       type: object
                       properties:
                         requests:
@@ -1798,8 +1799,8 @@ spec:
                   properties:
                     quotaBackendBytes:
                       description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
-                        size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the volume
-                        holds."
+                        size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or the largest quota
+                        that fits a smaller volume."
                       anyOf:
                         - type: integer
                         - type: string
@@ -1996,8 +1997,8 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
-                        from each other by node, if possible."
+                      description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: an
+                        anti-affinity that prefers a different node for each member."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
@@ -2010,7 +2011,8 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     topologySpreadConstraints:
-                      description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
+                      description: "The topology spread constraints of the Pods. When absent: the Pods are spread across zones if
+                        possible."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -2040,7 +2042,7 @@ spec:
                       maxItems: 16
                     securityContext:
                       description: "The security context of the Pods. Each field that you set overrides the default for that field.
-                        When absent: what Pod Security's `restricted` wants."
+                        When absent: the settings that the `restricted` Pod Security Standard requires."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     terminationGracePeriodSeconds:
@@ -2115,7 +2117,7 @@ spec:
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "The node selector of the Pods. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: inherited from the member Pods."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -2128,7 +2130,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "The tolerations of the Pods. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -2137,7 +2139,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "The PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                       type: string
                       maxLength: 253
                     spec:
@@ -2172,7 +2174,7 @@ spec:
                       maxLength: 317
                     loadBalancerSourceRanges:
                       description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
-                        type `LoadBalancer`. When absent: all."
+                        type `LoadBalancer`. When absent: all networks."
                       type: array
                       items:
                         description: A network in CIDR notation.
@@ -2182,7 +2184,7 @@ spec:
                       maxItems: 64
                     nodePort:
                       description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
-                        `LoadBalancer`. When absent: one that Kubernetes picks."
+                        `LoadBalancer`. When absent: a port that Kubernetes allocates."
                       type: integer
                       format: int32
                       minimum: 1
@@ -2219,7 +2221,7 @@ spec:
                 ipFamilies:
                   description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
                     Service with a cluster IP to change. To change it, delete the Service `NAME-client`; the
-                    operator re-creates it. When absent: that of the Kubernetes cluster."
+                    operator re-creates it. When absent: the default IP family of the Kubernetes cluster."
                   type: array
                   items:
                     type: string
@@ -2230,7 +2232,7 @@ spec:
                   maxItems: 2
                 ipFamilyPolicy:
                   description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
-                    RequireDualStack where `ipFamilies` names both."
+                    RequireDualStack if `ipFamilies` lists both families."
                   type: string
                   enum:
                     - SingleStack
@@ -2246,7 +2248,7 @@ spec:
                       properties:
                         schedule:
                           description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
-                            absent: only when etcd has run out of space."
+                            absent: members are defragmented only when etcd runs out of space."
                           type: string
                           maxLength: 128
                           x-kubernetes-validations:
@@ -2337,12 +2339,12 @@ spec:
                         - Snapshot
                     survivor:
                       description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
-                        absent: the one with the newest log."
+                        absent: the member with the newest raft log."
                       type: string
                       maxLength: 63
                     backupName:
-                      description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
-                        that backs up this cluster regularly."
+                      description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: a
+                        scheduled EtcdBackup of this cluster."
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
@@ -3015,8 +3017,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the key that the description of this reference
-                                names."
+                              description: "The key that holds the value. When absent: the default key in the description of the parent
+                                field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -3115,8 +3117,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the key that the description of this reference
-                                names."
+                              description: "The key that holds the value. When absent: the default key in the description of the parent
+                                field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -3180,8 +3182,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the key that the description of this reference
-                                names."
+                              description: "The key that holds the value. When absent: the default key in the description of the parent
+                                field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -3389,7 +3391,7 @@ spec:
                           description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
                             be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
                             configured to stay within this size, and the emptyDir size limit is 4Gi higher.
-                            When absent: what `volumeClaimTemplate` requests, else 10Gi."
+                            When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                           anyOf:
                             - type: integer
                             - type: string
@@ -3397,7 +3399,8 @@ spec:
                           x-kubernetes-int-or-string: true
                         storageClassName:
                           description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                            what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                            the class in `volumeClaimTemplate`, or the default class of the Kubernetes
+                            cluster."
                           type: string
                           maxLength: 253
                         medium:
@@ -3584,14 +3587,14 @@ spec:
                               type: boolean
                               default: true
                             clientTLSEnabled:
-                              description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
+                              description: "Whether to use TLS for client traffic. When absent: the value of `enabled`."
                               type: boolean
                             peerTLSEnabled:
-                              description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
+                              description: "Whether to use TLS for peer traffic between members. When absent: the value of `enabled`."
                               type: boolean
                             autoTLS:
                               description: "Whether the operator issues and renews all certificates. When absent: true unless
-                                `certificateSecret` or `issuerRef` is given."
+                                `certificateSecret` or `issuerRef` is set."
                               type: boolean
                             certificateSecret:
                               description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
@@ -3650,7 +3653,8 @@ spec:
                               type: boolean
                               default: true
                             rotationPeriod:
-                              description: "How often certificates are renewed, such as `720h`. When absent: two thirds of their life."
+                              description: "How often certificates are renewed, such as `720h`. When absent: two thirds of the certificate
+                                lifetime."
                               type: string
                               pattern: ^([0-9]+(s|m|h|d|w))+$
                               maxLength: 16
@@ -3922,7 +3926,7 @@ spec:
                           description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
                             they also apply to the init container that prepares the Pod. They replace the
                             defaults and are not merged with them. When absent: requests of 20m and 96Mi, a
-                            limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
+                            memory limit of 192Mi, and a CPU limit of 500m if etcd has a CPU limit."
                           type: object
                           properties:
                             requests:
@@ -3988,8 +3992,8 @@ spec:
                       properties:
                         quotaBackendBytes:
                           description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
-                            size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the
-                            volume holds."
+                            size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or the largest
+                            quota that fits a smaller volume."
                           anyOf:
                             - type: integer
                             - type: string
@@ -4188,8 +4192,8 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         affinity:
-                          description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
-                            from each other by node, if possible."
+                          description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: an
+                            anti-affinity that prefers a different node for each member."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
@@ -4202,7 +4206,8 @@ spec:
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         topologySpreadConstraints:
-                          description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
+                          description: "The topology spread constraints of the Pods. When absent: the Pods are spread across zones if
+                            possible."
                           type: array
                           items:
                             description: A Kubernetes structure that is passed through unchanged.
@@ -4232,7 +4237,7 @@ spec:
                           maxItems: 16
                         securityContext:
                           description: "The security context of the Pods. Each field that you set overrides the default for that field.
-                            When absent: what Pod Security's `restricted` wants."
+                            When absent: the settings that the `restricted` Pod Security Standard requires."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
@@ -4307,7 +4312,7 @@ spec:
                               additionalProperties:
                                 type: string
                         nodeSelector:
-                          description: "The node selector of the Pods. When absent: that of the members."
+                          description: "The node selector of the Pods. When absent: inherited from the member Pods."
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -4320,7 +4325,7 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
-                          description: "The tolerations of the Pods. When absent: those of the members."
+                          description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                           type: array
                           items:
                             description: A Kubernetes structure that is passed through unchanged.
@@ -4329,7 +4334,7 @@ spec:
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         priorityClassName:
-                          description: "The PriorityClass of the Pods. When absent: that of the members."
+                          description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                           type: string
                           maxLength: 253
                         spec:
@@ -4364,7 +4369,7 @@ spec:
                           maxLength: 317
                         loadBalancerSourceRanges:
                           description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
-                            type `LoadBalancer`. When absent: all."
+                            type `LoadBalancer`. When absent: all networks."
                           type: array
                           items:
                             description: A network in CIDR notation.
@@ -4374,7 +4379,7 @@ spec:
                           maxItems: 64
                         nodePort:
                           description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
-                            `LoadBalancer`. When absent: one that Kubernetes picks."
+                            `LoadBalancer`. When absent: a port that Kubernetes allocates."
                           type: integer
                           format: int32
                           minimum: 1
@@ -4407,7 +4412,8 @@ spec:
                     ipFamilies:
                       description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
                         Service with a cluster IP to change. To change it, delete the Service `NAME-client`;
-                        the operator re-creates it. When absent: that of the Kubernetes cluster."
+                        the operator re-creates it. When absent: the default IP family of the Kubernetes
+                        cluster."
                       type: array
                       items:
                         type: string
@@ -4418,7 +4424,7 @@ spec:
                       maxItems: 2
                     ipFamilyPolicy:
                       description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
-                        RequireDualStack where `ipFamilies` names both."
+                        RequireDualStack if `ipFamilies` lists both families."
                       type: string
                       enum:
                         - SingleStack
@@ -4434,7 +4440,7 @@ spec:
                           properties:
                             schedule:
                               description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
-                                absent: only when etcd has run out of space."
+                                absent: members are defragmented only when etcd runs out of space."
                               type: string
                               maxLength: 128
                               x-kubernetes-validations:
@@ -4527,12 +4533,12 @@ spec:
                             - Snapshot
                         survivor:
                           description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
-                            absent: the one with the newest log."
+                            absent: the member with the newest raft log."
                           type: string
                           maxLength: 63
                         backupName:
-                          description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
-                            that backs up this cluster regularly."
+                          description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: a
+                            scheduled EtcdBackup of this cluster."
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -4615,8 +4621,8 @@ spec:
                   maxLength: 32
                 serviceAccountName:
                   description: "The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the
-                    store. When absent: that of the EtcdBackup in `backupName`, or one that the operator
-                    creates."
+                    store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or one that the
+                    operator creates."
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
@@ -4644,7 +4650,7 @@ spec:
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "The node selector of the Pods. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: inherited from the member Pods."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -4657,7 +4663,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "The tolerations of the Pods. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -4666,7 +4672,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "The PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                       type: string
                       maxLength: 253
                     spec:
@@ -4693,8 +4699,8 @@ spec:
                   default: false
                 resources:
                   description: "The compute resources of each container in the restore Pod. They replace the defaults and are
-                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
-                    the cluster has one for etcd."
+                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
+                    if etcd has one."
                   type: object
                   properties:
                     requests:

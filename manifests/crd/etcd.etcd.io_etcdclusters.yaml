@@ -123,7 +123,7 @@ spec:
                       description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
                         be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
                         configured to stay within this size, and the emptyDir size limit is 4Gi higher. When
-                        absent: what `volumeClaimTemplate` requests, else 10Gi."
+                        absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                       anyOf:
                         - type: integer
                         - type: string
@@ -131,7 +131,7 @@ spec:
                       x-kubernetes-int-or-string: true
                     storageClassName:
                       description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                        what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                        the class in `volumeClaimTemplate`, or the default class of the Kubernetes cluster."
                       type: string
                       maxLength: 253
                     medium:
@@ -317,14 +317,14 @@ spec:
                           type: boolean
                           default: true
                         clientTLSEnabled:
-                          description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
+                          description: "Whether to use TLS for client traffic. When absent: the value of `enabled`."
                           type: boolean
                         peerTLSEnabled:
-                          description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
+                          description: "Whether to use TLS for peer traffic between members. When absent: the value of `enabled`."
                           type: boolean
                         autoTLS:
                           description: "Whether the operator issues and renews all certificates. When absent: true unless
-                            `certificateSecret` or `issuerRef` is given."
+                            `certificateSecret` or `issuerRef` is set."
                           type: boolean
                         certificateSecret:
                           description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
@@ -383,7 +383,8 @@ spec:
                           type: boolean
                           default: true
                         rotationPeriod:
-                          description: "How often certificates are renewed, such as `720h`. When absent: two thirds of their life."
+                          description: "How often certificates are renewed, such as `720h`. When absent: two thirds of the certificate
+                            lifetime."
                           type: string
                           pattern: ^([0-9]+(s|m|h|d|w))+$
                           maxLength: 16
@@ -650,8 +651,8 @@ spec:
                     resources:
                       description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
                         they also apply to the init container that prepares the Pod. They replace the defaults
-                        and are not merged with them. When absent: requests of 20m and 96Mi, a limit of 192Mi,
-                        and one of 500m where `resources` limits the CPU of etcd."
+                        and are not merged with them. When absent: requests of 20m and 96Mi, a memory limit of
+                        192Mi, and a CPU limit of 500m if etcd has a CPU limit."
                       type: object
                       properties:
                         requests:
@@ -717,8 +718,8 @@ spec:
                   properties:
                     quotaBackendBytes:
                       description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
-                        size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the volume
-                        holds."
+                        size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or the largest quota
+                        that fits a smaller volume."
                       anyOf:
                         - type: integer
                         - type: string
@@ -915,8 +916,8 @@ spec:
                         maxLength: 63
                       maxProperties: 64
                     affinity:
-                      description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
-                        from each other by node, if possible."
+                      description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: an
+                        anti-affinity that prefers a different node for each member."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
@@ -929,7 +930,8 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     topologySpreadConstraints:
-                      description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
+                      description: "The topology spread constraints of the Pods. When absent: the Pods are spread across zones if
+                        possible."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -959,7 +961,7 @@ spec:
                       maxItems: 16
                     securityContext:
                       description: "The security context of the Pods. Each field that you set overrides the default for that field.
-                        When absent: what Pod Security's `restricted` wants."
+                        When absent: the settings that the `restricted` Pod Security Standard requires."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     terminationGracePeriodSeconds:
@@ -1034,7 +1036,7 @@ spec:
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "The node selector of the Pods. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: inherited from the member Pods."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -1047,7 +1049,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "The tolerations of the Pods. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -1056,7 +1058,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "The PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                       type: string
                       maxLength: 253
                     spec:
@@ -1091,7 +1093,7 @@ spec:
                       maxLength: 317
                     loadBalancerSourceRanges:
                       description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
-                        type `LoadBalancer`. When absent: all."
+                        type `LoadBalancer`. When absent: all networks."
                       type: array
                       items:
                         description: A network in CIDR notation.
@@ -1101,7 +1103,7 @@ spec:
                       maxItems: 64
                     nodePort:
                       description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
-                        `LoadBalancer`. When absent: one that Kubernetes picks."
+                        `LoadBalancer`. When absent: a port that Kubernetes allocates."
                       type: integer
                       format: int32
                       minimum: 1
@@ -1138,7 +1140,7 @@ spec:
                 ipFamilies:
                   description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
                     Service with a cluster IP to change. To change it, delete the Service `NAME-client`; the
-                    operator re-creates it. When absent: that of the Kubernetes cluster."
+                    operator re-creates it. When absent: the default IP family of the Kubernetes cluster."
                   type: array
                   items:
                     type: string
@@ -1149,7 +1151,7 @@ spec:
                   maxItems: 2
                 ipFamilyPolicy:
                   description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
-                    RequireDualStack where `ipFamilies` names both."
+                    RequireDualStack if `ipFamilies` lists both families."
                   type: string
                   enum:
                     - SingleStack
@@ -1165,7 +1167,7 @@ spec:
                       properties:
                         schedule:
                           description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
-                            absent: only when etcd has run out of space."
+                            absent: members are defragmented only when etcd runs out of space."
                           type: string
                           maxLength: 128
                           x-kubernetes-validations:
@@ -1256,12 +1258,12 @@ spec:
                         - Snapshot
                     survivor:
                       description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
-                        absent: the one with the newest log."
+                        absent: the member with the newest raft log."
                       type: string
                       maxLength: 63
                     backupName:
-                      description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
-                        that backs up this cluster regularly."
+                      description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: a
+                        scheduled EtcdBackup of this cluster."
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253

@@ -103,8 +103,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the key that the description of this reference
-                                names."
+                              description: "The key that holds the value. When absent: the default key in the description of the parent
+                                field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -203,8 +203,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the key that the description of this reference
-                                names."
+                              description: "The key that holds the value. When absent: the default key in the description of the parent
+                                field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -268,8 +268,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the key that the description of this reference
-                                names."
+                              description: "The key that holds the value. When absent: the default key in the description of the parent
+                                field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -477,7 +477,7 @@ spec:
                           description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
                             be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
                             configured to stay within this size, and the emptyDir size limit is 4Gi higher.
-                            When absent: what `volumeClaimTemplate` requests, else 10Gi."
+                            When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                           anyOf:
                             - type: integer
                             - type: string
@@ -485,7 +485,8 @@ spec:
                           x-kubernetes-int-or-string: true
                         storageClassName:
                           description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                            what `volumeClaimTemplate` names, else the default of the Kubernetes cluster."
+                            the class in `volumeClaimTemplate`, or the default class of the Kubernetes
+                            cluster."
                           type: string
                           maxLength: 253
                         medium:
@@ -672,14 +673,14 @@ spec:
                               type: boolean
                               default: true
                             clientTLSEnabled:
-                              description: "Whether to use TLS for client traffic. When absent: what `enabled` says."
+                              description: "Whether to use TLS for client traffic. When absent: the value of `enabled`."
                               type: boolean
                             peerTLSEnabled:
-                              description: "Whether to use TLS for peer traffic between members. When absent: what `enabled` says."
+                              description: "Whether to use TLS for peer traffic between members. When absent: the value of `enabled`."
                               type: boolean
                             autoTLS:
                               description: "Whether the operator issues and renews all certificates. When absent: true unless
-                                `certificateSecret` or `issuerRef` is given."
+                                `certificateSecret` or `issuerRef` is set."
                               type: boolean
                             certificateSecret:
                               description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
@@ -738,7 +739,8 @@ spec:
                               type: boolean
                               default: true
                             rotationPeriod:
-                              description: "How often certificates are renewed, such as `720h`. When absent: two thirds of their life."
+                              description: "How often certificates are renewed, such as `720h`. When absent: two thirds of the certificate
+                                lifetime."
                               type: string
                               pattern: ^([0-9]+(s|m|h|d|w))+$
                               maxLength: 16
@@ -1010,7 +1012,7 @@ spec:
                           description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
                             they also apply to the init container that prepares the Pod. They replace the
                             defaults and are not merged with them. When absent: requests of 20m and 96Mi, a
-                            limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd."
+                            memory limit of 192Mi, and a CPU limit of 500m if etcd has a CPU limit."
                           type: object
                           properties:
                             requests:
@@ -1076,8 +1078,8 @@ spec:
                       properties:
                         quotaBackendBytes:
                           description: "The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this
-                            size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or what the
-                            volume holds."
+                            size plus the WAL. etcd recommends at most 8Gi. When absent: 2Gi, or the largest
+                            quota that fits a smaller volume."
                           anyOf:
                             - type: integer
                             - type: string
@@ -1276,8 +1278,8 @@ spec:
                             maxLength: 63
                           maxProperties: 64
                         affinity:
-                          description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: apart
-                            from each other by node, if possible."
+                          description: "The affinity rules of the Pods. They replace the default Pod anti-affinity. When absent: an
+                            anti-affinity that prefers a different node for each member."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
@@ -1290,7 +1292,8 @@ spec:
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         topologySpreadConstraints:
-                          description: "The topology spread constraints of the Pods. When absent: over zones, if possible."
+                          description: "The topology spread constraints of the Pods. When absent: the Pods are spread across zones if
+                            possible."
                           type: array
                           items:
                             description: A Kubernetes structure that is passed through unchanged.
@@ -1320,7 +1323,7 @@ spec:
                           maxItems: 16
                         securityContext:
                           description: "The security context of the Pods. Each field that you set overrides the default for that field.
-                            When absent: what Pod Security's `restricted` wants."
+                            When absent: the settings that the `restricted` Pod Security Standard requires."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
@@ -1395,7 +1398,7 @@ spec:
                               additionalProperties:
                                 type: string
                         nodeSelector:
-                          description: "The node selector of the Pods. When absent: that of the members."
+                          description: "The node selector of the Pods. When absent: inherited from the member Pods."
                           type: object
                           additionalProperties:
                             description: The value of a label.
@@ -1408,7 +1411,7 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         tolerations:
-                          description: "The tolerations of the Pods. When absent: those of the members."
+                          description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                           type: array
                           items:
                             description: A Kubernetes structure that is passed through unchanged.
@@ -1417,7 +1420,7 @@ spec:
                           x-kubernetes-list-type: atomic
                           maxItems: 64
                         priorityClassName:
-                          description: "The PriorityClass of the Pods. When absent: that of the members."
+                          description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                           type: string
                           maxLength: 253
                         spec:
@@ -1452,7 +1455,7 @@ spec:
                           maxLength: 317
                         loadBalancerSourceRanges:
                           description: "The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires
-                            type `LoadBalancer`. When absent: all."
+                            type `LoadBalancer`. When absent: all networks."
                           type: array
                           items:
                             description: A network in CIDR notation.
@@ -1462,7 +1465,7 @@ spec:
                           maxItems: 64
                         nodePort:
                           description: "The port on each node on which the Service is exposed. Requires type `NodePort` or
-                            `LoadBalancer`. When absent: one that Kubernetes picks."
+                            `LoadBalancer`. When absent: a port that Kubernetes allocates."
                           type: integer
                           format: int32
                           minimum: 1
@@ -1495,7 +1498,8 @@ spec:
                     ipFamilies:
                       description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
                         Service with a cluster IP to change. To change it, delete the Service `NAME-client`;
-                        the operator re-creates it. When absent: that of the Kubernetes cluster."
+                        the operator re-creates it. When absent: the default IP family of the Kubernetes
+                        cluster."
                       type: array
                       items:
                         type: string
@@ -1506,7 +1510,7 @@ spec:
                       maxItems: 2
                     ipFamilyPolicy:
                       description: "Whether the cluster's Services are single-stack or dual-stack. When absent: SingleStack, or
-                        RequireDualStack where `ipFamilies` names both."
+                        RequireDualStack if `ipFamilies` lists both families."
                       type: string
                       enum:
                         - SingleStack
@@ -1522,7 +1526,7 @@ spec:
                           properties:
                             schedule:
                               description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
-                                absent: only when etcd has run out of space."
+                                absent: members are defragmented only when etcd runs out of space."
                               type: string
                               maxLength: 128
                               x-kubernetes-validations:
@@ -1615,12 +1619,12 @@ spec:
                             - Snapshot
                         survivor:
                           description: "The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`. When
-                            absent: the one with the newest log."
+                            absent: the member with the newest raft log."
                           type: string
                           maxLength: 63
                         backupName:
-                          description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: one
-                            that backs up this cluster regularly."
+                          description: "The name of the EtcdBackup to recover from. Not used with `from: Survivor`. When absent: a
+                            scheduled EtcdBackup of this cluster."
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -1703,8 +1707,8 @@ spec:
                   maxLength: 32
                 serviceAccountName:
                   description: "The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the
-                    store. When absent: that of the EtcdBackup in `backupName`, or one that the operator
-                    creates."
+                    store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or one that the
+                    operator creates."
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
@@ -1732,7 +1736,7 @@ spec:
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "The node selector of the Pods. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: inherited from the member Pods."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -1745,7 +1749,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "The tolerations of the Pods. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -1754,7 +1758,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "The PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                       type: string
                       maxLength: 253
                     spec:
@@ -1781,8 +1785,8 @@ spec:
                   default: false
                 resources:
                   description: "The compute resources of each container in the restore Pod. They replace the defaults and are
-                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
-                    the cluster has one for etcd."
+                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
+                    if etcd has one."
                   type: object
                   properties:
                     requests:

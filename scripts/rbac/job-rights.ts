@@ -1,10 +1,10 @@
-/** What the Jobs of backups and restores may do, and did. Each has an account of its own. Pure. */
+/** The permissions of backup and restore Jobs, and the API calls that those Jobs made. */
 import { backupRules } from '../../src/resources/backup/backup-rbac.ts';
 import { restoreRules } from '../../src/resources/restore/restore-job.ts';
 import type { AuditedCall } from './audit-log.ts';
 import { type Permission, permissionsOf } from './permission.ts';
 
-/** One object that stands for all: their names are taken for its name. */
+/** Calls are normalized to this object name before they are compared. */
 const OBJECT = 'one';
 
 /** The account that the Jobs of both kinds share in the test of workload identity. */
@@ -14,12 +14,12 @@ type JobKind = 'backup' | 'restore';
 
 export const JOB_KINDS: readonly JobKind[] = ['backup', 'restore'];
 
-/** A schedule's Jobs may do what those of a single backup do, and more. */
+/** The permissions of a schedule's Jobs include those of a single backup. */
 export function jobRights(kind: JobKind): readonly Permission[] {
   return permissionsOf(kind === 'backup' ? backupRules(OBJECT, true) : restoreRules(OBJECT));
 }
 
-/** The call of such a Job, as that of the object `one` would have made it; undefined for everybody else's. */
+/** Returns the call with a normalized object name, or undefined if no Job made the call. */
 export function ofJob(
   call: AuditedCall,
   isTests: (namespace: string) => boolean,

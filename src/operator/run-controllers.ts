@@ -210,5 +210,10 @@ function logWatchFailure(
       { objects: plural, during: notification.during, retryInMs: notification.retryInMs },
       notification.why,
     );
+  } else if (notification.kind === 'handler-failed') {
+    logger.error(
+      { objects: plural, key: notification.key, err: notification.error },
+      'failed to process a watched object',
+    );
   }
 }

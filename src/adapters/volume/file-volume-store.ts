@@ -1,17 +1,16 @@
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
-import { access, readFile, rename } from 'node:fs/promises';
-import { join } from 'node:path';
+import { access, readFile, rename, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { formatMarker, MARKER_FILE, type Marker } from '../../model/marker.ts';
 import type { EtcdId } from '../../model/member.ts';
-import type { MarkerFinding, Volume, VolumeSpace, Wal } from '../../model/volume.ts';
+import type { Denial, MarkerFinding, Volume, VolumeSpace, Wal } from '../../model/volume.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { readLastEntry } from '../etcd/last-entry.ts';
 import { readStoredPeers } from '../etcd/stored-cluster.ts';
 import { readWal } from '../etcd/wal.ts';
 import { readLogTail } from '../etcd/wal-tail.ts';
-import { findOwner } from './find-owner.ts';
 import { readMarker } from './marker-file.ts';
 import { measureSpace } from './measure-space.ts';
 import {
@@ -167,4 +166,30 @@ async function wrapWriteErrors<T>(root: string, write: () => Promise<T>): Promis
       },
     );
   }
+}
+
+const DENIED: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM']);
+
+/** Returns the owner of the files if `error` is a permission error on the volume at `root`. */
+async function findOwner(root: string, error: unknown): Promise<Denial | undefined> {
+  const user = process.getuid?.();
+  if (user === undefined || !DENIED.has(errorCode(error))) {
+    return undefined;
+  }
+  // Files in an inaccessible directory cannot be inspected, but usually have the same owner as the directory.
+  for (let path = pathIn(error) ?? root; path.startsWith(root); path = dirname(path)) {
+    const found = await stat(path).catch(() => undefined);
+    if (found !== undefined) {
+      return found.uid === user ? undefined : { owner: found.uid, user };
+    }
+  }
+  return undefined;
+}
+
+/** Returns the path of the failed system call. */
+function pathIn(error: unknown): string | undefined {
+  if (!(error instanceof Error)) {
+    return undefined;
+  }
+  return 'path' in error && typeof error.path === 'string' ? error.path : pathIn(error.cause);
 }

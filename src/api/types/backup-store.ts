@@ -79,7 +79,7 @@ export type SecretKeyName = string;
 export interface SecretKeyReference extends LocalReference {
   /**
    * The key that holds the value.
-   * @assumed the key that the description of this reference names
+   * @assumed the default key in the description of the parent field
    */
   readonly key?: SecretKeyName;
 }

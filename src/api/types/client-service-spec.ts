@@ -21,13 +21,13 @@ export interface ClientServiceSpec {
   /**
    * The client networks that the load balancer accepts traffic from, such as `10.0.0.0/8`. Requires type
    * `LoadBalancer`.
-   * @assumed all
+   * @assumed all networks
    * @maxItems 64
    */
   readonly loadBalancerSourceRanges?: readonly NetworkRange[];
   /**
    * The port on each node on which the Service is exposed. Requires type `NodePort` or `LoadBalancer`.
-   * @assumed one that Kubernetes picks
+   * @assumed a port that Kubernetes allocates
    * @format int32
    * @minimum 1
    * @maximum 65535

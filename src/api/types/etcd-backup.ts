@@ -92,7 +92,7 @@ export interface EtcdBackupSpec extends BackupStore {
   readonly podTemplate?: JobPodTemplate;
   /**
    * The compute resources of each container in the backup Pods. They replace the defaults and are not merged with them.
-   * @assumed what each of them needs, and a limit of the CPU where the cluster has one for etcd
+   * @assumed built-in defaults for each container, with a CPU limit if etcd has one
    */
   readonly resources?: ResourceRequirements;
   /**

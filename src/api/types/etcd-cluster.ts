@@ -102,13 +102,13 @@ export interface EtcdClusterSpec {
   /**
    * The IP families of the cluster's Services. Kubernetes does not allow the primary family of a Service with a cluster
    * IP to change. To change it, delete the Service `NAME-client`; the operator re-creates it.
-   * @assumed that of the Kubernetes cluster
+   * @assumed the default IP family of the Kubernetes cluster
    * @maxItems 2
    */
   readonly ipFamilies?: readonly ('IPv4' | 'IPv6')[];
   /**
    * Whether the cluster's Services are single-stack or dual-stack.
-   * @assumed SingleStack, or RequireDualStack where `ipFamilies` names both
+   * @assumed SingleStack, or RequireDualStack if `ipFamilies` lists both families
    */
   readonly ipFamilyPolicy?: 'SingleStack' | 'PreferDualStack' | 'RequireDualStack';
   /** Scheduled maintenance. */
@@ -135,7 +135,7 @@ export interface AgentSpec {
   /**
    * The compute resources of the agent containers. If the agent does not run as a native sidecar, they also apply to
    * the init container that prepares the Pod. They replace the defaults and are not merged with them.
-   * @assumed requests of 20m and 96Mi, a limit of 192Mi, and one of 500m where `resources` limits the CPU of etcd
+   * @assumed requests of 20m and 96Mi, a memory limit of 192Mi, and a CPU limit of 500m if etcd has a CPU limit
    */
   readonly resources?: ResourceRequirements;
 }
@@ -152,7 +152,7 @@ export interface MaintenanceSpec {
 export interface DefragSpec {
   /**
    * When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`.
-   * @assumed only when etcd has run out of space
+   * @assumed members are defragmented only when etcd runs out of space
    */
   readonly schedule?: CronLine;
   /**
@@ -188,13 +188,13 @@ export interface RecoverySpec {
   readonly from: 'Survivor' | 'Backup' | 'PointInTime' | 'Snapshot';
   /**
    * The surviving member to recover from, such as `demo-2`. Used only with `from: Survivor`.
-   * @assumed the one with the newest log
+   * @assumed the member with the newest raft log
    * @maxLength 63
    */
   readonly survivor?: string;
   /**
    * The name of the EtcdBackup to recover from. Not used with `from: Survivor`.
-   * @assumed one that backs up this cluster regularly
+   * @assumed a scheduled EtcdBackup of this cluster
    */
   readonly backupName?: SubdomainName;
   /**

@@ -7,7 +7,7 @@ export interface EtcdOptionsSpec {
   /**
    * The database size at which etcd rejects writes, such as `4Gi`. The volume must hold twice this size plus the WAL.
    * etcd recommends at most 8Gi.
-   * @assumed 2Gi, or what the volume holds
+   * @assumed 2Gi, or the largest quota that fits a smaller volume
    */
   readonly quotaBackendBytes?: Quantity;
   /**

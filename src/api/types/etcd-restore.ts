@@ -80,7 +80,7 @@ export interface EtcdRestoreSpec {
   readonly history?: HistoryID;
   /**
    * The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the store.
-   * @assumed that of the EtcdBackup in `backupName`, or one that the operator creates
+   * @assumed the ServiceAccount of the EtcdBackup in `backupName`, or one that the operator creates
    */
   readonly serviceAccountName?: SubdomainName;
   /** Settings for the restore Pod, applied on top of those of the cluster and of the EtcdBackup in `backupName`. */
@@ -104,7 +104,7 @@ export interface EtcdRestoreSpec {
   readonly skipHashCheck?: boolean;
   /**
    * The compute resources of each container in the restore Pod. They replace the defaults and are not merged with them.
-   * @assumed what each of them needs, and a limit of the CPU where the cluster has one for etcd
+   * @assumed built-in defaults for each container, with a CPU limit if etcd has one
    */
   readonly resources?: ResourceRequirements;
   /**

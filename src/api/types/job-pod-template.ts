@@ -7,7 +7,7 @@ export interface JobPodTemplate {
   readonly metadata?: TemplateMetadata;
   /**
    * The node selector of the Pods.
-   * @assumed that of the members
+   * @assumed inherited from the member Pods
    */
   readonly nodeSelector?: Labels;
   /**
@@ -17,13 +17,13 @@ export interface JobPodTemplate {
   readonly affinity?: PassThrough;
   /**
    * The tolerations of the Pods.
-   * @assumed those of the members
+   * @assumed inherited from the member Pods
    * @maxItems 64
    */
   readonly tolerations?: readonly PassThrough[];
   /**
    * The PriorityClass of the Pods.
-   * @assumed that of the members
+   * @assumed inherited from the member Pods
    * @maxLength 253
    */
   readonly priorityClassName?: string;

@@ -15,7 +15,7 @@ export interface PodTemplateSpec {
   readonly nodeSelector?: Labels;
   /**
    * The affinity rules of the Pods. They replace the default Pod anti-affinity.
-   * @assumed apart from each other by node, if possible
+   * @assumed an anti-affinity that prefers a different node for each member
    */
   readonly affinity?: PassThrough;
   /**
@@ -25,7 +25,7 @@ export interface PodTemplateSpec {
   readonly tolerations?: readonly PassThrough[];
   /**
    * The topology spread constraints of the Pods.
-   * @assumed over zones, if possible
+   * @assumed the Pods are spread across zones if possible
    * @maxItems 16
    */
   readonly topologySpreadConstraints?: readonly PassThrough[];
@@ -41,7 +41,7 @@ export interface PodTemplateSpec {
   readonly imagePullSecrets?: readonly LocalReference[];
   /**
    * The security context of the Pods. Each field that you set overrides the default for that field.
-   * @assumed what Pod Security's `restricted` wants
+   * @assumed the settings that the `restricted` Pod Security Standard requires
    */
   readonly securityContext?: PassThrough;
   /**

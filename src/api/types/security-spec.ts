@@ -25,17 +25,17 @@ export interface TlsSpec {
   readonly enabled?: boolean;
   /**
    * Whether to use TLS for client traffic.
-   * @assumed what `enabled` says
+   * @assumed the value of `enabled`
    */
   readonly clientTLSEnabled?: boolean;
   /**
    * Whether to use TLS for peer traffic between members.
-   * @assumed what `enabled` says
+   * @assumed the value of `enabled`
    */
   readonly peerTLSEnabled?: boolean;
   /**
    * Whether the operator issues and renews all certificates.
-   * @assumed true unless `certificateSecret` or `issuerRef` is given
+   * @assumed true unless `certificateSecret` or `issuerRef` is set
    */
   readonly autoTLS?: boolean;
   /**
@@ -66,7 +66,7 @@ export interface TlsSpec {
   readonly autoRotate?: boolean;
   /**
    * How often certificates are renewed, such as `720h`.
-   * @assumed two thirds of their life
+   * @assumed two thirds of the certificate lifetime
    */
   readonly rotationPeriod?: TimeSpan;
 }

@@ -7,12 +7,12 @@ export interface StorageSpec {
    * The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot be decreased after
    * the cluster has formed. With `medium: Ephemeral`, etcd is configured to stay within this size, and the emptyDir
    * size limit is 4Gi higher.
-   * @assumed what `volumeClaimTemplate` requests, else 10Gi
+   * @assumed the size that `volumeClaimTemplate` requests, or 10Gi
    */
   readonly size?: Quantity;
   /**
    * The StorageClass of the volumes. It cannot be changed after the cluster has formed.
-   * @assumed what `volumeClaimTemplate` names, else the default of the Kubernetes cluster
+   * @assumed the class in `volumeClaimTemplate`, or the default class of the Kubernetes cluster
    * @maxLength 253
    */
   readonly storageClassName?: string;

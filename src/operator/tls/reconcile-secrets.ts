@@ -4,6 +4,7 @@
  */
 
 import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
+import { readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { ownerUidOf } from '../objects/ownership.ts';
@@ -13,7 +14,6 @@ import { type Unusable, unusableBecause } from './certificate-problems.ts';
 import { type CertificateSource, sourceOf } from './certificate-source.ts';
 import { type ClusterCa, caFacts } from './cluster-ca.ts';
 import { type DesiredLeaf, desiredLeavesOf } from './desired-leaves.ts';
-import { domainsInUse } from './domains-in-use.ts';
 import type { Expiry } from './expiry.ts';
 import type { Issuer } from './issuer.ts';
 import {
@@ -25,7 +25,7 @@ import {
 } from './read-secrets.ts';
 import { type ReconciledLeaves, reconcileLeaves } from './reconcile-leaves.ts';
 import { isRotationInProgress } from './rotation.ts';
-import { caSecretOf } from './secret-contents.ts';
+import { caSecretOf, pairOf } from './secret-contents.ts';
 import { type CertificateSourceResult, readSource } from './source-reader.ts';
 
 export type ReconcileSecretsDeps = {
@@ -186,4 +186,34 @@ function resultOf(
     takenNames: desiredLeaves.map(({ secret }) => secret).filter((name) => secrets.nameOf(name) !== name),
     againAtMs: Math.min(nowMs() + pollMs, leaves.againAtMs),
   };
+}
+
+/**
+ * Returns the cluster DNS domains that member certificates must cover. If `--cluster-domain` changes, running members
+ * use their old names until they are replaced, and must stay reachable until then. A member that has not reported is
+ * assumed to use the names in the stored certificate.
+ */
+function domainsInUse(
+  { names, namespace, clusterDomain, statuses, isInUse }: ClusterCertificateOptions,
+  { leaves }: Pick<StoredSecrets, 'leaves'>,
+): readonly string[] {
+  if (!isInUse) {
+    return [clusterDomain];
+  }
+  const infix = `.${names.peerService}.${namespace}.svc.`;
+  const domainIn = (host: string): readonly string[] => {
+    const at = host.indexOf(infix);
+    return at < 0 ? [] : [host.slice(at + infix.length)];
+  };
+  const reported = statuses.flatMap((status) =>
+    status === undefined ? [] : domainIn(hostIn(status.peerUrl)),
+  );
+  const inCertificate = statuses.includes(undefined)
+    ? (readCertificate(pairOf(leaves.get('agent'))?.certificate ?? '')?.dnsNames ?? [])
+    : [];
+  return [...new Set([clusterDomain, ...reported, ...inCertificate.flatMap(domainIn)])];
+}
+
+function hostIn(url: string): string {
+  return URL.canParse(url) ? new URL(url).hostname : '';
 }

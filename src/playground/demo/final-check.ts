@@ -1,10 +1,10 @@
 /** The checks after the last step: no write is lost, all members have the same data, and they form one cluster. */
+import { readFileSync } from 'node:fs';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { peerUrlOf } from '../../model/naming.ts';
 import { signalWithTimeout } from '../../runtime/abort.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { residentBytesOf } from './agent-memory.ts';
 import { compareHashes } from './compare-hashes.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { endpointsOf, membersOf } from './member-states.ts';
@@ -103,4 +103,14 @@ export async function collectClusterIds(
   const fromPeers = lists.flatMap((answer) => (answer.kind === 'answered' ? [answer.value.clusterId] : []));
   const fromAgents = members.flatMap(({ status }) => status?.etcd.clusterId ?? []);
   return [...fromPeers, ...fromAgents];
+}
+
+/** Returns the resident memory of a process in bytes (VmRSS in proc(5)), or undefined if the process has exited. */
+function residentBytesOf(pid: number): number | undefined {
+  try {
+    const kilobytes = /^VmRSS:\s+([0-9]+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
+    return kilobytes === undefined ? undefined : Number(kilobytes) * 1024;
+  } catch {
+    return undefined;
+  }
 }

@@ -1,13 +1,17 @@
 /** Scales the StatefulSet of a local cluster to the desired size in safe steps, as the operator does on Kubernetes. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readWal } from '../../adapters/etcd/wal.ts';
 import { parseFormationRecord } from '../../model/formation-record.ts';
+import { MARKER_FILE, parseMarker } from '../../model/marker.ts';
 import type { ClusterNames } from '../../model/naming.ts';
+import { ORDINAL_MAX } from '../../model/naming.ts';
 import { pause } from '../../runtime/abort.ts';
 import type { AgentStatusResult } from './agent-client.ts';
 import { type ApiState, desiredSizeOf, setInitialReplicas, setReplicas } from './api-state.ts';
 import type { ApiStore } from './api-store.ts';
 import { type ClusterPaths, formationNameOf } from './cluster-layout.ts';
 import { initialReplicas, planSize } from './plan-size.ts';
-import { sizeOnVolumes } from './size-on-volumes.ts';
 
 type SizeReconcilerDeps = {
   readonly store: ApiStore;
@@ -110,4 +114,36 @@ function isUnformed({ statefulSet, configMaps }: ApiState): boolean {
   const name = formationNameOf(statefulSet.name);
   const record = parseFormationRecord(configMaps.find((each) => each.name === name)?.data['record'] ?? '');
   return !('invalid' in record) && record.phase === 'Unformed';
+}
+
+type Volumes = Pick<ClusterPaths, 'volumeOf' | 'dataOf'>;
+
+/**
+ * Returns the smallest size that gives a Pod to every volume with member data, except for members that are known to
+ * have left. With fewer Pods, the cluster might not reach quorum.
+ */
+async function sizeOnVolumes(volumes: Volumes, signal: AbortSignal): Promise<number> {
+  for (let ordinal = ORDINAL_MAX; ordinal >= 0; ordinal--) {
+    if (await mayHoldMember(volumes, ordinal, signal)) {
+      return ordinal + 1;
+    }
+  }
+  return 0;
+}
+
+async function mayHoldMember(volumes: Volumes, ordinal: number, signal: AbortSignal): Promise<boolean> {
+  try {
+    const wal = await readWal(volumes.dataOf(ordinal), signal);
+    return wal.kind === 'present'
+      ? wal.memberId !== (await readRemovedMemberId(volumes, ordinal))
+      : wal.kind !== 'none';
+  } catch {
+    // An unreadable volume may still contain data. Its Pod will report the error.
+    return true;
+  }
+}
+
+async function readRemovedMemberId({ volumeOf }: Volumes, ordinal: number): Promise<string | undefined> {
+  const marker = parseMarker(await readFile(join(volumeOf(ordinal), MARKER_FILE), 'utf8'));
+  return 'invalid' in marker ? undefined : marker.removedMember;
 }

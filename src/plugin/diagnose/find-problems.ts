@@ -181,7 +181,7 @@ function findOperatorProblems(observation: Observation): readonly ClusterProblem
   const since = Math.min(down?.sinceMs ?? atMs, stale?.sinceMs ?? atMs);
   const sinceText = since === atMs ? '' : ` (since ${timestampOf(since)})`;
   if (down !== undefined) {
-    const message = `No operator is running${sinceText}, so nothing is scaled, upgraded or backed up, and the status is stale.`;
+    const message = `No operator is running${sinceText}, so nothing is scaled, upgraded or restored, and the status is stale.`;
     return [{ reason: 'OperatorSilent', message }];
   }
   if (stale === undefined) {

@@ -2,7 +2,6 @@
 import type { ClusterPhase } from '../../api/types/cluster-status.ts';
 import type { Paint, Style } from '../../runtime/terminal/paint.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
-import { ageText } from './age-text.ts';
 import type { ClusterReport, MemberReport } from './cluster-report.ts';
 
 const STYLES: Readonly<Record<ClusterPhase, Style>> = {
@@ -139,4 +138,20 @@ const KIBIBYTE = 1024;
 export function bytesText(bytes: number): string {
   const kibibytes = Math.ceil(bytes / KIBIBYTE);
   return kibibytes < KIBIBYTE ? `${kibibytes} KiB` : `${Math.round(kibibytes / KIBIBYTE)} MiB`;
+}
+
+const UNITS = [
+  ['d', 86_400_000],
+  ['h', 3_600_000],
+  ['m', 60_000],
+  ['s', 1_000],
+] as const;
+
+/** A unit is used from this many of the unit on, as in kubectl: `100s`, then `2m`. */
+const COUNT_MIN = 2;
+
+/** Formats a duration with a single unit, such as `3h`. */
+function ageText(ms: number): string {
+  const [unit, size] = UNITS.find(([, each]) => ms >= COUNT_MIN * each) ?? ['s', 1_000];
+  return `${Math.max(0, Math.floor(ms / size))}${unit}`;
 }

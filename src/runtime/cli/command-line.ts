@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import manifest from '../../../package.json' with { type: 'json' };
-import { failWith } from './fail-with.ts';
+import { errorText } from '../error-text.ts';
+import { EXIT } from './exit-code.ts';
 import { exitOnUsageErrors } from './usage-errors.ts';
 
 /** The version from `package.json`. A bundle includes no other field of that file. */
@@ -19,4 +20,10 @@ export function runCommandLine(description: string, commands: readonly Command[]
 export function runCommand(program: Command): void {
   exitOnUsageErrors(program);
   program.parseAsync().catch(failWith);
+}
+
+/** Handles an error that no command caught: prints one line and sets a failing exit code. */
+function failWith(error: unknown): void {
+  process.stderr.write(`quorate: ${errorText(error)}\n`);
+  process.exitCode = EXIT.failure;
 }

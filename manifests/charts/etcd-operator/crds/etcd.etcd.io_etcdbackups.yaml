@@ -276,8 +276,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the key that the description of this reference
-                            names."
+                          description: "The key that holds the value. When absent: the default key in the description of the parent
+                            field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -317,7 +317,7 @@ spec:
                           additionalProperties:
                             type: string
                     nodeSelector:
-                      description: "The node selector of the Pods. When absent: that of the members."
+                      description: "The node selector of the Pods. When absent: inherited from the member Pods."
                       type: object
                       additionalProperties:
                         description: The value of a label.
@@ -330,7 +330,7 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     tolerations:
-                      description: "The tolerations of the Pods. When absent: those of the members."
+                      description: "The tolerations of the Pods. When absent: inherited from the member Pods."
                       type: array
                       items:
                         description: A Kubernetes structure that is passed through unchanged.
@@ -339,7 +339,7 @@ spec:
                       x-kubernetes-list-type: atomic
                       maxItems: 64
                     priorityClassName:
-                      description: "The PriorityClass of the Pods. When absent: that of the members."
+                      description: "The PriorityClass of the Pods. When absent: inherited from the member Pods."
                       type: string
                       maxLength: 253
                     spec:
@@ -351,8 +351,8 @@ spec:
                       x-kubernetes-preserve-unknown-fields: true
                 resources:
                   description: "The compute resources of each container in the backup Pods. They replace the defaults and are
-                    not merged with them. When absent: what each of them needs, and a limit of the CPU where
-                    the cluster has one for etcd."
+                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
+                    if etcd has one."
                   type: object
                   properties:
                     requests:
@@ -510,8 +510,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the key that the description of this reference
-                            names."
+                          description: "The key that holds the value. When absent: the default key in the description of the parent
+                            field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -575,8 +575,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the key that the description of this reference
-                            names."
+                          description: "The key that holds the value. When absent: the default key in the description of the parent
+                            field."
                           type: string
                           minLength: 1
                           maxLength: 253

@@ -38,7 +38,7 @@ export type ReflectorNotification =
       readonly retryInMs: number;
     }
   /** A handler threw, or the object could not be stored. Other objects are not affected. */
-  | { readonly kind: 'stumbled'; readonly key: string; readonly error: unknown };
+  | { readonly kind: 'handler-failed'; readonly key: string; readonly error: unknown };
 
 type ListWatchOptions<T> = {
   readonly reader: ObjectReader;
@@ -192,7 +192,7 @@ class ListWatcher<T> {
     try {
       return this.#notify(this.#options.store.put(object));
     } catch (error) {
-      this.#options.onNotification({ kind: 'stumbled', key: keyOfObject(object), error });
+      this.#options.onNotification({ kind: 'handler-failed', key: keyOfObject(object), error });
       return 0;
     }
   }
@@ -202,7 +202,7 @@ class ListWatcher<T> {
       try {
         this.#options.onChange(change);
       } catch (error) {
-        this.#options.onNotification({ kind: 'stumbled', key: change.key, error });
+        this.#options.onNotification({ kind: 'handler-failed', key: change.key, error });
       }
     }
     return changes.length;

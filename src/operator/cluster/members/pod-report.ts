@@ -9,7 +9,7 @@ import { freshStatus, reportsServing } from './member-health.ts';
  */
 export function podReport(observed: ObservedCluster, pod: ObservedPod): string | undefined {
   if (pod.problem !== undefined) {
-    return `${pod.name}: ${pod.problem.reason}: ${withRemedy(pod.problem.message)}`;
+    return `${pod.name}: ${pod.problem.reason}: ${withRemedy(pod.problem.message, pod.problem.reason, pod.problem.container)}`;
   }
   const status = freshStatus(observed, pod);
   if (status === undefined) {

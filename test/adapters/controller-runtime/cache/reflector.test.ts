@@ -257,6 +257,6 @@ describe('reflector error handling', () => {
     const watch = await listed([aLiveObject('a', 1)], 10);
     watch.say('MODIFIED', aLiveObject('a', 11));
     await seen('a', 11);
-    assert.equal(notifications.filter((each) => each.kind === 'stumbled').length, 2);
+    assert.equal(notifications.filter((each) => each.kind === 'handler-failed').length, 2);
   });
 });

@@ -2,7 +2,7 @@
 
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
-import { servesClients } from '../../members/member-health.ts';
+import { freshStatus, isMember, leaderIdOf, servesClients } from '../../members/member-health.ts';
 import { mayVote, membershipOf } from '../../members/membership.ts';
 import { whyPodsAreMissing } from '../../members/missing-pods.ts';
 import { firstReport } from '../../members/pod-report.ts';
@@ -17,7 +17,6 @@ import { failureOf, lossOfData } from './failure.ts';
 import { featuresOf, knownBugsOf } from './known-bugs.ts';
 import { progressingCondition } from './progressing.ts';
 import { quorumLostCondition } from './quorum-loss.ts';
-import { whyWritesAreRejected } from './rejected-writes.ts';
 import { tlsVerdict } from './tls-condition.ts';
 
 /** Returns one finding for each condition, in any state of the cluster and its spec. */
@@ -167,4 +166,23 @@ function toFinding(
   message: string,
 ): Finding {
   return { type, status, reason, message };
+}
+
+/** The alarms that make every member reject writes, as they appear in etcd's status (3.5–3.7). */
+const WRITE_BLOCKING_ALARM = /alarm:(NOSPACE|CORRUPT)/;
+
+/**
+ * Returns why etcd rejects writes although its members are serving, and what the leader's agent is doing about it.
+ * Returns undefined if there is no such alarm.
+ */
+function whyWritesAreRejected(observed: ObservedCluster): string | undefined {
+  const errors = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.etcd.errors ?? []);
+  const alarm = errors
+    .map((error) => WRITE_BLOCKING_ALARM.exec(error)?.[1])
+    .find((name) => name !== undefined);
+  if (alarm === undefined) {
+    return undefined;
+  }
+  const leader = observed.pods.filter((pod) => isMember(observed, pod, leaderIdOf(observed)));
+  return `etcd is rejecting writes because the ${alarm} alarm is active. ${firstReport(observed, leader) ?? ''}`.trimEnd();
 }
