@@ -19,7 +19,7 @@ const FAILURES: readonly Failure[] = [...DOCUMENT.matchAll(ROW)].map(
 );
 const NUMBERS = FAILURES.map(({ number }) => number);
 
-/** Where failures are cited by their number. */
+/** The files that can cite a failure by its number. */
 const CITING = globSync(['{src,test,scripts,docs}/**/*.{ts,md}', '*.md'], {
   cwd: join(import.meta.dirname, '..', '..'),
 });
@@ -28,13 +28,13 @@ function citedIn(text: string): readonly number[] {
   return [...text.matchAll(/\bF(\d{1,3})\b/g)].map(([, number]) => Number(number));
 }
 
-/** The failures that tests are named after: 'F17, F43: after …'. */
+/** Returns the failure numbers at the start of test titles, as in 'F17, F43: after …'. */
 function testedIn(text: string): readonly number[] {
   return [...text.matchAll(/['"`]((?:F\d+, )*F\d+): /g)].flatMap(([, numbers = '']) => citedIn(numbers));
 }
 
 describe('docs/concepts/failure-modes.md', () => {
-  it('has a row for each failure, numbered from 1, which links can lead to', () => {
+  it('numbers its failures from 1, and gives each a matching anchor', () => {
     assert.deepEqual(
       NUMBERS,
       NUMBERS.map((_, index) => index + 1),
@@ -46,36 +46,36 @@ describe('docs/concepts/failure-modes.md', () => {
     assert.equal(FAILURES.length, DOCUMENT.split('\n').filter((line) => line.startsWith('| <a')).length);
   });
 
-  it('explains each number that is cited anywhere', () => {
+  it('describes every failure number that the repository cites', () => {
     const unknown = CITING.flatMap((path) =>
       citedIn(readText(path)).flatMap((number) => (NUMBERS.includes(number) ? [] : [`${path}: F${number}`])),
     );
     assert.deepEqual(unknown, []);
   });
 
-  it('names no proof that is not there', () => {
+  it('links only to tests that exist', () => {
     assert.deepEqual(brokenLinksIn(DOCUMENT), []);
   });
 
-  it('names a test for each failure, or says that there is none yet', () => {
-    const silent = FAILURES.filter(
+  it('links to a test for each failure, or marks the failure as "Not yet"', () => {
+    const untested = FAILURES.filter(
       ({ proof }) => !linksIn(proof).some(isTest) && !proof.startsWith('**Not yet**'),
     );
-    assert.deepEqual(silent, []);
+    assert.deepEqual(untested, []);
   });
 
-  it('names a test for each failure that tests are named after', () => {
+  it('links to a test for each failure whose number is in a test title', () => {
     const tested = new Set(
       CITING.filter((path) => path.endsWith('.test.ts')).flatMap((path) => testedIn(readText(path))),
     );
     assert.ok(tested.size > 50, `${tested.size} failures`);
-    const unnamed = FAILURES.filter(
+    const unlinked = FAILURES.filter(
       ({ number, proof }) => tested.has(number) && !linksIn(proof).some(isTest),
     );
-    assert.deepEqual(unnamed, []);
+    assert.deepEqual(unlinked, []);
   });
 
-  it('lists each report that it quotes, and no other', () => {
+  it('defines a URL for exactly the sources that it cites', () => {
     const [text = '', ...list] = DOCUMENT.split(/^\[([^\]]+)\]: .+$/m);
     const listed = list.filter((_, index) => index % 2 === 0);
     const quoted = [...text.matchAll(/\[([^\]]+)\](?!\()/g)].map(([, words = '']) => words);

@@ -4,13 +4,14 @@ import { readText } from './source-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
-/** A link from `docs/` into this checkout; where it leads to a test, its words are in the test's name. */
+/** A link from a page in `docs/SECTION/` to a source file. The text of a link to a test is part of the test's title. */
 export type ProofLink = { readonly words: string; readonly path: string };
 
+/** Returns the links that leave `docs/`, with paths relative to the repository root. */
 export function linksIn(text: string): readonly ProofLink[] {
-  return [...text.matchAll(/\[([^\]]+)\]\((\.\.\/[^)#]+)\)/g)].map(([, words = '', path = '']) => ({
+  return [...text.matchAll(/\[([^\]]+)\]\(\.\.\/\.\.\/([^)#]+)\)/g)].map(([, words = '', path = '']) => ({
     words,
-    path: path.slice('../'.length),
+    path,
   }));
 }
 
@@ -18,7 +19,7 @@ export function isTest({ path }: ProofLink): boolean {
   return path.startsWith('test/');
 }
 
-/** Links to files that are not there, or to tests that are called otherwise. */
+/** Returns the links to missing files, and the links to test files that do not contain the link text. */
 export function brokenLinksIn(text: string): readonly ProofLink[] {
   return linksIn(text).filter(
     (link) =>

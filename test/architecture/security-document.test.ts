@@ -5,26 +5,26 @@ import { readText } from './source-files.ts';
 
 const DOCUMENT = readText('docs/contributing/security-evidence.md');
 
-/** Tables whose last column names the proof. */
-const PROVED = DOCUMENT.split('\n## ').filter((chapter) => chapter.includes('proved by |'));
+/** The end of the header of a table that lists claims with their tests. */
+const HEADER_END = '| Tests |';
 
-/** The rows of those tables in `chapter`. */
-function claimsIn(chapter: string): readonly string[] {
-  const lines = chapter.split('\n');
-  let isProved = false;
+/** Returns the rows of the tables that have a column for tests. */
+function claimsIn(text: string): readonly string[] {
+  const lines = text.split('\n');
+  let isInTable = false;
   return lines.filter((line) => {
-    isProved = line.endsWith('proved by |') || (isProved && line.startsWith('|'));
-    return isProved && !line.endsWith('proved by |') && !line.startsWith('|---');
+    isInTable = line.endsWith(HEADER_END) || (isInTable && line.startsWith('|'));
+    return isInTable && !line.endsWith(HEADER_END) && !line.startsWith('|---');
   });
 }
 
 describe('docs/contributing/security-evidence.md', () => {
-  it('names no proof that is not there', () => {
+  it('links only to tests that exist', () => {
     assert.deepEqual(brokenLinksIn(DOCUMENT), []);
   });
 
-  it('makes no claim without a proof, other than among those that are not proved yet', () => {
-    const claims = PROVED.flatMap(claimsIn);
+  it('links to a test for every claim, except under "Not yet proven"', () => {
+    const claims = claimsIn(DOCUMENT);
     assert.ok(claims.length > 25, `${claims.length} claims`);
     assert.deepEqual(
       claims.filter((claim) => !linksIn(claim).some(isTest)),
