@@ -1,6 +1,6 @@
 import type { ByteStream } from './byte-stream.ts';
 
-export type StreamPart = {
+type StreamPart = {
   /** Valid only until the next part is requested, because the buffer is reused. */
   readonly bytes: Buffer;
   readonly index: number;

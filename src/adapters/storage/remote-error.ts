@@ -10,7 +10,7 @@ import { StoreError } from './store-error.ts';
 /** An error code and a message. The message states the cause, and the field or setting to change. */
 export type StoreErrorMapping = readonly [code: StoreErrorCode, text: string];
 
-export type FailedStoreRequest = {
+type FailedStoreRequest = {
   /** The object or prefix of the request, such as `s3://bucket/name`. */
   readonly url: string;
   /** The part of the spec that describes the store. */

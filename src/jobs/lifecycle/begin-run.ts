@@ -10,7 +10,7 @@ import {
 import { runNameOf } from '../../resources/backup/run-name.ts';
 
 /** The EtcdBackup whose status reports the progress of this run. */
-export type BackupRunRef = BackupJobConfig['backup'];
+type BackupRunRef = BackupJobConfig['backup'];
 
 /**
  * Returns the EtcdBackup for this run. An on-demand backup uses the object that the user created. A schedule gets a new

@@ -96,13 +96,13 @@ describe('readClaim', () => {
   });
 
   it('keeps the spec until a volume name or capacity shows that the PVC is bound', () => {
-    const asked = { storageClassName: 'standrad', accessModes: ['ReadWriteOnce'] };
+    const pending = { storageClassName: 'standrad', accessModes: ['ReadWriteOnce'] };
     const read = (spec: object, status: object = {}) =>
       readClaim({ metadata: claim.metadata, spec, status }, PARTS);
-    assert.partialDeepStrictEqual(read(asked, { phase: 'Pending' }), { hasVolume: false, asked });
-    assert.equal(read({ ...asked, volumeName: 'pv-1' })?.hasVolume, true);
-    assert.equal(read(asked, { capacity: { storage: '1Gi' } })?.hasVolume, true);
-    assert.equal(read({ ...asked, volumeName: 'pv-1' })?.pendingSpec, undefined);
+    assert.partialDeepStrictEqual(read(pending, { phase: 'Pending' }), { hasVolume: false, pendingSpec: pending });
+    assert.equal(read({ ...pending, volumeName: 'pv-1' })?.hasVolume, true);
+    assert.equal(read(pending, { capacity: { storage: '1Gi' } })?.hasVolume, true);
+    assert.equal(read({ ...pending, volumeName: 'pv-1' })?.pendingSpec, undefined);
   });
 
   it('does not guess sizes', () => {

@@ -26,7 +26,7 @@ const SMALL_VOLUME_NEEDED_BYTES = 16_000_000;
 const DISARM_MARGIN = 1.5;
 
 /** The free space on a member's volume and the space that etcd needs to keep running, in bytes. See `AgentStatus`. */
-export type FreeSpace = Required<AgentStatus>['room'] & { readonly ordinal: number };
+type FreeSpace = Required<AgentStatus>['room'] & { readonly ordinal: number };
 
 /** Raises the NOSPACE alarm if too few voters have enough free space. The leader's agent disarms it. */
 export function decideFreeSpace(view: MemberView, { memberId }: EtcdStatus): Decision | undefined {

@@ -31,7 +31,7 @@ export const CASES: readonly Case[] = [
     'an image that does not exist',
     aNewCluster().set({ replicas: 3 }).starting(0, 1).stuck(2, 'ImagePullBackOff'),
     'Creating',
-    /^demo-2: ImagePullBackOff: It cannot run\.$/,
+    /^demo-2: ImagePullBackOff: It cannot run\. .*spec\.image/,
   ],
   [
     'a seed that is forming the cluster',
