@@ -1,72 +1,113 @@
 import assert from 'node:assert/strict';
 import { existsSync, globSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { readText } from './source-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const PAGES = globSync(['*.md', 'docs/**/*.md', 'test/**/*.md'], { cwd: ROOT });
+const MANUAL = globSync('docs/**/*.md', { cwd: ROOT });
+const PAGES = [...MANUAL, ...globSync(['*.md', 'test/**/*.md', 'manifests/**/*.md'], { cwd: ROOT })];
+const INDEX = 'docs/README.md';
 
-/** Where the links of a page lead in this checkout: a file, and what stands behind `#`. */
-function targetsIn(page: string): readonly { readonly file: string; readonly heading: string }[] {
-  return [...readText(page).matchAll(/\]\((?![a-z]+:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].map(
-    ([, path, heading = '']) => ({
-      file: path === '' || path === undefined ? page : join(dirname(page), path),
-      heading,
-    }),
+/** The old paths of pages that have moved. A redirect page at each path keeps existing links working. */
+const REDIRECTS = ['docs/operations.md', 'docs/errors.md', 'docs/backups.md', 'docs/api.md'];
+
+/** The pages that the index must list. ADRs and runbooks are found through their directories. */
+const GUIDES = MANUAL.filter(
+  (page) => page !== INDEX && !REDIRECTS.includes(page) && !/^docs\/(adr|runbooks)\//.test(page),
+);
+
+/** A path or glob from the repository root. It can be part of a command. */
+const SOURCE_PATH = /(?<=^|[\s=])(?:src|test|scripts|bench|docs|manifests)\/[\w./*{},-]*/g;
+
+type Link = { readonly file: string; readonly anchor: string };
+
+/** Returns the text of a page without fenced code, in which `#` starts a comment instead of a heading. */
+function proseOf(page: string): string {
+  return readText(page).replaceAll(/^ *```[\s\S]*?^ *```/gm, '');
+}
+
+/** Returns the links of a page to files in this repository, with paths from the repository root. */
+function linksOf(page: string): readonly Link[] {
+  return [...proseOf(page).matchAll(/\]\((?![a-z]+:)([^)#\s]*)(?:#([^)\s]+))?\)/g)].map(
+    ([, path = '', anchor = '']) => ({ file: path === '' ? page : join(dirname(page), path), anchor }),
   );
 }
 
-/** Headings as links name them, and anchors that were set by hand. */
 function headingsOf(page: string): readonly string[] {
-  const text = readText(page);
-  const headings = [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
-    title
+  return [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => heading);
+}
+
+/** Returns the anchors that GitHub generates for headings, and the explicit anchors. */
+function anchorsOf(page: string): readonly string[] {
+  const generated = headingsOf(page).map((heading) =>
+    heading
       .toLowerCase()
       .replaceAll(/[^\p{L}\p{N}\- _]/gu, '')
       .replaceAll(' ', '-'),
   );
-  return [...headings, ...[...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id)];
+  return [...generated, ...[...proseOf(page).matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id)];
 }
 
-describe('the documents', () => {
-  it('link to nothing that is not there', () => {
-    const lost = PAGES.flatMap((page) =>
-      targetsIn(page)
+/** Returns the repository paths in the inline code of a page. */
+function sourcePathsOf(page: string): readonly string[] {
+  return [...proseOf(page).matchAll(/`([^`]+)`/g)].flatMap(([, code = '']) => code.match(SOURCE_PATH) ?? []);
+}
+
+describe('the documentation', () => {
+  it('has no broken links', () => {
+    assert.ok(PAGES.includes('manifests/charts/etcd-operator/README.md'));
+    const broken = PAGES.flatMap((page) =>
+      linksOf(page)
         .filter(
-          ({ file, heading }) =>
-            !existsSync(join(ROOT, file)) || (heading !== '' && !headingsOf(file).includes(heading)),
+          ({ file, anchor }) =>
+            !existsSync(join(ROOT, file)) || (anchor !== '' && !anchorsOf(file).includes(anchor)),
         )
-        .map(({ file, heading }) => `${page} → ${file}#${heading}`),
+        .map(({ file, anchor }) => `${page} → ${file}#${anchor}`),
     );
-    assert.deepEqual(lost, []);
+    assert.deepEqual(broken, []);
   });
 
-  it('are all in the table of the README', () => {
-    const listed = targetsIn('README.md').map(({ file }) => file);
-    const pages = globSync('docs/*.md', { cwd: ROOT });
-    assert.ok(pages.length > 5, `${pages.length} pages`);
+  it(`lists every page in ${INDEX}`, () => {
+    const listed = linksOf(INDEX).map(({ file }) => file);
+    assert.ok(GUIDES.length > 20, `${GUIDES.length} pages`);
     assert.deepEqual(
-      pages.filter((page) => !listed.includes(page)),
+      GUIDES.filter((page) => !listed.includes(page)),
       [],
     );
   });
 
-  it('name no file in CONTRIBUTING that is not there, and every folder of the sources', () => {
-    const named = [
-      ...readText('CONTRIBUTING.md').matchAll(/`((?:src|test|scripts|docs|manifests)\b[^`\s]*)`/g),
-    ].map(([, path = '']) => path);
+  it('keeps a redirect page at each old path', () => {
     assert.deepEqual(
-      named.filter((path) => globSync(path, { cwd: ROOT }).length === 0),
-      [],
-    );
-    const folders = globSync(['src/*/', 'src/{operator,playground}/*/'], { cwd: ROOT, withFileTypes: true })
-      .filter((entry) => entry.isDirectory())
-      .map((entry) => relative(ROOT, join(entry.parentPath, entry.name)));
-    assert.ok(folders.length > 10, `${folders.length} folders`);
-    assert.deepEqual(
-      folders.filter((folder) => !named.includes(folder)),
+      REDIRECTS.filter((page) => !MANUAL.includes(page)),
       [],
     );
   });
+
+  it('names only source paths that exist', () => {
+    const missing = ['CONTRIBUTING.md', 'test/e2e/README.md', ...MANUAL].flatMap((page) =>
+      sourcePathsOf(page)
+        .filter((path) => globSync(path, { cwd: ROOT }).length === 0)
+        .map((path) => `${page} → ${path}`),
+    );
+    assert.deepEqual(missing, []);
+  });
+
+  it('names every top-level source directory in CONTRIBUTING.md', () => {
+    const named = sourcePathsOf('CONTRIBUTING.md');
+    const directories = globSync('src/*', { cwd: ROOT, withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
+      .map(({ name }) => `src/${name}`);
+    assert.ok(directories.length > 5, `${directories.length} directories`);
+    assert.deepEqual(
+      directories.filter((directory) => !named.includes(directory)),
+      [],
+    );
+  });
+
+  for (const term of ['troubleshoot', 'quickstart', 'migrat', 'PITR']) {
+    it(`has a title or heading that a search for "${term}" finds`, () => {
+      assert.ok(GUIDES.flatMap(headingsOf).some((heading) => new RegExp(term, 'i').test(heading)));
+    });
+  }
 });

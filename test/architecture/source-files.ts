@@ -4,18 +4,18 @@ import { join, posix } from 'node:path';
 const ROOT = join(import.meta.dirname, '..', '..');
 
 export type Import = {
-  /** What is written: a path, a package, or a Node built-in. */
+  /** The module specifier: a path, a package, or a Node built-in. */
   readonly from: string;
-  /** The file it leads to, such as `src/model/member.ts`; undefined for packages and built-ins. */
+  /** The imported file, such as `src/model/member.ts`. Undefined for packages and built-ins. */
   readonly file: string | undefined;
-  /** Gone once types are stripped: nothing is loaded for it. */
+  /** Whether the import is type-only, and therefore loads nothing at run time. */
   readonly isType: boolean;
-  /** `import(…)`: loaded when it is reached, not at start. */
+  /** Whether this is a dynamic `import(…)`, which is not loaded at startup. */
   readonly isLazy: boolean;
 };
 
 export type SourceFile = {
-  /** Such as `src/model/member.ts`. */
+  /** The path from the repository root, such as `src/model/member.ts`. */
   readonly path: string;
   readonly text: string;
   /** The text without comments. */
@@ -24,9 +24,9 @@ export type SourceFile = {
   readonly imports: readonly Import[];
 };
 
-/** Every TypeScript file under `folder`, a path from the checkout's root. */
-export function readSources(folder: string): readonly SourceFile[] {
-  return globSync(`${folder}/**/*.ts`, { cwd: ROOT })
+/** Reads every TypeScript file under `directory`, which is a path from the repository root. */
+export function readSources(directory: string): readonly SourceFile[] {
+  return globSync(`${directory}/**/*.ts`, { cwd: ROOT })
     .toSorted()
     .map((path) => {
       const text = readFileSync(join(ROOT, path), 'utf8');
@@ -35,12 +35,12 @@ export function readSources(folder: string): readonly SourceFile[] {
     });
 }
 
-/** The text of a file of this checkout. */
+/** Reads a file, given its path from the repository root. */
 export function readText(path: string): string {
   return readFileSync(join(ROOT, path), 'utf8');
 }
 
-/** The package's name without what is inside it: `@grpc/grpc-js` of `@grpc/grpc-js/build/x`. */
+/** Returns the package name without a subpath, such as `@grpc/grpc-js` for `@grpc/grpc-js/build/x`. */
 export function packageOf(from: string): string {
   const parts = from.split('/');
   return (from.startsWith('@') ? parts.slice(0, 2) : parts.slice(0, 1)).join('/');
@@ -50,20 +50,20 @@ const STATIC = /^\s*(?:import|export)\s+(type\s+)?(?:[^'";]*?\sfrom\s+)?'([^']+)
 const LAZY = /\bimport\(\s*'([^']+)'/g;
 
 function importsOf(path: string, code: string): readonly Import[] {
-  const found = (from: string, isType: boolean, isLazy: boolean): Import => ({
+  const toImport = (from: string, isType: boolean, isLazy: boolean): Import => ({
     from,
     file: from.startsWith('.') ? posix.join(posix.dirname(path), from) : undefined,
     isType,
     isLazy,
   });
   return [
-    ...[...code.matchAll(STATIC)].map((match) => found(match[2] ?? '', match[1] !== undefined, false)),
-    ...[...code.matchAll(LAZY)].map((match) => found(match[1] ?? '', false, true)),
-    // Data imports nothing: `package.json` tells the version.
+    ...[...code.matchAll(STATIC)].map((match) => toImport(match[2] ?? '', match[1] !== undefined, false)),
+    ...[...code.matchAll(LAZY)].map((match) => toImport(match[1] ?? '', false, true)),
+    // JSON files have no imports of their own. `package.json` is imported for the version.
   ].filter(({ from }) => !from.endsWith('.json'));
 }
 
-/** Strings are kept: what looks like a comment in one is none. */
+/** Removes comments. String literals are kept unchanged, even if they contain comment markers. */
 function withoutComments(text: string): string {
   const token = /\/\*[\s\S]*?\*\/|\/\/[^\n]*|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\.|[^`\\])*`/g;
   return text.replace(token, (match) => (/^\/[/*]/.test(match) ? ' ' : match));

@@ -33,7 +33,7 @@ describe('a source file', () => {
     );
   });
 
-  it('has no any', () => {
+  it('does not use the type `any`', () => {
     const wrong = SOURCES.filter(({ code }) =>
       /(:|\bas|<|\||,)\s*any\b(?!\s*\()|\bany\[\]/.test(withoutStrings(code)),
     );

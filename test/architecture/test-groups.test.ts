@@ -58,8 +58,8 @@ describe('test/test-groups.ts', () => {
     });
   }
 
-  it('has its shards in CONTRIBUTING.md', () => {
-    const text = readText('CONTRIBUTING.md');
+  it('has its shards in docs/contributing/testing.md', () => {
+    const text = readText('docs/contributing/testing.md');
     assert.deepEqual(
       SHARDS.map(({ name }) => name).filter((name) => !text.includes(`\`${name}\``)),
       [],
