@@ -1,4 +1,4 @@
-/** Pods with IPv6 alone, and with both families in either order: what is usual with IPv4 happens there, too. */
+/** Runs the usual IPv4 life cycle with IPv6-only Pods, and with dual-stack Pods in either address order. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,22 +25,24 @@ import { idsByName, untilWhole } from './support/until-whole.ts';
 
 const DAY_MS = 86_400_000;
 const ALL = [0, 1, 2, 3];
-/** What a kubelet and Prometheus ask for. */
+/** The endpoints that the kubelet and Prometheus request. */
 const PROBES = [':2382/livez', ':2382/readyz', ':2382/metrics', ':2381/livez', ':2381/readyz'];
 
 if (!HAS_POD_NETWORKS) {
-  test('in networks with IPv6', { skip: NO_NAMESPACES }, (t) => runWithPodNetworks(t, import.meta.filename));
+  test('the scenarios pass in IPv6 and dual-stack networks', { skip: NO_NAMESPACES }, (t) =>
+    runWithPodNetworks(t, import.meta.filename),
+  );
 } else {
-  for (const [turn, [families, network]] of Object.entries(POD_NETWORKS).entries()) {
-    const version = TRIED_ETCD_VERSIONS[turn % TRIED_ETCD_VERSIONS.length] ?? '';
-    test(`${families}: members form, grow, lose a disk and shrink to one (${version})`, async (t) => {
-      const scenario = await aClusterIn(t, network, version);
+  for (const [index, [families, network]] of Object.entries(POD_NETWORKS).entries()) {
+    const version = TRIED_ETCD_VERSIONS[index % TRIED_ETCD_VERSIONS.length] ?? '';
+    test(`${families}: the cluster forms, scales up, loses a disk and scales down to one member (${version})`, async (t) => {
+      const scenario = await startClusterIn(t, network, version);
       const formed = await untilWhole(scenario, 3);
       assert.ok(formed.every(({ peerUrls }) => peerUrls[0]?.startsWith('https://demo-')));
       const before = idsByName(formed);
       const writer = aWriter(scenario);
-      await writer.untilMore(20);
-      await assertProbed(network);
+      await writer.waitForWrites(20);
+      await assertProbesSucceed(network);
       scenario.local().scale(4);
       await untilWhole(scenario, 4);
       await scenario.local().wipeVolume(1);
@@ -55,18 +57,21 @@ if (!HAS_POD_NETWORKS) {
   }
 }
 
-/** A cluster of three that asks a name server for its members, which prove their names to each other. */
-async function aClusterIn(t: TestContext, network: PodNetwork, version: string): Promise<Scenario> {
+/** Starts a three-member cluster whose members find each other through DNS and authenticate each other with TLS. */
+async function startClusterIn(t: TestContext, network: PodNetwork, version: string): Promise<Scenario> {
   const dns = await aNameServer(t, { address: NAME_SERVER_OF_PODS, port: 53 });
-  const wish = inPodNetwork(t, network);
-  const agentEnv = { ...wish.agentEnv, ...dns.agentEnv, ...(await peerTls(t)) };
-  const scenario = await aCluster(t, { ...wish, size: 3, version, agentEnv });
+  const options = inPodNetwork(t, network);
+  const agentEnv = { ...options.agentEnv, ...dns.agentEnv, ...(await peerTls(t)) };
+  const scenario = await aCluster(t, { ...options, size: 3, version, agentEnv });
   const addresses = ALL.map((ordinal) => [ordinal, addressesIn(network.published, ordinal)]);
   dns.publish(scenario, Object.fromEntries(addresses));
   return scenario;
 }
 
-/** etcd looks up whether whoever shows a certificate comes from an address of one of its names (`checkCertSAN`). */
+/**
+ * Returns the agent environment for peer TLS. etcd checks that a peer connects from an address of one of the DNS names
+ * in its certificate (`checkCertSAN`).
+ */
 async function peerTls(t: TestContext): Promise<Readonly<Record<string, string>>> {
   const commonName = 'etcd-peer';
   const dnsNames = ALL.map((ordinal) => `demo-${ordinal}.demo-peer.default.svc.cluster.local`);
@@ -94,7 +99,7 @@ function addressesIn(blocks: readonly AddressBlock[], ordinal: number): readonly
   return blocks.map((block) => podAddressOf(block, ordinal));
 }
 
-async function assertProbed(network: PodNetwork): Promise<void> {
+async function assertProbesSucceed(network: PodNetwork): Promise<void> {
   for (const address of addressesIn(network.blocks, 0)) {
     for (const probe of PROBES) {
       const { status } = await fetch(`http://${urlHostOf(address)}${probe}`);

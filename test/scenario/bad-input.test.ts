@@ -1,4 +1,4 @@
-/** What is wrong around a member and not with its data: named, waited out, and nothing lost by it. */
+/** Faults in a member's environment, not in its data. The agent reports the fault and waits, and no data is lost. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,7 +15,7 @@ import { idsByName, untilWhole } from './support/until-whole.ts';
 
 const FORMED = { add: 2, promote: 2 } as const;
 
-test('a port of etcd that somebody else listens on costs no member its place or its data', async (t) => {
+test('a member keeps its ID and data while another process listens on one of its etcd ports', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { journal } = scenario;
   const before = idsByName(await untilWhole(scenario, 3));
@@ -25,8 +25,8 @@ test('a port of etcd that somebody else listens on costs no member its place or 
   const occupant = createServer((socket) => socket.destroy());
   t.after(() => occupant.close());
   await whileDown(scenario, 1, () => occupant.listen({ host, port: PORTS.metrics }));
-  await journal.untilSaid(1, { reason: 'PortTaken' });
-  assert.equal(journal.said(1, { decision: 'set-data-aside' }).length, 0);
+  await journal.waitForLine(1, { reason: 'PortTaken' });
+  assert.equal(journal.findLines(1, { decision: 'set-data-aside' }).length, 0);
   assert.equal(countCalls(scenario, 'remove').done, removedBefore);
   occupant.close();
   await once(occupant, 'close');
@@ -34,7 +34,7 @@ test('a port of etcd that somebody else listens on costs no member its place or 
   await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED, etcdExits: 2 });
 });
 
-test('a formation record that becomes unreadable stops no member that runs, and no restart', async (t) => {
+test('an unreadable formation record does not stop running members or prevent their restart', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const before = idsByName(await untilWhole(scenario, 3));
   const writer = aWriter(scenario);
@@ -48,12 +48,12 @@ test('a formation record that becomes unreadable stops no member that runs, and 
     assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   }
   await writeFormation(scenario, record);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });
 });
 
-test('F21: a volume that becomes read-only is named and waited for', {
-  skip: process.getuid?.() === 0 ? false : 'only root may mount a file system',
+test('F21: the agent reports a volume that has become read-only, and waits for it', {
+  skip: process.getuid?.() === 0 ? false : 'mounting a file system requires root',
 }, async (t) => {
   const folder = makeFolder();
   const volume = makeFolder();
@@ -68,8 +68,8 @@ test('F21: a volume that becomes read-only is named and waited for', {
   const before = idsByName(await untilWhole(scenario, 3));
   const writer = aWriter(scenario);
   await whileDown(scenario, 1, () => execFileSync('mount', ['-o', 'remount,ro', volume]));
-  await scenario.journal.untilSaid(1, { reason: 'VolumeUnreadable' }, 0);
-  await writer.untilMore(20);
+  await scenario.journal.waitForLine(1, { reason: 'VolumeUnreadable' }, 0);
+  await writer.waitForWrites(20);
   execFileSync('mount', ['-o', 'remount,rw', volume]);
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });

@@ -1,4 +1,4 @@
-/** The bench from its command line to its report, through enough of it to meet every kind of part. */
+/** Runs `quorate bench` from the command line to the report, with enough groups to cover every kind of component. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { BUNDLE } from '../support/run-program.ts';
 
-test('measures both sides, tells nothing but its report on stdout, and leaves nothing behind', async (t) => {
+test('measures quorate and the baseline, prints only the report to stdout, and leaves no files behind', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const groups = 'scale,agent-start';

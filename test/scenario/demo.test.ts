@@ -5,14 +5,14 @@ import { test } from 'node:test';
 import { temporaryFolder } from '../support/local-cluster-kit.ts';
 import { BUNDLE, runProgram, startProgram } from '../support/run-program.ts';
 
-test('a tour writes its findings, prints its table and leaves nothing behind', async (t) => {
+test('the demo writes its JSON report, prints its table and leaves no files behind', async (t) => {
   const folder = temporaryFolder(t);
   const temporary = temporaryFolder(t);
   const file = join(folder, 'tour.json');
   const args = ['demo', '--steps', 'form,scale:1', '--json', file, '--no-settle', '--seed', '7'];
   const { code, stdout } = await runProgram(BUNDLE, args, { TMPDIR: temporary });
   assert.equal(code, 0, stdout);
-  assert.match(stdout, /^Everything held\.$/m);
+  assert.match(stdout, /^All checks passed\.$/m);
   assert.match(stdout, /│ scale:1 +│/);
   const report = JSON.parse(readFileSync(file, 'utf8'));
   assert.deepEqual(
@@ -34,15 +34,15 @@ test('a tour writes its findings, prints its table and leaves nothing behind', a
   assert.deepEqual(readdirSync(temporary), []);
 });
 
-test('Ctrl-C ends a tour with everything it started', async (t) => {
+test('Ctrl-C stops the demo and all processes that it started', async (t) => {
   const temporary = temporaryFolder(t);
   const { child, outcome } = startProgram(BUNDLE, ['demo', '--size', '1'], { TMPDIR: temporary });
   const pids: string[] = [];
-  let isTold = false;
+  let isInterrupted = false;
   child.stdout?.on('data', (chunk: Buffer) => {
     pids.push(...[...chunk.toString().matchAll(/\(process (\d+)\)/g)].flatMap((match) => match[1] ?? []));
-    if (pids.length >= 2 && !isTold) {
-      isTold = true;
+    if (pids.length >= 2 && !isInterrupted) {
+      isInterrupted = true;
       child.kill('SIGINT');
     }
   });

@@ -1,4 +1,4 @@
-/** Starts that fail although the data is sound: nothing of it is given up, however many there are. */
+/** etcd fails to start although its data is intact. The data is never quarantined, however many starts fail. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,53 +14,55 @@ for (const [before, after] of [
   ['3.6.16', '3.5.35'],
   ['3.7.3', '3.6.16'],
 ] as const) {
-  test(`F51: a member that is set back from ${before} to ${after} waits with its data, and serves once it is set forward`, async (t) => {
+  test(`F51: a member that is downgraded from ${before} to ${after} keeps its data, and serves again after the upgrade`, async (t) => {
     const scenario = await aCluster(t, { size: 3, version: before });
     await untilWhole(scenario, 3);
     const writer = aWriter(scenario);
-    await writer.untilMore(20);
+    await writer.waitForWrites(20);
     await scenario.local().setEtcdVersion(after, t.signal);
     await scenario.local().deletePod(2);
-    await scenario.journal.untilSaid(2, { decision: 'wait', reason: 'EtcdTooOld' });
-    await writer.untilMore(20);
+    await scenario.journal.waitForLine(2, { decision: 'wait', reason: 'EtcdTooOld' });
+    await writer.waitForWrites(20);
     await scenario.local().setEtcdVersion(before, t.signal);
     await scenario.local().deletePod(2);
     await untilWhole(scenario, 3);
-    assertNothingGivenUp(scenario);
+    assertNothingQuarantined(scenario);
     await assertSound(scenario, { voters: 3, writers: [writer], calls: NO_NEW_CALLS, etcdExits: 3 });
   });
 }
 
-test('F19: an etcd that gets too little memory at every start keeps its data, and serves once it has enough', async (t) => {
-  // etcd maps its whole quota at once, so it reads its configuration and ends as it opens its database.
-  const small = join(temporaryFolder(t), 'etcd');
-  let isShort = false;
+test('F19: an etcd that runs out of memory at every start keeps its data, and serves once it has enough memory', async (t) => {
+  // etcd maps its entire quota at once, so it reads its configuration and then exits when it opens its database.
+  const limitedEtcd = join(temporaryFolder(t), 'etcd');
+  let isMemoryLimited = false;
   const scenario = await aCluster(t, {
     size: 3,
     etcdPath: (installed) => {
-      writeFileSync(small, `#!/bin/sh\nulimit -v ${MEMORY_KB}\nexec ${installed} "$@"\n`, { mode: 0o755 });
-      return isShort ? small : installed;
+      writeFileSync(limitedEtcd, `#!/bin/sh\nulimit -v ${MEMORY_KB}\nexec ${installed} "$@"\n`, {
+        mode: 0o755,
+      });
+      return isMemoryLimited ? limitedEtcd : installed;
     },
   });
   await untilWhole(scenario, 3);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   const { etcdVersion } = scenario.local().template;
-  isShort = true;
+  isMemoryLimited = true;
   await scenario.local().setEtcdVersion(etcdVersion, t.signal);
   await scenario.local().deletePod(2);
-  await scenario.journal.untilSaid(2, { decision: 'wait', reason: 'OutOfMemory' });
-  isShort = false;
+  await scenario.journal.waitForLine(2, { decision: 'wait', reason: 'OutOfMemory' });
+  isMemoryLimited = false;
   await scenario.local().setEtcdVersion(etcdVersion, t.signal);
   await scenario.local().deletePod(2);
   await untilWhole(scenario, 3);
-  assertNothingGivenUp(scenario);
+  assertNothingQuarantined(scenario);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: NO_NEW_CALLS, etcdExits: 10 });
 });
 
-/** Enough for the program, and too little for a database of up to 10 GB. */
+/** Enough virtual memory for the program, but too little to map a database of up to 10 GB. */
 const MEMORY_KB = 10_000_000;
 
-function assertNothingGivenUp({ journal }: Scenario): void {
-  assert.deepEqual(journal.said(undefined, { decision: 'set-data-aside' }), []);
+function assertNothingQuarantined({ journal }: Scenario): void {
+  assert.deepEqual(journal.findLines(undefined, { decision: 'set-data-aside' }), []);
 }

@@ -1,4 +1,4 @@
-/** Failure catalogue, group A: the first boot. */
+/** Failure catalog, group A: the first start of a cluster. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
@@ -16,54 +16,56 @@ import { assertSound, callsMade, freshStarts } from './support/universal-oracle.
 import { confirmedList, idsByName, untilWhole } from './support/until-whole.ts';
 import { blankLog, quarantined } from './support/volumes.ts';
 
-test('F1: with a partial view of DNS there is one seed, and nobody joins before its name is published', async (t) => {
+test('F1: with incomplete DNS records there is one seed, and no member joins before its name is published', async (t) => {
   const dns = await aNameServer(t);
   const scenario = await aCluster(t, { size: 3, agentEnv: dns.agentEnv });
   dns.publish(scenario, trueAddresses(scenario, [0]));
-  await scenario.journal.untilSaid(1, { reason: 'OwnNameUnpublished' }, 0);
-  await scenario.journal.untilSaid(2, { reason: 'OwnNameUnpublished' }, 0);
+  await scenario.journal.waitForLine(1, { reason: 'OwnNameUnpublished' }, 0);
+  await scenario.journal.waitForLine(2, { reason: 'OwnNameUnpublished' }, 0);
   assert.equal((await confirmedList(scenario, 0)).length, 1);
   dns.publish(scenario, trueAddresses(scenario, [0, 1, 2]));
   await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
 });
 
-test('F2: members that are up wait for the word of one that is late, and form without it once a human says so', async (t) => {
+test('F2: members wait for a late member to report its volume, and form without it when the user allows that', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { journal } = scenario;
   const late = await freezeAtStart(scenario, 2);
   for (const ordinal of [0, 1]) {
-    await journal.untilSaid(ordinal, { reason: 'VolumeUnheard' }, 0);
+    await journal.waitForLine(ordinal, { reason: 'VolumeUnheard' }, 0);
   }
   assert.equal(freshStarts(scenario), 0);
   scenario.local().formWithout([2]);
   await journal.until('agent 1 serves', () => journal.statuses.get(1)?.decision.stage === 'serving');
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
-  late.letUp();
+  await writer.waitForWrites(20);
+  late.resume();
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-test('F3: new or existing follows from record and volume: after all stopped, all resume', async (t) => {
+test('F3: the record and the volume determine whether a cluster is new: after a full stop, all members resume', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const before = idsByName(await untilWhole(scenario, 3));
+  const quorumLost = scenario.journal.findLines(undefined, { reason: 'QuorumLost' });
+  assert.deepEqual(quorumLost, [], 'no agent reports QuorumLost during a healthy first start');
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   await writer.stop();
   await scenario.stop();
   const from = scenario.journal.lines.length;
   await scenario.start();
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   for (const ordinal of [0, 1, 2]) {
-    assert.equal(scenario.journal.said(ordinal, { decision: 'resume' }, from).length, 1);
+    assert.equal(scenario.journal.findLines(ordinal, { decision: 'resume' }, from).length, 1);
   }
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-test('F4: a late Pod whose volume holds a restored backup sets it aside and joins', async (t) => {
+test('F4: a late Pod whose volume holds a restored backup quarantines the data and joins', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   const etcd = await installedEtcd(scenario.version, t.signal);
   const snapshot = join(temporaryFolder(t), 'snapshot.db');
   execFileSync(join(dirname(etcd), 'etcdctl'), [
@@ -81,18 +83,24 @@ test('F4: a late Pod whose volume holds a restored backup sets it aside and join
   ]);
   scenario.local().scale(3);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
-  assert.equal(scenario.journal.said(2, { decision: 'set-data-aside', reason: 'ForeignData' }).length, 1);
+  assert.equal(
+    scenario.journal.findLines(2, { decision: 'set-data-aside', reason: 'ForeignData' }).length,
+    1,
+  );
   const [place] = readdirSync(join(paths.volumeOf(2), 'quarantine'));
-  assert.ok(existsSync(join(paths.volumeOf(2), 'quarantine', place ?? '', 'data', 'member', 'wal')), 'kept');
+  assert.ok(
+    existsSync(join(paths.volumeOf(2), 'quarantine', place ?? '', 'data', 'member', 'wal')),
+    'the WAL is in quarantine',
+  );
 });
 
 for (const [version, size] of [
   ['3.6.16', 5],
   ['3.7.3', 1],
 ] as const) {
-  test(`F5: the size edited from 3 to ${size} while forming makes one cluster (${version})`, async (t) => {
+  test(`F5: changing the size from 3 to ${size} during formation creates one cluster (${version})`, async (t) => {
     const scenario = await aCluster(t, { size: 3, version });
-    await scenario.journal.untilSaid(0, { decision: 'claim-seed' }, 0);
+    await scenario.journal.waitForLine(0, { decision: 'claim-seed' }, 0);
     scenario.local().scale(size);
     const calls = size === 5 ? { add: 4, promote: 4 } : { add: 2, promote: 2, remove: 2 };
     await assertSound(scenario, { voters: size, calls });
@@ -100,15 +108,15 @@ for (const [version, size] of [
 }
 
 for (const kind of ['silent', 'servfail'] as const) {
-  test(`F6: a Pod that lost its volume while DNS is ${kind} waits, and never starts a cluster`, async (t) => {
+  test(`F6: a Pod that loses its volume during a DNS failure (${kind}) waits, and never starts a new cluster`, async (t) => {
     const scenario = await aCluster(t, { size: 3 });
     const before = idsByName(await untilWhole(scenario, 3));
     const writer = aWriter(scenario);
     scenario.local().setDnsFault({ kind });
     const from = scenario.journal.lines.length;
     await scenario.local().wipeVolume(1);
-    await scenario.journal.untilSaid(1, { reason: 'OwnNameUnpublished' }, from);
-    await writer.untilMore(20);
+    await scenario.journal.waitForLine(1, { reason: 'OwnNameUnpublished' }, from);
+    await writer.waitForWrites(20);
     assert.equal(freshStarts(scenario), 1);
     scenario.local().setDnsFault({ kind: 'none' });
     const after = idsByName(await untilWhole(scenario, 3));
@@ -117,7 +125,7 @@ for (const kind of ['silent', 'servfail'] as const) {
   });
 }
 
-test('F7: nobody asks for the name of a Pod that does not exist yet, so no absence is cached for it', async (t) => {
+test('F7: no agent looks up the name of a Pod that does not exist yet, so no negative response is cached', async (t) => {
   const dns = await aNameServer(t, { negativeTtlMs: 30_000 });
   const scenario = await aCluster(t, { size: 1, agentEnv: dns.agentEnv });
   dns.publish(scenario, trueAddresses(scenario, [0, 1, 2]));
@@ -129,7 +137,7 @@ test('F7: nobody asks for the name of a Pod that does not exist yet, so no absen
   assert.deepEqual(early, []);
 });
 
-test('F8: a seed killed at each of its steps forms one cluster all the same', async (t) => {
+test('F8: a seed that is killed at each of its steps still forms one cluster', async (t) => {
   const scenario = await aCluster(t, {
     size: 3,
     backOff: { firstMs: 50, maxMs: 200, resetAfterMs: 600_000 },
@@ -156,9 +164,9 @@ test('F8: a seed killed at each of its steps forms one cluster all the same', as
   await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 }, freshStarts: 2 });
 });
 
-test('F8: a seed that loses its volume before the seal starts over under a new token, and nobody else does', async (t) => {
+test('F8: a seed that loses its volume before the seal starts over with a new token, and no other member seeds', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
-  await scenario.journal.untilSaid(0, { decision: 'write-marker', reason: 'SeedClaimed' }, 0);
+  await scenario.journal.waitForLine(0, { decision: 'write-marker', reason: 'SeedClaimed' }, 0);
   await scenario.local().wipeVolume(0);
   await untilWhole(scenario, 3);
   await assertSound(scenario, {
@@ -168,23 +176,23 @@ test('F8: a seed that loses its volume before the seal starts over under a new t
     clusterIds: 2,
   });
   assert.deepEqual(
-    [...new Set(scenario.journal.said(undefined, { decision: 'seed' }).map((each) => each.ordinal))],
+    [...new Set(scenario.journal.findLines(undefined, { decision: 'seed' }).map((each) => each.ordinal))],
     [0],
   );
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`F8: a seed that was killed as it made its log seeds anew, and forms one cluster (${version})`, async (t) => {
+  test(`F8: a seed that is killed while it creates its WAL seeds again, and forms one cluster (${version})`, async (t) => {
     const scenario = await aCluster(t, { size: 3, version });
-    await scenario.journal.untilSaid(0, { decision: 'seed' }, 0);
-    // The cluster is not sealed as long as the record is out of reach.
+    await scenario.journal.waitForLine(0, { decision: 'seed' }, 0);
+    // The cluster cannot be sealed while the formation record is unreachable.
     scenario.local().setApiFault({ kind: 'unreachable' });
     await scenario.journal.until('the seed serves', () => {
       return scenario.journal.statuses.get(0)?.etcd.state === 'running';
     });
     await whileDown(scenario, 0, () => blankLog(scenario, 0));
     scenario.local().setApiFault({ kind: 'none' });
-    await scenario.journal.untilSaid(0, { decision: 'set-data-aside', reason: 'SeedInterrupted' }, 0);
+    await scenario.journal.waitForLine(0, { decision: 'set-data-aside', reason: 'SeedInterrupted' }, 0);
     await assertSound(scenario, {
       voters: 3,
       calls: { add: 2, promote: 2 },
@@ -200,10 +208,10 @@ for (const fault of [
   { kind: 'status', code: 503 },
   { kind: 'slow', delayMs: 5_000 },
 ] as const) {
-  test(`F9: without the API (${fault.kind}) nothing is formed, and with it again all is`, async (t) => {
+  test(`F9: no cluster forms while the API fails (${fault.kind}), and formation completes when the API is back`, async (t) => {
     const scenario = await aCluster(t, { size: 3, apiFault: fault });
     for (const ordinal of [0, 1, 2]) {
-      await scenario.journal.untilSaid(ordinal, { reason: 'FormationUnknown' }, 0);
+      await scenario.journal.waitForLine(ordinal, { reason: 'FormationUnknown' }, 0);
     }
     assert.equal(freshStarts(scenario), 0);
     scenario.local().setApiFault({ kind: 'none' });
@@ -211,21 +219,21 @@ for (const fault of [
   });
 }
 
-test('F9: claims whose answers are lost, and reads that are stale, form one cluster', async (t) => {
+test('F9: lost responses to seed claims and stale reads still result in one cluster', async (t) => {
   const scenario = await aCluster(t, { size: 3, apiFault: { kind: 'lose-acks' } });
-  await scenario.journal.untilSaid(1, { decision: 'join-as-learner' }, 0);
+  await scenario.journal.waitForLine(1, { decision: 'join-as-learner' }, 0);
   scenario.local().setApiFault({ kind: 'stale-reads' });
   await untilWhole(scenario, 3);
   scenario.local().setApiFault({ kind: 'none' });
   await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
 });
 
-test('F9: a record that agents may not write is told in their status, in the words of the API', async (t) => {
+test('F9: agents that may not write the formation record report the error of the API server in their status', async (t) => {
   const scenario = await aCluster(t, { size: 3, apiFault: { kind: 'forbid-writes' } });
-  const { line } = await scenario.journal.untilSaid(0, { reason: 'FormationUnwritable' }, 0);
-  assert.match(String(line['msg']), /answered 403: .* no right to write/);
+  const { line } = await scenario.journal.waitForLine(0, { reason: 'FormationUnwritable' }, 0);
+  assert.match(String(line['msg']), /\b403\b.*injected fault/);
   await scenario.journal.until(
-    'its status says so, too',
+    'the status reports FormationUnwritable',
     () => scenario.journal.statuses.get(0)?.decision.reason === 'FormationUnwritable',
   );
   assert.equal(freshStarts(scenario), 0);
@@ -233,32 +241,32 @@ test('F9: a record that agents may not write is told in their status, in the wor
   await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
 });
 
-test('F9: an absent or unreadable record is unknown, never unformed', async (t) => {
+test('F9: a missing or unreadable formation record counts as unknown, never as Unformed', async (t) => {
   const scenario = await aCluster(t, { size: 1, apiFault: { kind: 'status', code: 500 } });
-  await scenario.journal.untilSaid(0, { reason: 'FormationUnknown' }, 0);
+  await scenario.journal.waitForLine(0, { reason: 'FormationUnknown' }, 0);
   scenario.local().setApiFault({ kind: 'none' });
   const record = await readFormation(scenario);
   await writeFormation(scenario, undefined);
-  await scenario.journal.until('absent', () =>
-    (scenario.journal.statuses.get(0)?.decision.message ?? '').includes('absent'),
+  await scenario.journal.until('the agent reports the missing record', () =>
+    (scenario.journal.statuses.get(0)?.decision.message ?? '').includes('does not exist'),
   );
   await writeFormation(scenario, '{"phase":"Unformed"');
-  await scenario.journal.until('unparsable', () =>
-    (scenario.journal.statuses.get(0)?.decision.message ?? '').includes('does not parse'),
+  await scenario.journal.until('the agent reports the invalid record', () =>
+    (scenario.journal.statuses.get(0)?.decision.message ?? '').includes('cannot be parsed'),
   );
   assert.equal(callsMade(scenario, 'add') + freshStarts(scenario), 0);
   await writeFormation(scenario, record);
   await assertSound(scenario, { voters: 1, calls: {} });
 });
 
-test('F10: a seed that lost its volume rejoins the cluster it formed and never forms another', async (t) => {
+test('F10: a seed that lost its volume rejoins the cluster that it formed, and never forms another', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const before = idsByName(await untilWhole(scenario, 3));
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   await scenario.local().wipeVolume(0);
   const after = idsByName(await untilWhole(scenario, 3));
-  assert.notEqual(after.get('demo-0'), before.get('demo-0'), 'a new identity');
-  await writer.untilMore(20);
+  assert.notEqual(after.get('demo-0'), before.get('demo-0'), 'the member has a new ID');
+  await writer.waitForWrites(20);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
 });

@@ -1,7 +1,7 @@
 /**
- * Whatever happens to a cluster, what its clients see can have happened in one order, and what they were told is
- * written stays written. HISTORY_SEED replays a run; HISTORY_RUNS has as many, each with the next seed and another
- * minor of etcd.
+ * Checks that client operations are linearizable, and that acknowledged writes survive, under random faults.
+ * HISTORY_SEED replays a run. HISTORY_RUNS sets the number of runs; each uses the next seed and another etcd minor
+ * version.
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
@@ -25,47 +25,51 @@ const DEFAULT_SEED = 208;
 const RUNS = Number(process.env['HISTORY_RUNS'] ?? 1);
 const FIRST_SEED = Number(process.env['HISTORY_SEED'] ?? DEFAULT_SEED);
 const RUN_MS = 60_000;
-const SIZE_AT_FIRST = 3;
+const INITIAL_SIZE = 3;
 
 for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
   const version = TESTED_ETCD_VERSIONS[seed % TESTED_ETCD_VERSIONS.length] ?? '';
-  const title = `what clients see can have happened in one order (etcd ${version}, faults of seed ${seed})`;
+  const title = `client operations are linearizable (etcd ${version}, faults of seed ${seed})`;
   test(title, async (t) => {
-    process.stdout.write(`etcd ${version}, faults of seed ${seed}; the same again: make soak SEED=${seed}\n`);
-    const storms: Storm[] = [];
+    process.stdout.write(
+      `etcd ${version}, faults of seed ${seed}; to repeat this run: make soak SEED=${seed}\n`,
+    );
+    const bursts: Storm[] = [];
     try {
-      const history = await runUnderFaults(t, version, seed, storms);
+      const history = await runUnderFaults(t, version, seed, bursts);
       const explanation = await assertLinearizable(t, history);
-      process.stdout.write(`${explanation}, through ${storms.length} storms\n`);
+      process.stdout.write(`${explanation}, under ${bursts.length} bursts of faults\n`);
     } catch (error) {
       if (error instanceof Error) {
-        error.message = [`seed ${seed}, storms:`, ...storms.map(describeStorm), error.message].join('\n');
+        error.message = [`seed ${seed}, bursts of faults:`, ...bursts.map(describeStorm), error.message].join(
+          '\n',
+        );
       }
       throw error;
     }
   });
 }
 
-/** Adds each storm to `storms` before it breaks loose. */
+/** Runs clients under faults and returns their history. Adds each burst to `bursts` before applying it. */
 async function runUnderFaults(
   t: TestContext,
   version: string,
   seed: number,
-  storms: Storm[],
+  bursts: Storm[],
 ): Promise<readonly Operation[]> {
   await using network = await startCuttableNetwork(SIZE_MAX);
-  const scenario = await aCluster(t, { size: SIZE_AT_FIRST, version, agentEnv: network.agentEnv });
-  network.leadTo(scenario);
-  await untilWhole(scenario, SIZE_AT_FIRST);
+  const scenario = await aCluster(t, { size: INITIAL_SIZE, version, agentEnv: network.agentEnv });
+  network.forwardTo(scenario);
+  await untilWhole(scenario, INITIAL_SIZE);
   const writer = aWriter(scenario);
   const clients = startClients(scenario, seed);
   const random = createRandom(seed);
-  let size = SIZE_AT_FIRST;
+  let size = INITIAL_SIZE;
   for (const startedMs = performance.now(); performance.now() - startedMs < RUN_MS; ) {
-    const storm = drawStorm(random, size);
-    storms.push(storm);
-    await unleash(scenario, network, storm);
-    size = await calm(scenario, storm);
+    const burst = drawStorm(random, size);
+    bursts.push(burst);
+    await unleash(scenario, network, burst);
+    size = await waitForRecovery(scenario, burst);
   }
   await clients.stop();
   await askLastWords(scenario, clients);
@@ -74,27 +78,27 @@ async function runUnderFaults(
 }
 
 /**
- * A port behind a proxy accepts connections before its member runs, so that members that join together take one
- * another for stuck: 3 to 5 with a lost disk took 43 s.
+ * A proxied port accepts connections before its member runs, so members that join together consider each other stuck.
+ * Scaling from 3 to 5 with a lost disk took 43 s.
  */
-const CALM_MS_MAX = 90_000;
+const RECOVERY_MS_MAX = 90_000;
 
 /**
- * Resolves once the cluster is whole, with the size it then has. Whoever scales in while a member that is to stay is
- * away may be left without a quorum; going back to the largest size heals that, each time. Nothing else excuses.
+ * Waits until the cluster is healthy, and returns its size. A scale-down while a remaining member is unavailable may
+ * lose the quorum; scaling back to the largest size must always restore it. No other failure is tolerated.
  */
-async function calm(scenario: Scenario, { size, largest }: Storm): Promise<number> {
+async function waitForRecovery(scenario: Scenario, { size, largest }: Storm): Promise<number> {
   try {
-    await untilWhole(scenario, size, CALM_MS_MAX);
+    await untilWhole(scenario, size, RECOVERY_MS_MAX);
     return size;
   } catch (error) {
     if (size === largest || (await hasQuorum(scenario))) {
       throw error;
     }
   }
-  process.stdout.write(`no quorum at ${size}; going back to ${largest}\n`);
+  process.stdout.write(`no quorum at size ${size}; scaling back to ${largest}\n`);
   scenario.local().scale(largest);
-  await untilWhole(scenario, largest, CALM_MS_MAX);
+  await untilWhole(scenario, largest, RECOVERY_MS_MAX);
   return largest;
 }
 
@@ -103,14 +107,14 @@ async function hasQuorum(scenario: Scenario): Promise<boolean> {
   return lists.some((list) => list.length > 0);
 }
 
-/** Holds `history` to be possible, and the check to be able to fail: it must refuse the same with a wrong in it. */
+/** Asserts that `history` is linearizable, and that the checker rejects the same history with an injected anomaly. */
 async function assertLinearizable(t: TestContext, history: readonly Operation[]): Promise<string> {
   const folder = temporaryFolder(t);
   const verdict = await checkHistory(history, { folder, name: 'history' }, t.signal);
   assert.ok(verdict.isLinearizable, verdict.explanation);
-  for (const [wrong, changed] of plantWrongs(history)) {
-    const { isLinearizable } = await checkHistory(changed, { folder, name: wrong }, t.signal);
-    assert.ok(!isLinearizable, `${wrong} was planted and not found`);
+  for (const [anomaly, changed] of plantWrongs(history)) {
+    const { isLinearizable } = await checkHistory(changed, { folder, name: anomaly }, t.signal);
+    assert.ok(!isLinearizable, `the checker did not detect the injected anomaly: ${anomaly}`);
   }
   return verdict.explanation;
 }

@@ -1,4 +1,4 @@
-/** Failure catalogue, group B: whose data a volume holds, and what may be done with it. */
+/** Failure catalog, group B: which member a volume's data belongs to, and what the agent may do with the data. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -27,7 +27,7 @@ test('F11: a lost volume and a lagging member never form a quorum, so no acknowl
   await untilWhole(scenario, 3);
   holdDown(scenario, 2);
   const writer = aWriter(scenario);
-  await writer.untilMore(50);
+  await writer.waitForWrites(50);
   await writer.stop();
   scenario.kill(2, 'agent');
   await scenario.stop();
@@ -35,13 +35,13 @@ test('F11: a lost volume and a lagging member never form a quorum, so no acknowl
   const [fromEvent, fromLine] = [journal.events.length, journal.lines.length];
   await scenario.start();
   const zero = await freezeAtStart(scenario, 0, fromEvent);
-  await journal.until('agent 1 names what it waits for', () =>
+  await journal.until('agent 1 reports why it waits', () =>
     ['QuorumLost', 'PeersUnreachable'].includes(journal.statuses.get(1)?.decision.reason ?? ''),
   );
-  await journal.untilSaid(2, { decision: 'resume' }, fromLine);
+  await journal.waitForLine(2, { decision: 'resume' }, fromLine);
   await journal.until('etcd 2 has no quorum', () => journal.statuses.get(2)?.decision.reason !== 'OwnData');
   assert.equal(callsMade(scenario, 'remove'), 0);
-  zero.letUp();
+  zero.resume();
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
 });
 
@@ -50,7 +50,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const scenario = await aCluster(t, { size: 3, version });
     const before = idsByName(await untilWhole(scenario, 3));
     const writer = aWriter(scenario);
-    await writer.untilMore(20);
+    await writer.waitForWrites(20);
     await scenario.local().wipeVolume(1);
     const after = idsByName(await untilWhole(scenario, 3));
     assert.ok(![...before.values()].includes(after.get('demo-1') ?? before.get('demo-1') ?? assert.fail()));
@@ -60,16 +60,16 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-test('F13: with two of three volumes lost nothing changes, the survivor keeps its data, and all say why', async (t) => {
+test('F13: after the loss of two of three volumes, nothing changes, the survivor keeps its data, and all agents report QuorumLost', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { journal } = scenario;
   await untilWhole(scenario, 3);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   await writer.stop();
   await scenario.clients.of(scenario.clientUrl(0)).getAll().prefix('w/').keys();
   await Promise.all([scenario.local().wipeVolume(1), scenario.local().wipeVolume(2)]);
-  await journal.until('all say that the quorum is lost', () =>
+  await journal.until('all agents report QuorumLost', () =>
     [0, 1, 2].every((ordinal) => journal.statuses.get(ordinal)?.decision.reason === 'QuorumLost'),
   );
   assert.deepEqual(
@@ -85,38 +85,40 @@ test('F13: with two of three volumes lost nothing changes, the survivor keeps it
   assert.deepEqual(new Map(Object.entries(kept)), new Map(writer.acknowledged));
 });
 
-test('F14: with every volume lost nobody starts an empty cluster, and all say why', async (t) => {
+test('F14: after the loss of every volume, no member starts an empty cluster, and all agents report PeersUnreachable', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { journal } = scenario;
   await untilWhole(scenario, 3);
   const from = journal.lines.length;
   await Promise.all([0, 1, 2].map((ordinal) => scenario.local().wipeVolume(ordinal)));
-  await journal.until('all wait for voters that are not there', () =>
-    [0, 1, 2].every((ordinal) => journal.said(ordinal, { reason: 'PeersUnreachable' }, from).length > 0),
+  await journal.until('all agents report PeersUnreachable', () =>
+    [0, 1, 2].every((ordinal) => journal.findLines(ordinal, { reason: 'PeersUnreachable' }, from).length > 0),
   );
   assert.equal(freshStarts(scenario), 1);
-  assert.equal(journal.said(undefined, { decision: 'seed' }, from).length, 0);
+  assert.equal(journal.findLines(undefined, { decision: 'seed' }, from).length, 0);
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`F15: a volume rolled back to an old copy costs no acknowledged write (${version})`, async (t) => {
+  test(`F15: rolling a volume back to an old copy loses no acknowledged write (${version})`, async (t) => {
     const scenario = await aCluster(t, { size: 3, version });
     const { journal } = scenario;
     const { dataOf } = pathsOf(scenario.folder);
     await untilWhole(scenario, 3);
     const writer = aWriter(scenario);
-    await writer.untilMore(20);
+    await writer.waitForWrites(20);
     const copy = join(temporaryFolder(t), 'copy');
     await whileDown(scenario, 2, () => cpSync(dataOf(2), copy, { recursive: true }));
     await untilWhole(scenario, 3);
-    await writer.untilMore(200);
+    await writer.waitForWrites(200);
     await whileDown(scenario, 2, () => {
       rmSync(dataOf(2), { recursive: true });
       cpSync(copy, dataOf(2), { recursive: true });
     });
     await untilWhole(scenario, 3);
-    const failed = journal.said(2, { reason: 'DataUnusable' }).length > 0;
-    t.diagnostic(failed ? 'etcd refused the old copy and was replaced' : 'etcd caught up from the old copy');
+    const failed = journal.findLines(2, { reason: 'DataUnusable' }).length > 0;
+    t.diagnostic(
+      failed ? 'etcd rejected the old copy, and the member was replaced' : 'etcd caught up from the old copy',
+    );
     await assertSound(scenario, {
       voters: 3,
       writers: [writer],
@@ -126,7 +128,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-test('F16: a second Pod of one ordinal, on a clone of the volume, is never let start', async (t) => {
+test('F16: a second Pod with the same ordinal and a clone of the volume never starts etcd', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { template } = scenario.local();
   await untilWhole(scenario, 3);
@@ -148,7 +150,7 @@ test('F16: a second Pod of one ordinal, on a clone of the volume, is never let s
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const etcd = spawn(template.etcdPath, [`--config-file=${gate}`], { stdio: 'ignore', cwd: '/proc' });
-  // etcd ends by itself once the agent lets go of the gate, which may be before anybody would begin to wait for that.
+  // Listen for the exits now: etcd exits as soon as the agent releases the gate, possibly before the cleanup runs.
   const exits = [agent, etcd].map((child) => once(child, 'exit'));
   t.after(async () => {
     etcd.kill('SIGKILL');
@@ -157,21 +159,21 @@ test('F16: a second Pod of one ordinal, on a clone of the volume, is never let s
   });
   agent.stdout.on(
     'data',
-    splitLines((line) => scenario.journal.noteLine(21, JSON.parse(line))),
+    splitLines((line) => scenario.journal.recordLine(21, JSON.parse(line))),
   );
-  await scenario.journal.untilSaid(21, { reason: 'PodSuperseded' }, 0);
-  await writer.untilMore(50);
-  assert.equal(scenario.journal.said(21, { decision: 'resume' }).length, 0);
+  await scenario.journal.waitForLine(21, { reason: 'PodSuperseded' }, 0);
+  await writer.waitForWrites(50);
+  assert.equal(scenario.journal.findLines(21, { decision: 'resume' }).length, 0);
   assert.equal(etcd.exitCode, null);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`F17: the kept volume of a removed member is set aside, and the member joins anew (${version})`, async (t) => {
+  test(`F17: the retained data of a removed member is quarantined, and the Pod rejoins as a new member (${version})`, async (t) => {
     const scenario = await aCluster(t, { size: 3, version });
     await untilWhole(scenario, 3);
     const writer = aWriter(scenario);
-    await writer.untilMore(20);
+    await writer.waitForWrites(20);
     scenario.local().scale(1);
     await untilWhole(scenario, 1);
     const from = scenario.journal.lines.length;
@@ -179,7 +181,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await untilWhole(scenario, 3);
     for (const ordinal of [1, 2]) {
       assert.equal(
-        scenario.journal.said(ordinal, { decision: 'set-data-aside', reason: 'RemovedData' }, from).length,
+        scenario.journal.findLines(ordinal, { decision: 'set-data-aside', reason: 'RemovedData' }, from)
+          .length,
         1,
       );
       assert.equal(quarantined(scenario, ordinal).length, 1);
@@ -188,38 +191,38 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-test('F17: a member that was removed never starts on its old data, though its peers do not answer in time', async (t) => {
+test('F17: a removed member never starts with its old data, even if its peers do not respond in time', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { journal } = scenario;
   await untilWhole(scenario, 3);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   scenario.local().scale(1);
   await untilWhole(scenario, 1);
   const from = journal.lines.length;
   scenario.kill(0, 'etcd', 'SIGSTOP');
   scenario.local().scale(3);
-  await journal.until('both have decided', () =>
+  await journal.until('agents 1 and 2 have made a decision', () =>
     [1, 2].every(
       (ordinal) =>
-        journal.said(ordinal, { reason: 'PeersUnreachable' }, from).length > 0 ||
-        journal.said(ordinal, { decision: 'resume' }, from).length > 0,
+        journal.findLines(ordinal, { reason: 'PeersUnreachable' }, from).length > 0 ||
+        journal.findLines(ordinal, { decision: 'resume' }, from).length > 0,
     ),
   );
   scenario.kill(0, 'etcd', 'SIGCONT');
   await untilWhole(scenario, 3);
   for (const ordinal of [1, 2]) {
-    assert.equal(journal.said(ordinal, { decision: 'resume' }, from).length, 0);
+    assert.equal(journal.findLines(ordinal, { decision: 'resume' }, from).length, 0);
     assert.equal(quarantined(scenario, ordinal).length, 1);
   }
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 4, promote: 4, remove: 2 } });
 });
 
-test('F17, F43: after a scale-in and hibernation the last member comes back, and those that left join anew', async (t) => {
+test('F17, F43: after a scale-down and hibernation, the remaining member resumes and the removed ones rejoin as new members', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const before = idsByName(await untilWhole(scenario, 3));
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   for (const size of [1, 0]) {
     scenario.local().scale(size);
     await scenario.journal.until(`${size} Pods are left`, () => scenario.pods().length === size);
@@ -231,22 +234,22 @@ test('F17, F43: after a scale-in and hibernation the last member comes back, and
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 4, promote: 4, remove: 2 } });
 });
 
-test('F18: a new cluster on the volumes of an old one of its name starts nothing until a human adopts them', async (t) => {
+test('F18: a new cluster on the volumes of a deleted cluster of the same name starts nothing until the user adopts them', async (t) => {
   const seed = randomAddressSeed();
   const scenario = await aCluster(t, { size: 3, seed });
   const { journal } = scenario;
   const before = idsByName(await untilWhole(scenario, 3));
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   await writer.stop();
   await scenario.stop();
   forgetCluster(scenario);
   const from = journal.lines.length;
   await scenario.start();
-  await journal.until('all wait for a human', () =>
+  await journal.until('all agents report FormationBlocked', () =>
     [0, 1, 2].every((ordinal) => journal.statuses.get(ordinal)?.decision.reason === 'FormationBlocked'),
   );
-  assert.equal(journal.said(undefined, { stage: 'starting' }, from).length, 0, 'nothing was started');
+  assert.equal(journal.findLines(undefined, { stage: 'starting' }, from).length, 0, 'nothing was started');
   const blocked = parseFormationRecord((await readFormation(scenario)) ?? '');
   assert.ok(!('invalid' in blocked) && blocked.phase === 'Blocked');
   const [clusterId] = journal.clusterIds;
@@ -257,7 +260,7 @@ test('F18: a new cluster on the volumes of an old one of its name starts nothing
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-test('F18: in a formed cluster the volume of another cluster is set aside, not started', async (t) => {
+test('F18: in a formed cluster, the data of another cluster is quarantined instead of started', async (t) => {
   const other = await aCluster(t, { size: 1 });
   await untilWhole(other, 1);
   await other.stop();
@@ -267,25 +270,24 @@ test('F18: in a formed cluster the volume of another cluster is set aside, not s
   cpSync(pathsOf(other.folder).volumeOf(0), pathsOf(scenario.folder).volumeOf(1), { recursive: true });
   scenario.local().scale(2);
   await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
-  assert.equal(scenario.journal.said(1, { decision: 'set-data-aside', reason: 'ForeignData' }).length, 1);
+  assert.equal(
+    scenario.journal.findLines(1, { decision: 'set-data-aside', reason: 'ForeignData' }).length,
+    1,
+  );
   assert.equal(quarantined(scenario, 1).length, 1);
 });
 
-for (const [what, reason, harm] of [
-  ['a write-ahead log without a readable head', 'DataUnreadable', (wal: string) => overwrite(wal, 64)],
-  [
-    'a write-ahead log with a wrong record',
-    'DataUnusable',
-    (wal: string) => replaceIn(wal, 'value of w/', 'VALUE'),
-  ],
+for (const [what, reason, damage] of [
+  ['a WAL with an unreadable header', 'DataUnreadable', (wal: string) => overwrite(wal, 64)],
+  ['a WAL with a corrupt record', 'DataUnusable', (wal: string) => replaceIn(wal, 'value of w/', 'VALUE')],
 ] as const) {
-  test(`F19: ${what} is replaced while a quorum serves, and kept`, async (t) => {
+  test(`F19: ${what} is quarantined, and the member is replaced, if a quorum serves`, async (t) => {
     const scenario = await aCluster(t, { size: 3 });
     const before = idsByName(await untilWhole(scenario, 3));
     const writer = aWriter(scenario);
-    await writer.untilMore(50);
-    await whileDown(scenario, 1, () => harm(onlyWal(scenario, 1)));
-    await scenario.journal.untilSaid(1, { decision: 'set-data-aside', reason });
+    await writer.waitForWrites(50);
+    await whileDown(scenario, 1, () => damage(onlyWal(scenario, 1)));
+    await scenario.journal.waitForLine(1, { decision: 'set-data-aside', reason });
     assert.notEqual(idsByName(await untilWhole(scenario, 3)).get('demo-1'), before.get('demo-1'));
     assert.equal(quarantined(scenario, 1).length, 1);
     await assertSound(scenario, {
@@ -296,31 +298,31 @@ for (const [what, reason, harm] of [
     });
   });
 
-  test(`F19: ${what} is never set aside where it is the only copy`, async (t) => {
+  test(`F19: ${what} is never quarantined if it is the only copy`, async (t) => {
     const scenario = await aCluster(t, { size: 1 });
     const { journal } = scenario;
     await untilWhole(scenario, 1);
     const writer = aWriter(scenario);
-    await writer.untilMore(50);
+    await writer.waitForWrites(50);
     await writer.stop();
     const kept = join(temporaryFolder(t), 'wal');
     const from = journal.events.length;
     await whileDown(scenario, 0, () => {
       cpSync(onlyWal(scenario, 0), kept);
-      harm(onlyWal(scenario, 0));
+      damage(onlyWal(scenario, 0));
     });
     await journal.until(
-      'the agent says so, or etcd fails again and again',
+      'the agent reports DataUnreadable, or etcd fails repeatedly',
       () => journal.statuses.get(0)?.decision.reason === 'DataUnreadable' || etcdExits(scenario, 0, from) > 7,
     );
-    assert.equal(journal.said(0, { decision: 'set-data-aside' }).length, 0);
+    assert.equal(journal.findLines(0, { decision: 'set-data-aside' }).length, 0);
     assert.equal(quarantined(scenario, 0).length, 0);
     await whileDown(scenario, 0, () => cpSync(kept, onlyWal(scenario, 0)));
     await assertSound(scenario, { voters: 1, writers: [writer], calls: {}, etcdExits: 20 });
   });
 }
 
-test('F21: lost+found and an empty data directory are no data', async (t) => {
+test('F21: lost+found and an empty data directory do not count as data', async (t) => {
   const folder = makeFolder();
   const { volumeOf, dataOf } = pathsOf(folder);
   mkdirSync(join(volumeOf(0), 'lost+found'), { recursive: true });
@@ -331,7 +333,7 @@ test('F21: lost+found and an empty data directory are no data', async (t) => {
   await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
 });
 
-test('F21: a volume that cannot be read is waited for, not taken for an empty one', async (t) => {
+test('F21: the agent waits for an unreadable volume, and does not treat it as empty', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { journal } = scenario;
   const before = idsByName(await untilWhole(scenario, 3));
@@ -341,21 +343,24 @@ test('F21: a volume that cannot be read is waited for, not taken for an empty on
     renameSync(wal, `${wal}.away`);
     writeFileSync(wal, 'no directory');
   });
-  await journal.until('it says so', () => journal.statuses.get(1)?.decision.reason === 'VolumeUnreadable');
-  await writer.untilMore(20);
+  await journal.until(
+    'agent 1 reports VolumeUnreadable',
+    () => journal.statuses.get(1)?.decision.reason === 'VolumeUnreadable',
+  );
+  await writer.waitForWrites(20);
   rmSync(wal);
   renameSync(`${wal}.away`, wal);
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-test('F21: a marker that does not parse is kept aside and costs a member with data nothing', async (t) => {
+test('F21: an invalid marker is quarantined, and the member keeps its ID and data', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const before = idsByName(await untilWhole(scenario, 3));
   const marker = join(pathsOf(scenario.folder).volumeOf(1), 'quorate.json');
   await whileDown(scenario, 1, () => writeFileSync(marker, '{"volumeId":'));
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-  await scenario.journal.until('the marker is whole again', () => isJson(marker));
+  await scenario.journal.until('the marker is valid again', () => isJson(marker));
   assert.equal(quarantined(scenario, 1).length, 1);
   await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
 });

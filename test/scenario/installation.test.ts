@@ -1,6 +1,6 @@
 /**
- * `quorate` installed by npm, where there is no checkout: what it runs on is no more than a shell, three coreutils,
- * and an etcd in the cache.
+ * Installs `quorate` with npm, without a checkout. At run time it needs only a shell, three coreutils and a cached
+ * etcd.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -13,12 +13,12 @@ import { folderOfPrograms } from '../support/folder-of-programs.ts';
 import { temporaryFolder } from '../support/local-cluster-kit.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-/** npm installs 170 packages anew for a git URL, on a machine that may be busy. */
+/** For a git URL, npm installs 170 packages again, on a machine that may be busy. */
 const LIMITS = { timeout: 600_000 };
 /** Parts of git are shell scripts. */
 const FOR_GIT = ['git', 'sh', 'sed', 'basename', 'uname'];
 
-test('what `npm pack` makes installs a quorate whose demo works', LIMITS, async (t) => {
+test('the archive from `npm pack` installs a quorate whose demo works', LIMITS, async (t) => {
   const folder = temporaryFolder(t);
   await run(t, 'npm', ['pack', '--pack-destination', folder], ROOT);
   const [archive = ''] = readdirSync(folder);
@@ -37,7 +37,10 @@ test('a git URL installs a quorate whose demo works, without make or a compiler'
   await checkInstalled(t, join(project, 'node_modules', '.bin', 'quorate'));
 });
 
-/** The programs are those of this checkout, byte for byte, so the libraries in them are those of the lock file. */
+/**
+ * Checks that the demo works, and that the bundles are identical to those of this checkout, which shows that they
+ * contain the library versions of the lock file.
+ */
 async function checkInstalled(t: TestContext, program: string): Promise<void> {
   const installed = dirname(dirname(realpathSync(program)));
   for (const bundle of ['quorate.cjs', 'playground.cjs']) {
@@ -46,10 +49,10 @@ async function checkInstalled(t: TestContext, program: string): Promise<void> {
   }
   const path = folderOfPrograms(join(temporaryFolder(t), 'PATH'), ['sh', 'readlink', 'dirname', 'mkfifo']);
   const { stdout } = await run(t, program, ['demo', '--size', '1', '--steps', 'form'], installed, path);
-  assert.match(stdout, /^Everything held\.$/m);
+  assert.match(stdout, /^All checks passed\.$/m);
 }
 
-/** `path`: where programs are looked for. */
+/** Runs a program with `path` as its PATH. */
 function run(
   t: TestContext,
   program: string,

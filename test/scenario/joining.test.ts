@@ -1,4 +1,4 @@
-/** Failure catalogue, group C: joining. */
+/** Failure catalog, group C: joining a cluster. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
@@ -13,32 +13,32 @@ import { aNameServer, trueAddresses } from './support/name-server.ts';
 import { assertSound, callsMade } from './support/universal-oracle.ts';
 import { confirmedList, idsByName, untilWhole } from './support/until-whole.ts';
 
-for (const [what, harm] of [
+for (const [what, disrupt] of [
   ['its agent is killed', (scenario: Scenario) => scenario.kill(1, 'agent')],
   ['its Pod is deleted by force', (scenario: Scenario) => scenario.local().deletePod(1, { force: true })],
 ] as const) {
-  test(`F22: a joiner goes on under the ID it was registered with when ${what} right then`, async (t) => {
+  test(`F22: a joining member keeps its ID if ${what} right after its registration`, async (t) => {
     const scenario = await aCluster(t, { size: 1 });
     await untilWhole(scenario, 1);
     const writer = aWriter(scenario);
     scenario.local().scale(2);
-    await scenario.journal.untilSaid(1, { membershipCall: 'MemberAdd' });
-    await harm(scenario);
+    await scenario.journal.waitForLine(1, { membershipCall: 'MemberAdd' });
+    await disrupt(scenario);
     await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
   });
 }
 
-test('F22: a joiner that loses its volume right after its registration joins under another ID', async (t) => {
+test('F22: a joining member that loses its volume right after its registration joins with a new ID', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
   scenario.local().scale(2);
-  await scenario.journal.untilSaid(1, { membershipCall: 'MemberAdd' });
+  await scenario.journal.waitForLine(1, { membershipCall: 'MemberAdd' });
   await scenario.local().wipeVolume(1);
   await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 2, promote: 1, remove: 1 } });
 });
 
-test('F23: a MemberAdd without an answer is looked up, not repeated blindly', async (t) => {
+test('F23: after a MemberAdd without a response, the agent checks the member list before it retries', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
@@ -49,13 +49,13 @@ test('F23: a MemberAdd without an answer is looked up, not repeated blindly', as
     }
   });
   scenario.local().scale(2);
-  const { line } = await scenario.journal.untilSaid(1, { membershipCall: 'MemberAdd' });
-  t.diagnostic(`the call ended as ${JSON.stringify(line['outcome'])}`);
+  const { line } = await scenario.journal.waitForLine(1, { membershipCall: 'MemberAdd' });
+  t.diagnostic(`the outcome of the call was ${JSON.stringify(line['outcome'])}`);
   scenario.kill(0, 'etcd', 'SIGCONT');
   await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
 });
 
-test('F24: a learner whose agent died before the promotion is promoted by the next one', async (t) => {
+test('F24: a learner whose agent died before the promotion is promoted by the restarted agent', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
@@ -70,7 +70,7 @@ test('F24: a learner whose agent died before the promotion is promoted by the ne
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`F25, F26: four joiners at once all become voters, and none is listed as one before it runs (${version})`, async (t) => {
+  test(`F25, F26: four members that join at once all become voters, and none is a voter before it has started (${version})`, async (t) => {
     const scenario = await aCluster(t, { size: 1, version });
     await untilWhole(scenario, 1);
     const writer = aWriter(scenario);
@@ -84,21 +84,21 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-test('F27: a lost volume is replaced while another voter is down, which is not removed', async (t) => {
+test('F27: a lost volume is replaced while another voter is down, and that voter is not removed', async (t) => {
   const scenario = await aCluster(t, { size: 5 });
   const before = idsByName(await untilWhole(scenario, 5));
   const writer = aWriter(scenario);
   const down = holdDown(scenario, 1);
   await scenario.local().wipeVolume(2);
   await scenario.journal.until('the wiped member serves again', () => isNewVoter(scenario, 2, before));
-  await writer.untilMore(20);
-  down.letUp();
+  await writer.waitForWrites(20);
+  down.resume();
   const after = idsByName(await untilWhole(scenario, 5));
   assert.equal(after.get('demo-1'), before.get('demo-1'));
   await assertSound(scenario, { voters: 5, writers: [writer], calls: { add: 5, promote: 5, remove: 1 } });
 });
 
-test('F28: an add that etcd refuses because its connections are young is made again', async (t) => {
+test('F28: a MemberAdd that etcd rejects because its peer connections are too new is retried', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const writer = aWriter(scenario);
   await untilWhole(scenario, 3);
@@ -106,56 +106,56 @@ test('F28: an add that etcd refuses because its connections are young is made ag
   await assertSound(scenario, { voters: 4, writers: [writer], calls: { add: 3, promote: 3 } });
 });
 
-test('F29, F30: a learner whose etcd stands still is not promoted, however far it had come', async (t) => {
+test('F29, F30: a learner whose etcd is frozen is not promoted, even if it had caught up', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   const { journal } = scenario;
   await untilWhole(scenario, 1);
   const from = journal.events.length;
   scenario.local().scale(3);
   const two = await freezeAtStart(scenario, 2, from);
-  await journal.untilSaid(1, { reason: 'HoldingDoor' }, 0);
+  await journal.waitForLine(1, { reason: 'HoldingDoor' }, 0);
   scenario.kill(1, 'etcd', 'SIGSTOP');
-  await journal.untilSaid(1, { decision: 'wait' });
+  await journal.waitForLine(1, { decision: 'wait' });
   const writer = aWriter(scenario);
-  await writer.untilMore(600);
+  await writer.waitForWrites(600);
   assert.equal(callsMade(scenario, 'promote'), 0);
   scenario.kill(1, 'etcd', 'SIGCONT');
-  two.letUp();
+  two.resume();
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-test('F31, F59: a learner that no voter is known to reach does not become a voter', async (t) => {
+test('F31, F59: a learner is not promoted until a voter confirms that it can reach the learner', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   const { journal } = scenario;
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
   scenario.local().scale(2);
-  await journal.untilSaid(1, { membershipCall: 'MemberAdd' });
+  await journal.waitForLine(1, { membershipCall: 'MemberAdd' });
   scenario.kill(0, 'agent', 'SIGSTOP');
-  await journal.untilSaid(1, { reason: 'VoterCannotReachMe' }, 0);
-  await writer.untilMore(50);
+  await journal.waitForLine(1, { reason: 'VoterCannotReachMe' }, 0);
+  await writer.waitForWrites(50);
   assert.equal(callsMade(scenario, 'promote'), 0);
   scenario.kill(0, 'agent', 'SIGCONT');
   await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
 });
 
-test('F32: a learner that is scaled away leaves by its own hook: the voters tell it the list', async (t) => {
+test('F32: on a scale-down, a learner gets the member list from the voters and leaves through its preStop hook', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   const { journal } = scenario;
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
   scenario.local().scale(2);
-  await journal.untilSaid(1, { membershipCall: 'MemberAdd' });
+  await journal.waitForLine(1, { membershipCall: 'MemberAdd' });
   scenario.kill(0, 'agent', 'SIGSTOP');
-  await journal.untilSaid(1, { reason: 'VoterCannotReachMe' }, 0);
+  await journal.waitForLine(1, { reason: 'VoterCannotReachMe' }, 0);
   scenario.local().scale(1);
-  await journal.untilSaid(1, { verdict: 'leave', reason: 'ScaledAway' }, 0);
+  await journal.waitForLine(1, { verdict: 'leave', reason: 'ScaledAway' }, 0);
   scenario.kill(0, 'agent', 'SIGCONT');
   await assertSound(scenario, { voters: 1, writers: [writer], calls: { add: 1, remove: 1 } });
-  assert.equal(journal.said(1, { membershipCall: 'MemberRemove' }).length, 1);
+  assert.equal(journal.findLines(1, { membershipCall: 'MemberRemove' }).length, 1);
 });
 
-test('F32: the only slot for learners, held by one that never starts, is freed once it is scaled away', async (t) => {
+test('F32: a scale-down frees the only learner slot if the learner in that slot never starts', async (t) => {
   const scenario = await aCluster(t, { size: 1, version: '3.5.35' });
   const { journal } = scenario;
   await untilWhole(scenario, 1);
@@ -167,57 +167,57 @@ test('F32: the only slot for learners, held by one that never starts, is freed o
     }
   });
   scenario.local().scale(3);
-  const { ordinal: first } = await journal.untilSaid(undefined, { membershipCall: 'MemberAdd' });
-  await journal.untilSaid(3 - first, { reason: 'LearnerSlotTaken' }, 0);
+  const { ordinal: first } = await journal.waitForLine(undefined, { membershipCall: 'MemberAdd' });
+  await journal.waitForLine(3 - first, { reason: 'LearnerSlotTaken' }, 0);
   scenario.kill(first, 'agent');
   scenario.local().scale(1);
   await untilWhole(scenario, 1);
-  assert.ok(journal.said(0, { decision: 'remove-orphan' }).length > 0);
+  assert.ok(journal.findLines(0, { decision: 'remove-orphan' }).length > 0);
   scenario.local().scale(3);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 2, remove: 1 } });
 });
 
-test('F32: the only slot, held by a learner whose Pod does not come back, is given to the member that waits', async (t) => {
+test('F32: the only learner slot goes to a waiting member if the Pod of the current learner does not return', async (t) => {
   const scenario = await aCluster(t, { size: 1, version: '3.5.35' });
   const { journal } = scenario;
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
   scenario.local().scale(3);
-  const { ordinal: first } = await journal.untilSaid(undefined, { membershipCall: 'MemberAdd' });
+  const { ordinal: first } = await journal.waitForLine(undefined, { membershipCall: 'MemberAdd' });
   scenario.kill(0, 'agent', 'SIGSTOP');
-  await journal.untilSaid(first, { reason: 'VoterCannotReachMe' }, 0);
+  await journal.waitForLine(first, { reason: 'VoterCannotReachMe' }, 0);
   const gone = holdDown(scenario, first);
   scenario.kill(0, 'agent', 'SIGCONT');
-  await journal.untilSaid(0, { decision: 'remove-orphan', reason: 'LearnerSilent' }, 0);
-  await journal.untilSaid(3 - first, { membershipCall: 'MemberPromote', msg: 'MemberPromote done' }, 0);
-  gone.letUp();
+  await journal.waitForLine(0, { decision: 'remove-orphan', reason: 'LearnerSilent' }, 0);
+  await journal.waitForLine(3 - first, { membershipCall: 'MemberPromote', outcome: { kind: 'done' } }, 0);
+  gone.resume();
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 2, remove: 1 } });
 });
 
-test('F33: nobody is registered under a name that leads elsewhere', async (t) => {
+test('F33: a member does not register while its DNS name resolves to another address', async (t) => {
   const dns = await aNameServer(t);
   const scenario = await aCluster(t, { size: 1, agentEnv: dns.agentEnv });
   await untilWhole(scenario, 1);
   dns.publish(scenario, { 1: podAddressOf(scenario.local().template.block, 7) });
   scenario.local().scale(2);
-  const { line } = await scenario.journal.untilSaid(1, { reason: 'OwnNameUnpublished' });
-  assert.match(String(line['msg']), /resolves to another address/);
+  const { line } = await scenario.journal.waitForLine(1, { reason: 'OwnNameUnpublished' });
+  assert.match(String(line['msg']), /another address/);
   assert.equal(callsMade(scenario, 'add'), 0);
   dns.publish(scenario, trueAddresses(scenario, [0, 1]));
   await assertSound(scenario, { voters: 2, calls: { add: 1, promote: 1 } });
 });
 
-test('F35: the word of another cluster under a peer’s address is not believed', async (t) => {
+test('F35: the response of another cluster at the address of a peer is not trusted', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const { journal } = scenario;
   await untilWhole(scenario, 3);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   await writer.stop();
   const { block } = scenario.local().template;
   const from = journal.events.length;
   const down = holdDown(scenario, 1);
-  await journal.until('etcd 1 is gone', () =>
+  await journal.until('etcd 1 has exited', () =>
     journal.events.slice(from).some((event) => event.kind === 'container-exited' && event.ordinal === 1),
   );
   const foreign = await startEtcd({
@@ -227,41 +227,41 @@ test('F35: the word of another cluster under a peer’s address is not believed'
     signal: t.signal,
   });
   await scenario.local().wipeVolume(2);
-  await journal.untilSaid(2, { reason: 'QuorumLost' });
+  await journal.waitForLine(2, { reason: 'QuorumLost' });
   scenario.kill(0, 'etcd', 'SIGSTOP');
-  await journal.untilSaid(2, { reason: 'ForeignCluster' });
+  await journal.waitForLine(2, { reason: 'ForeignCluster' });
   scenario.kill(0, 'etcd', 'SIGCONT');
   await foreign.stop('SIGKILL');
-  down.letUp();
+  down.resume();
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
 });
 
-test('F9, F84: an API that goes away while members join holds them up and loses nothing', async (t) => {
+test('F9, F84: an API outage delays joining members and loses no data', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   const { journal } = scenario;
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
   scenario.local().scale(3);
-  await journal.untilSaid(undefined, { membershipCall: 'MemberAdd' });
+  await journal.waitForLine(undefined, { membershipCall: 'MemberAdd' });
   scenario.local().setApiFault({ kind: 'unreachable' });
-  await writer.untilMore(100);
+  await writer.waitForWrites(100);
   scenario.local().setApiFault({ kind: 'none' });
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-test('F6, F25: a DNS outage while members join holds them up and loses nothing', async (t) => {
+test('F6, F25: a DNS outage delays joining members and loses no data', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   const writer = aWriter(scenario);
   scenario.local().setDnsFault({ kind: 'silent' });
   scenario.local().scale(3);
-  await scenario.journal.untilSaid(1, { reason: 'OwnNameUnpublished' });
-  await writer.untilMore(100);
+  await scenario.journal.waitForLine(1, { reason: 'OwnNameUnpublished' });
+  await writer.waitForWrites(100);
   scenario.local().setDnsFault({ kind: 'truncate-all' });
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-/** Looks at the list again and again until `signal`; how often a voter had not started. */
+/** Polls the member list until `signal` aborts. Returns how often the list had a voter that had not started. */
 async function watchForUnstartedVoters(scenario: Scenario, signal: AbortSignal): Promise<number> {
   let seen = 0;
   while (!signal.aborted) {

@@ -1,4 +1,4 @@
-/** F8, F22, F24, F40, F56: kill -9 between any two actions of an agent, in everything it does. */
+/** F8, F22, F24, F40, F56: SIGKILL between any two actions of an agent, in each of its procedures. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from './support/a-cluster.ts';
@@ -7,22 +7,22 @@ import { killAtEachStep, type Steps, type Victims } from './support/kill-at-each
 import { assertSound } from './support/universal-oracle.ts';
 import { untilWhole } from './support/until-whole.ts';
 
-/** Dozens of deaths in a row: the back-off would only make them slow. */
-const NO_BACK_OFF = { firstMs: 20, maxMs: 50, resetAfterMs: 600_000 };
-/** Restarts of Node.js, one after another, on a machine that does other things too. */
-const PATIENCE_MS = 180_000;
-/** Ends of etcd: with each agent that dies at the gate, and by our own hand. */
+/** These tests kill processes dozens of times in a row, so a restart backoff would only slow them down. */
+const NO_BACKOFF = { firstMs: 20, maxMs: 50, resetAfterMs: 600_000 };
+/** Allows for many consecutive Node.js restarts on a busy machine. */
+const TIMEOUT_MS = 180_000;
+/** etcd exits whenever the test kills it, and whenever an agent dies while etcd waits at the gate. */
 const ANY = 1_000;
 
 for (const victims of [['agent'], ['agent', 'etcd']] as const satisfies readonly Victims[]) {
-  const who = victims.join(' and ');
-  /** An etcd that dies between its release and its first write may have voted, for all anybody knows. */
-  const again = victims.length - 1;
+  const victimNames = victims.join(' and ');
+  /** An etcd that dies between leaving the gate and its first write may have voted, so it must rejoin with a new ID. */
+  const rejoins = victims.length - 1;
 
-  test(`F56: ${who} killed at each step while three members form and join`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, backOff: NO_BACK_OFF });
+  test(`F56: three members form a cluster with ${victimNames} killed at each step`, async (t) => {
+    const scenario = await aCluster(t, { size: 3, backOff: NO_BACKOFF });
     const steps = killAtEachStep(scenario, victims);
-    await untilWhole(scenario, 3, PATIENCE_MS);
+    await untilWhole(scenario, 3, TIMEOUT_MS);
     steps.stop();
     assertReached(steps, [
       '0: claim-seed Unformed',
@@ -34,63 +34,63 @@ for (const victims of [['agent'], ['agent', 'etcd']] as const satisfies readonly
     ]);
     await assertSound(scenario, {
       voters: 3,
-      calls: { add: 2 + 2 * again, promote: 2, remove: 2 * again },
+      calls: { add: 2 + 2 * rejoins, promote: 2, remove: 2 * rejoins },
       etcdExits: ANY,
       freshStarts: ANY,
     });
   });
 
-  test(`F56: ${who} killed at each step while a lost volume is replaced`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, backOff: NO_BACK_OFF });
+  test(`F56: a lost volume is replaced with ${victimNames} killed at each step`, async (t) => {
+    const scenario = await aCluster(t, { size: 3, backOff: NO_BACKOFF });
     await untilWhole(scenario, 3);
     const writer = aWriter(scenario);
-    await writer.untilMore(20);
+    await writer.waitForWrites(20);
     const steps = killAtEachStep(scenario, victims, ({ ordinal }) => ordinal === 1);
     await scenario.local().wipeVolume(1);
-    await untilWhole(scenario, 3, PATIENCE_MS);
+    await untilWhole(scenario, 3, TIMEOUT_MS);
     steps.stop();
     assertReached(steps, ['1: remove-lost-identity LostIdentity', '1: join-as-learner NotListed']);
     await assertSound(scenario, {
       voters: 3,
       writers: [writer],
-      calls: { add: 3 + again, promote: 3, remove: 1 + again },
+      calls: { add: 3 + rejoins, promote: 3, remove: 1 + rejoins },
       etcdExits: ANY,
     });
   });
 
-  test(`F56: ${who} killed at each step while removed members set their data aside and join anew`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, backOff: NO_BACK_OFF });
+  test(`F56: removed members quarantine their data and rejoin with ${victimNames} killed at each step`, async (t) => {
+    const scenario = await aCluster(t, { size: 3, backOff: NO_BACKOFF });
     await untilWhole(scenario, 3);
     const writer = aWriter(scenario);
-    await writer.untilMore(20);
+    await writer.waitForWrites(20);
     scenario.local().scale(1);
     await untilWhole(scenario, 1);
     const steps = killAtEachStep(scenario, victims, ({ ordinal }) => ordinal > 0);
     scenario.local().scale(3);
-    await untilWhole(scenario, 3, PATIENCE_MS);
+    await untilWhole(scenario, 3, TIMEOUT_MS);
     steps.stop();
     assertReached(steps, ['1: set-data-aside RemovedData', '2: set-data-aside RemovedData']);
     await assertSound(scenario, {
       voters: 3,
       writers: [writer],
-      calls: { add: 4 + 2 * again, promote: 4, remove: 2 + 2 * again },
+      calls: { add: 4 + 2 * rejoins, promote: 4, remove: 2 + 2 * rejoins },
       etcdExits: ANY,
     });
   });
 }
 
-test('F39, F56: agents killed at each step of leaving: what they leave undone the janitor finishes', async (t) => {
-  const scenario = await aCluster(t, { size: 5, backOff: NO_BACK_OFF });
+test('F39, F56: if agents are killed at each step of leaving, the agent of the leader completes the removal', async (t) => {
+  const scenario = await aCluster(t, { size: 5, backOff: NO_BACKOFF });
   await untilWhole(scenario, 5);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   const steps = killAtEachStep(
     scenario,
     ['agent'],
     ({ line }) => line['verdict'] !== undefined || line['membershipCall'] === 'MemberRemove',
   );
   scenario.local().scale(3);
-  await untilWhole(scenario, 3, PATIENCE_MS);
+  await untilWhole(scenario, 3, TIMEOUT_MS);
   steps.stop();
   assert.ok(steps.killedAt.size > 0);
   await assertSound(scenario, {
@@ -101,15 +101,15 @@ test('F39, F56: agents killed at each step of leaving: what they leave undone th
   });
 });
 
-test('F39, F56: the janitor killed at each of its steps finishes all the same', async (t) => {
-  const scenario = await aCluster(t, { size: 5, backOff: NO_BACK_OFF });
+test('F39, F56: orphaned members are removed although the agent that removes them is killed at each step', async (t) => {
+  const scenario = await aCluster(t, { size: 5, backOff: NO_BACKOFF });
   await untilWhole(scenario, 5);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   const steps = killAtEachStep(scenario, ['agent'], ({ ordinal }) => ordinal < 3);
   scenario.local().scale(3);
   await Promise.all([3, 4].map((ordinal) => scenario.local().deletePod(ordinal, { force: true })));
-  await untilWhole(scenario, 3, PATIENCE_MS);
+  await untilWhole(scenario, 3, TIMEOUT_MS);
   steps.stop();
   const removals = [...steps.killedAt].filter((step) => step.includes('remove-orphan OrphanedMember'));
   assert.ok(removals.length > 0, [...steps.killedAt].join('; '));
@@ -121,7 +121,7 @@ test('F39, F56: the janitor killed at each of its steps finishes all the same', 
   });
 });
 
-function assertReached(steps: Steps, wanted: readonly string[]): void {
-  const missed = wanted.filter((step) => !steps.killedAt.has(step));
+function assertReached(steps: Steps, expected: readonly string[]): void {
+  const missed = expected.filter((step) => !steps.killedAt.has(step));
   assert.deepEqual(missed, [], `killed only at ${[...steps.killedAt].join('; ')}`);
 }

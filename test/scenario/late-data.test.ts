@@ -1,4 +1,4 @@
-/** Data of a plain etcd on the volume of a member that is late when the others could form a new cluster. */
+/** A late member has the data of an unmanaged etcd on its volume, while the other members could form a new cluster. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,18 +17,18 @@ import { freshStarts } from './support/universal-oracle.ts';
 import { untilWhole } from './support/until-whole.ts';
 import { quarantined } from './support/volumes.ts';
 
-/** The member that is late, and where on its volume a plain etcd left data. */
+/** The ordinal of the late member, and the directory on its volume that holds the unmanaged data. */
 const LATE = 2;
 const PLACE = 'default.etcd';
 
 for (const version of ['3.5.35', '3.6.16', '3.7.3']) {
-  test(`F18: nobody seeds while a member that is late may hold data, which is then adopted (${version})`, async (t) => {
-    const { scenario, plain, late } = await aLateMemberWithData(t, version);
+  test(`F18: no member seeds while a late member may hold data, and that data can then be adopted (${version})`, async (t) => {
+    const { scenario, unmanaged, late } = await startWithLateMember(t, version);
     for (const ordinal of [0, 1]) {
-      await scenario.journal.untilSaid(ordinal, { decision: 'wait', reason: 'VolumeUnheard' }, 0);
+      await scenario.journal.waitForLine(ordinal, { decision: 'wait', reason: 'VolumeUnheard' }, 0);
     }
-    late.letUp();
-    await scenario.journal.until('all say that formation is blocked', () =>
+    late.resume();
+    await scenario.journal.until('all agents report FormationBlocked', () =>
       [0, 1, 2].every(
         (ordinal) => scenario.journal.statuses.get(ordinal)?.decision.reason === 'FormationBlocked',
       ),
@@ -36,19 +36,19 @@ for (const version of ['3.5.35', '3.6.16', '3.7.3']) {
     assert.equal(freshStarts(scenario), 0);
     assert.deepEqual(quarantined(scenario, LATE), []);
     assert.ok(existsSync(join(pathsOf(scenario.folder).volumeOf(LATE), PLACE, 'member', 'wal')));
-    await adopt(scenario, plain);
+    await adopt(scenario, unmanaged);
     await untilWhole(scenario, 3);
-    await assertPlainKeys(scenario, plain, LATE);
+    await assertPlainKeys(scenario, unmanaged, LATE);
   });
 }
 
-test('F18: what a member holds that a human left out is set aside and kept, and the member joins', async (t) => {
-  const { scenario, late } = await aLateMemberWithData(t, '3.6.16');
+test('F18: if the user forms the cluster without a late member, that member quarantines its data and joins', async (t) => {
+  const { scenario, late } = await startWithLateMember(t, '3.6.16');
   scenario.local().formWithout([LATE]);
-  await scenario.journal.until('the others serve', () =>
+  await scenario.journal.until('the other members serve', () =>
     [0, 1].every((ordinal) => scenario.journal.statuses.get(ordinal)?.decision.stage === 'serving'),
   );
-  late.letUp();
+  late.resume();
   await untilWhole(scenario, 3);
   const [place = '', ...others] = quarantined(scenario, LATE);
   assert.match(place, /-ForeignData$/);
@@ -57,18 +57,18 @@ test('F18: what a member holds that a human left out is set aside and kept, and 
 
 type Late = {
   readonly scenario: Scenario;
-  readonly plain: PlainEtcd;
-  readonly late: { readonly letUp: () => void };
+  readonly unmanaged: PlainEtcd;
+  readonly late: { readonly resume: () => void };
 };
 
-async function aLateMemberWithData(t: TestContext, version: string): Promise<Late> {
+async function startWithLateMember(t: TestContext, version: string): Promise<Late> {
   const folder = makeFolder();
-  const plain = await aPlainEtcd(t, version, pathsOf(folder).volumeOf(LATE), PLACE);
+  const unmanaged = await aPlainEtcd(t, version, pathsOf(folder).volumeOf(LATE), PLACE);
   const scenario = await aCluster(t, { size: 3, version, folder });
-  return { scenario, plain, late: await freezeAtStart(scenario, LATE) };
+  return { scenario, unmanaged, late: await freezeAtStart(scenario, LATE) };
 }
 
-/** Writes the record as a person does who goes on with the data of `plain`. */
+/** Writes the formation record as a user does to adopt the data of an unmanaged etcd. */
 async function adopt(scenario: Scenario, { clusterId }: PlainEtcd): Promise<void> {
   const before = parseFormationRecord((await readFormation(scenario)) ?? '');
   assert.ok(!('invalid' in before));

@@ -1,4 +1,4 @@
-/** A leader that gets too little processor time hands over before the others vote it out. */
+/** A leader that is starved of CPU transfers leadership before the followers start an election. */
 import { test } from 'node:test';
 import { TIMEOUTS_MS } from '../../src/agent/decide/timeouts.ts';
 import { pause } from '../../src/runtime/abort.ts';
@@ -8,12 +8,13 @@ import { moveLeaderTo } from './support/move-leader.ts';
 import { assertSound } from './support/universal-oracle.ts';
 import { untilWhole } from './support/until-whole.ts';
 
-/** etcd calls a heartbeat late after 200 ms, and followers elect anew after 1 s. */
+/** etcd counts a heartbeat as late after 200 ms, and followers start an election after 1 s. */
 const STOPPED_MS = 300;
 const RUNNING_MS = 200;
 
-test('a leader that sends its heartbeats late hands over, and stays a voter', {
-  skip: process.env['QUORATE_SOAK'] === '1' ? false : 'it has to lead for ten minutes first: make soak',
+test('a leader whose heartbeats are late transfers leadership and remains a voter', {
+  skip:
+    process.env['QUORATE_SOAK'] === '1' ? false : 'the member must first lead for ten minutes; run make soak',
   timeout: 2 * TIMEOUTS_MS.leadership,
 }, async (t) => {
   const scenario = await aCluster(t, { size: 3 });
@@ -21,24 +22,24 @@ test('a leader that sends its heartbeats late hands over, and stays a voter', {
   await moveLeaderTo(scenario, 1);
   await pause(TIMEOUTS_MS.leadership, t.signal);
   const writer = aWriter(scenario);
-  const relief = new AbortController();
-  const starving = starve(scenario.local().killContainer(1, 'etcd', 'SIGCONT'), relief.signal);
+  const stopStarving = new AbortController();
+  const starving = starve(scenario.local().killContainer(1, 'etcd', 'SIGCONT'), stopStarving.signal);
   const sinceMs = performance.now();
   try {
     await Promise.all([
-      scenario.journal.untilSaid(1, { decision: 'hand-over', reason: 'HeartbeatsLate' }),
-      scenario.journal.untilSaid(undefined, { decision: 'compare-hashes' }),
+      scenario.journal.waitForLine(1, { decision: 'hand-over', reason: 'HeartbeatsLate' }),
+      scenario.journal.waitForLine(undefined, { decision: 'compare-hashes' }),
     ]);
     t.diagnostic(`another voter leads after ${Math.round((performance.now() - sinceMs) / 1_000)} s`);
-    await writer.untilMore(100);
+    await writer.waitForWrites(100);
   } finally {
-    relief.abort();
+    stopStarving.abort();
     await starving;
   }
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
-/** As a node does that has too much to do. */
+/** Stops and continues a process repeatedly, which imitates an overloaded node. */
 async function starve(pid: number, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     process.kill(pid, 'SIGSTOP');

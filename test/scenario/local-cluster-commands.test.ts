@@ -1,4 +1,4 @@
-/** One cluster through all commands: real agents, real etcds. */
+/** Runs the playground commands against a cluster of real agents and real etcd processes. */
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,8 +32,11 @@ const statusSchema = v.object({
 
 type Status = v.InferOutput<typeof statusSchema>;
 
-/** The commands on a state folder of their own, which are all to succeed; what runs is stopped after the test. */
-function aStateFolder(t: TestContext) {
+/**
+ * Returns functions that run commands on a new state directory. `up` and `run` must succeed. The cluster is stopped
+ * after the test.
+ */
+function createPlayground(t: TestContext) {
   const parent = mkdtempSync(join(tmpdir(), 'quorate-commands-'));
   const folder = join(parent, 'state');
   const env = { QUORATE_STATE: folder };
@@ -43,7 +46,7 @@ function aStateFolder(t: TestContext) {
     return outcome;
   };
   t.after(async () => {
-    // Without its folder nobody finds the cluster any more, and it runs for ever.
+    // Stop the cluster first. Without its state directory, no command could find it, and it would run indefinitely.
     await runProgram(BUNDLE, ['down', '--purge'], env);
     rmSync(parent, { recursive: true, force: true });
   });
@@ -57,7 +60,9 @@ function aStateFolder(t: TestContext) {
   };
 }
 
-/** Which of them leads may have changed since each last looked, so that is not asked. */
+/**
+ * Asserts that all members serve. Ignores which member leads, because the agents may have observed different leaders.
+ */
 function assertServing({ members }: Status, size: number): void {
   assert.equal(members.length, size);
   for (const { name, role, stage, decision, reason } of members) {
@@ -67,7 +72,7 @@ function assertServing({ members }: Status, size: number): void {
   }
 }
 
-/** Puts, or reads back, one key through the first endpoint that answers. */
+/** Calls `use` with a key-value client for the first endpoint. */
 async function withKeys<T>(
   t: TestContext,
   status: Status,
@@ -78,15 +83,15 @@ async function withKeys<T>(
   return use(createEtcd3KeyValueApi(clients), status.endpoints[0] ?? '');
 }
 
-test('a cluster goes up, is scaled and hurt, goes down, and comes back with its data', async (t) => {
-  const { folder, up, run, fail, status } = aStateFolder(t);
+test('a cluster starts, scales, survives faults, stops, and restarts with its data', async (t) => {
+  const { folder, up, run, fail, status } = createPlayground(t);
 
-  const nobody = await fail('status');
-  assert.equal(nobody.code, 1);
-  assert.match(nobody.stderr, /^quorate: no cluster is running in .*state; start one with `quorate up`/);
+  const notRunning = await fail('status');
+  assert.equal(notRunning.code, 1);
+  assert.match(notRunning.stderr, /^quorate: .*\/state\b.*`quorate up`.* \(CLUSTER_NOT_RUNNING\)$/m);
 
   const welcome = await up('--size', '3');
-  assert.match(welcome.stdout, /^Cluster demo runs: 3 members of etcd 3\.6\.16\.$/m);
+  assert.match(welcome.stdout, /^Cluster demo .*\b3 members\b.*\b3\.6\.16\b/m);
   assert.match(welcome.stdout, /^ {2}quorate kill leader$/m);
   const first = await status();
   assertServing(first, 3);
@@ -101,13 +106,13 @@ test('a cluster goes up, is scaled and hurt, goes down, and comes back with its 
 
   const running = await fail('up');
   assert.equal(running.code, 1);
-  assert.match(running.stderr, /a cluster is already running in .* \(CLUSTER_RUNNING\)$/m);
+  assert.match(running.stderr, /\/state\b.* \(CLUSTER_RUNNING\)$/m);
 
   await run('scale', '5');
   assert.equal((await status()).members.length, 5);
   const killed = JSON.parse((await run('kill', 'leader', '--output', 'json')).stdout);
   assert.equal(killed.signal, 'SIGKILL');
-  assert.match((await run('wipe', 'demo-4')).stdout, /^demo-4: lost its disk, /);
+  assert.match((await run('wipe', 'demo-4')).stdout, /^demo-4: wiped /);
   await run('scale', '5');
   assertServing(await status(), 5);
   await run('scale', '3');
@@ -117,12 +122,9 @@ test('a cluster goes up, is scaled and hurt, goes down, and comes back with its 
 
   const missing = await fail('kill', '7');
   assert.equal(missing.code, 1);
-  assert.match(
-    missing.stderr,
-    /there is no member 7; there are demo-0, demo-1, demo-2 \(ORDINAL_INVALID\)$/m,
-  );
+  assert.match(missing.stderr, /\bmember 7\b.* demo-0, demo-1, demo-2 \(ORDINAL_INVALID\)$/m);
 
-  assert.match((await run('down')).stdout, /^The cluster is stopped; its data stays in /);
+  assert.match((await run('down')).stdout, /^Stopped\b.*\bremains in .*\/state\b/);
   assert.ok(first.members.every(({ pids }) => !existsSync(`/proc/${pids.agent}`)));
   assert.equal((await fail('down')).code, 1);
 
@@ -134,12 +136,12 @@ test('a cluster goes up, is scaled and hurt, goes down, and comes back with its 
   );
   assert.deepEqual(page.kind === 'answered' && page.page.entries, [{ key: 'kept', value: 'yes' }]);
 
-  assert.match((await run('down', '--purge')).stdout, /is purged\.$/m);
+  assert.match((await run('down', '--purge')).stdout, /\bDeleted\b.*\/state\b/);
   assert.equal(existsSync(folder), false);
 });
 
-test('a member that waits at the gate for a silent agent is no voter in the status', async (t) => {
-  const { up, run, status } = aStateFolder(t);
+test('status does not show a member as a voter while its etcd waits at the gate for a frozen agent', async (t) => {
+  const { up, run, status } = createPlayground(t);
   await up('--size', '2');
   await run('kill', '1', 'agent', '--signal', 'STOP');
   await run('kill', '1', 'etcd');
@@ -147,39 +149,39 @@ test('a member that waits at the gate for a silent agent is no voter in the stat
   let role: string | undefined;
   while (role !== 'at-gate' && performance.now() < deadlineMs) {
     role = (await status()).members[1]?.role;
-    assert.notEqual(role, 'voter', 'its etcd was killed and cannot have started');
+    assert.notEqual(role, 'voter', 'etcd was killed and cannot have restarted');
   }
   assert.equal(role, 'at-gate');
   await run('kill', '1', 'agent', '--signal', 'CONT');
 });
 
-test('a cluster whose supervisor was killed is shown as it runs on, and taken up again', async (t) => {
-  const { folder, up, fail, status } = aStateFolder(t);
+test('status shows a cluster whose supervisor was killed, and up takes the cluster over', async (t) => {
+  const { folder, up, fail, status } = createPlayground(t);
   await up('--size', '3');
   const before = await status();
   assert.equal(before.isUnsupervised, false);
   const { pid } = JSON.parse(readFileSync(join(folder, 'supervisor.json'), 'utf8'));
   process.kill(pid, 'SIGKILL');
 
-  // Each etcd logs that, and one that wrote to its supervisor died of it (SIGPIPE).
+  // Defragmentation makes each etcd log a line. An etcd that logged to a pipe of the supervisor would die of SIGPIPE.
   const clients = createEtcd3Clients();
   t.after(() => clients.close());
   for (const url of before.endpoints) {
     const defragmented = await createEtcd3MaintenanceApi(clients).defragment(url, t.signal);
     assert.equal(defragmented.kind, 'answered');
   }
-  const told = await fail('status', '--json');
-  assert.equal(told.code, 1);
-  const left = v.parse(statusSchema, JSON.parse(told.stdout));
-  assert.equal(left.isUnsupervised, true);
-  assertServing(left, 3);
+  const jsonStatus = await fail('status', '--json');
+  assert.equal(jsonStatus.code, 1);
+  const unsupervised = v.parse(statusSchema, JSON.parse(jsonStatus.stdout));
+  assert.equal(unsupervised.isUnsupervised, true);
+  assertServing(unsupervised, 3);
   assert.deepEqual(
-    left.members.map(({ pids }) => pids),
+    unsupervised.members.map(({ pids }) => pids),
     before.members.map(({ pids }) => pids),
   );
-  assert.match((await fail('status')).stdout, /^Its supervisor has died: .*`quorate up`/m);
-  const refused = await fail('scale', '5');
-  assert.match(refused.stderr, /its processes run on; `quorate up` .* \(SUPERVISOR_GONE\)$/m);
+  assert.match((await fail('status')).stdout, /\bsupervisor\b.*`quorate up`/);
+  const rejected = await fail('scale', '5');
+  assert.match(rejected.stderr, /`quorate up`.* \(SUPERVISOR_GONE\)$/m);
 
   await up();
   const after = await status();
@@ -187,20 +189,20 @@ test('a cluster whose supervisor was killed is shown as it runs on, and taken up
   assertServing(after, 3);
 });
 
-test('a cluster that has lost two of three disks goes on with what is left; one that needs no recovery is left alone', async (t) => {
-  const { up, run, fail, status } = aStateFolder(t);
+test('recover restores a cluster that has lost two of three disks, and rejects a cluster that has a quorum', async (t) => {
+  const { up, run, fail, status } = createPlayground(t);
   await up('--size', '3');
   const before = await status();
   const put = await withKeys(t, before, (api, url) => api.put(url, 'kept', 'yes', t.signal));
   assert.equal(put.kind, 'acknowledged');
-  const refused = await fail('recover');
-  assert.match(refused.stderr, /3 of 3 members have their data, .* `quorate up` .* \(QUORUM_LEFT\)$/m);
+  const rejected = await fail('recover');
+  assert.match(rejected.stderr, /\b3 of 3 members\b.*`quorate up`.* \(QUORUM_LEFT\)$/m);
   assertServing(await status(), 3);
 
-  // One after the other, the first could have joined anew before the second is lost.
+  // Wipe both at once. Otherwise the first member could rejoin before the second disk is lost.
   await Promise.all([run('wipe', '0'), run('wipe', '1')]);
   const { stderr } = await run('recover');
-  assert.match(stderr, /^demo-2: its log ends with entry \d+ of term \d+$/m);
+  assert.match(stderr, /^demo-2: .*\bindex \d+, term \d+$/m);
   const after = await status();
   assertServing(after, 3);
   assert.notEqual(after.clusterId, before.clusterId);

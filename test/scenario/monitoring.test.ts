@@ -1,4 +1,4 @@
-/** Every alert and every diagram asks for what a real cluster serves. */
+/** Checks that every alert and dashboard panel queries only metrics and labels that a real cluster serves. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { ALERTS } from '../../scripts/monitoring/alerts.ts';
@@ -19,15 +19,20 @@ import { untilWhole } from './support/until-whole.ts';
 const POD_LABELS = ['cluster', 'namespace', 'member', 'job'];
 const SIZE = 3;
 
-async function read(t: TestContext, scenario: Scenario, ordinal: number, place: string): Promise<string> {
+async function read(
+  t: TestContext,
+  scenario: Scenario,
+  ordinal: number,
+  portAndPath: string,
+): Promise<string> {
   const { hostname } = new URL(scenario.clientUrl(ordinal));
-  const answer = await fetch(`http://${hostname}:${place}`, { signal: t.signal });
-  assert.equal(answer.status, 200, place);
+  const answer = await fetch(`http://${hostname}:${portAndPath}`, { signal: t.signal });
+  assert.equal(answer.status, 200, portAndPath);
   return answer.text();
 }
 
-/** The operator's own page, once it has heard these agents. */
-async function operatorPage(t: TestContext, scenario: Scenario): Promise<string> {
+/** Returns the operator's metrics for the statuses of these agents. */
+async function readOperatorMetrics(t: TestContext, scenario: Scenario): Promise<string> {
   let seen = anObservedCluster(SIZE);
   for (let ordinal = 0; ordinal < SIZE; ordinal += 1) {
     const status = parseAgentStatus(JSON.parse(await read(t, scenario, ordinal, `${PORTS.agent}/status`)));
@@ -36,12 +41,12 @@ async function operatorPage(t: TestContext, scenario: Scenario): Promise<string>
     seen = seen.pod(ordinal, { uid: status.podUid, agent });
   }
   const metrics = createOperatorMetrics(() => 0);
-  const figures = computeClusterStats(seen.observed, seen.plan, seen.status);
+  const stats = computeClusterStats(seen.observed, seen.plan, seen.status);
   const learner = { name: 'demo-3', isLearner: true, serves: false, agentAnswers: true };
   const lastRun = { sizeBytes: 1, durationMs: 1 };
   const times = { createdAtMs: 0, lastSuccessMs: 0, lastVerifiedMs: 0 };
   metrics.setCluster({ namespace: 'default', cluster: 'demo', members: SIZE, isHealthy: true });
-  metrics.setStats('default', 'demo', { ...figures, members: [...figures.members, learner] });
+  metrics.setStats('default', 'demo', { ...stats, members: [...stats.members, learner] });
   metrics.setCertificates('default', 'demo', [{ certificate: 'peer', secret: 'x', notAfterMs: 1 }]);
   metrics.setSchedules('default', 'demo', [
     { name: 'nightly', late: undefined, isContinuous: true, lastRun, ...times },
@@ -50,18 +55,18 @@ async function operatorPage(t: TestContext, scenario: Scenario): Promise<string>
   return metrics.registry.metrics();
 }
 
-/** etcd measures the ways to its peers for the first time after half a minute. */
-async function etcdPage(t: TestContext, scenario: Scenario): Promise<string> {
+/** Returns etcd's metrics. Waits for the first peer round-trip measurement, which etcd takes after 30 s. */
+async function readEtcdMetrics(t: TestContext, scenario: Scenario): Promise<string> {
   for (;;) {
-    const page = await read(t, scenario, 0, `${PORTS.metrics}/metrics`);
-    if (page.includes('\netcd_network_peer_round_trip_time_seconds_bucket{')) {
-      return page;
+    const text = await read(t, scenario, 0, `${PORTS.metrics}/metrics`);
+    if (text.includes('\netcd_network_peer_round_trip_time_seconds_bucket{')) {
+      return text;
     }
     await pause(1_000, t.signal);
   }
 }
 
-async function everythingServed(t: TestContext): Promise<Served> {
+async function collectServedMetrics(t: TestContext): Promise<Served> {
   const scenario = await aCluster(t, { size: SIZE });
   await untilWhole(scenario, SIZE);
   const archive = archiveMetricsOf({ ...NO_ARCHIVE, confirmedAtMs: 0 }, 1_000);
@@ -69,15 +74,15 @@ async function everythingServed(t: TestContext): Promise<Served> {
     ['ALERTS', new Set(['alertname', 'alertstate', 'severity', ...POD_LABELS])],
     ...servedBy(await read(t, scenario, 0, `${PORTS.agentMetrics}/metrics`), POD_LABELS),
     ...servedBy(archive, ['cluster', 'namespace', 'backup']),
-    // After agents, who tell of certificates by the same name, and before etcd, whose memory is asked for.
-    ...servedBy(await operatorPage(t, scenario)),
-    ...servedBy(await etcdPage(t, scenario), POD_LABELS),
+    // Order matters: after the agents, which use the same certificate metric, and before etcd, whose memory is queried.
+    ...servedBy(await readOperatorMetrics(t, scenario)),
+    ...servedBy(await readEtcdMetrics(t, scenario), POD_LABELS),
   ]);
 }
 
-describe('what a real cluster serves', () => {
-  it('is all that alerts and the dashboard ask for', async (t) => {
-    const served = await everythingServed(t);
+describe('the metrics of a real cluster', () => {
+  it('include everything that the alerts and the dashboard query', async (t) => {
+    const served = await collectServedMetrics(t);
     const queries = [
       ...ALERTS.map(({ expression }) => expression),
       ...SECTIONS.flatMap(({ panels }) => panels.flatMap(({ queries: own }) => Object.values(own))),

@@ -1,4 +1,4 @@
-/** Data that was there before the cluster: of one that was deleted, or of a plain etcd. A human decides. */
+/** Volumes that hold data from a deleted cluster or an unmanaged etcd. The user decides what happens to the data. */
 
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -26,10 +26,10 @@ import { forgetCluster, quarantined } from './support/volumes.ts';
 
 const ORDINALS = [0, 1, 2];
 
-test('F18: a cluster made again on the volumes of an old one touches nothing, and goes on with what a human adopts', async (t) => {
-  const { scenario, writer, before, data, from } = await aRemadeCluster(t);
+test('F18: a cluster re-created on old volumes changes nothing, and resumes with the data that the user adopts', async (t) => {
+  const { scenario, writer, before, data, from } = await recreateCluster(t);
   const { journal } = scenario;
-  const { clusterUid } = await untilBlocked(scenario, ORDINALS);
+  const { clusterUid } = await waitUntilBlocked(scenario, ORDINALS);
   assert.deepEqual(
     ORDINALS.map((ordinal) => journal.statuses.get(ordinal)?.data),
     data,
@@ -39,18 +39,18 @@ test('F18: a cluster made again on the volumes of an old one touches nothing, an
   assert.ok(first != null);
   const { clusterId, generation, maxLearners } = first;
   assert.ok(generation !== null && maxLearners !== null);
-  await humanWrites(scenario, { phase: 'Formed', clusterUid, generation, maxLearners, clusterId });
+  await writeRecord(scenario, { phase: 'Formed', clusterUid, generation, maxLearners, clusterId });
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
-  await journal.until('every volume notes the new cluster', () =>
-    ORDINALS.every((ordinal) => markerOn(scenario, ordinal).clusterUid === clusterUid),
+  await journal.until('every marker records the new cluster UID', () =>
+    ORDINALS.every((ordinal) => readMarker(scenario, ordinal).clusterUid === clusterUid),
   );
-  assert.equal(journal.said(undefined, { decision: 'set-data-aside' }).length, 0);
+  assert.equal(journal.findLines(undefined, { decision: 'set-data-aside' }).length, 0);
 });
 
-test('F18: without the API no agent starts what an earlier cluster of its name left', async (t) => {
-  const { scenario, from } = await aRemadeCluster(t, { kind: 'unreachable' });
-  await scenario.journal.until('all wait for the API', () =>
+test('F18: without the API, no agent starts the data of a deleted cluster of the same name', async (t) => {
+  const { scenario, from } = await recreateCluster(t, { kind: 'unreachable' });
+  await scenario.journal.until('all agents report FormationUnknown', () =>
     ORDINALS.every(
       (ordinal) => scenario.journal.statuses.get(ordinal)?.decision.reason === 'FormationUnknown',
     ),
@@ -58,12 +58,12 @@ test('F18: without the API no agent starts what an earlier cluster of its name l
   assertUntouched(scenario, from);
 });
 
-test('F18: what a human discards is set aside on every volume, kept there, and a new cluster forms', async (t) => {
-  const { scenario, data, from } = await aRemadeCluster(t);
+test('F18: if the user discards old data, every member quarantines its data and a new cluster forms', async (t) => {
+  const { scenario, data, from } = await recreateCluster(t);
   const { journal } = scenario;
-  const { clusterUid, generation, maxLearners } = await untilBlocked(scenario, ORDINALS);
+  const { clusterUid, generation, maxLearners } = await waitUntilBlocked(scenario, ORDINALS);
   assertUntouched(scenario, from);
-  await humanWrites(scenario, {
+  await writeRecord(scenario, {
     phase: 'Unformed',
     clusterUid,
     generation,
@@ -72,8 +72,8 @@ test('F18: what a human discards is set aside on every volume, kept there, and a
   });
   await untilWhole(scenario, 3);
   for (const ordinal of ORDINALS) {
-    const said = journal.said(ordinal, { decision: 'set-data-aside', reason: 'DataDiscarded' }, from);
-    assert.equal(said.length, 1);
+    const lines = journal.findLines(ordinal, { decision: 'set-data-aside', reason: 'DataDiscarded' }, from);
+    assert.equal(lines.length, 1);
     const [place = '', ...others] = quarantined(scenario, ordinal);
     assert.match(place, /-DataDiscarded$/);
     assert.deepEqual(others, []);
@@ -95,7 +95,7 @@ test('F18: what a human discards is set aside on every volume, kept there, and a
   assert.ok(!('discarding' in record));
   await assertSound(scenario, {
     voters: 3,
-    writers: [await settledWriter(scenario, 'v')],
+    writers: [await writeAndStop(scenario, 'v')],
     calls: { add: 4, promote: 4 },
     clusterIds: 2,
     freshStarts: 2,
@@ -107,34 +107,34 @@ for (const { version, place, size } of [
   { version: '3.7.3', place: 'default.etcd', size: 3 },
   { version: '3.7.3', place: '.', size: 1 },
 ] as const) {
-  test(`a plain etcd at ${place} on a volume is adopted at size ${size}, gets its own URL, and grows (${version})`, async (t) => {
+  test(`unmanaged etcd data at ${place} is adopted at size ${size}, gets a new peer URL, and scales up (${version})`, async (t) => {
     const folder = makeFolder();
-    const plain = await aPlainEtcd(t, version, pathsOf(folder).volumeOf(0), place);
+    const unmanaged = await aPlainEtcd(t, version, pathsOf(folder).volumeOf(0), place);
     const scenario = await aCluster(t, { size, version, folder });
     const { journal } = scenario;
-    const { clusterUid } = await untilBlocked(scenario, [0]);
-    const { clusterId } = plain;
+    const { clusterUid } = await waitUntilBlocked(scenario, [0]);
+    const { clusterId } = unmanaged;
     assert.deepEqual(journal.statuses.get(0)?.data, {
       clusterId,
-      memberId: plain.memberId,
+      memberId: unmanaged.memberId,
       generation: null,
       maxLearners: null,
     });
     assertUntouched(scenario, 0);
     assert.ok(!existsSync(pathsOf(folder).dataOf(0)));
-    await humanWrites(scenario, { phase: 'Formed', clusterUid, generation: 1, maxLearners: 1, clusterId });
+    await writeRecord(scenario, { phase: 'Formed', clusterUid, generation: 1, maxLearners: 1, clusterId });
     await untilWhole(scenario, size);
-    await assertPlainKeys(scenario, plain, 0);
-    await journal.until('its peer URL is corrected', () => updatesDone(scenario) > 0);
+    await assertPlainKeys(scenario, unmanaged, 0);
+    await journal.until('the peer URL is corrected', () => countUrlUpdates(scenario) > 0);
     scenario.local().scale(3);
     const members = await untilWhole(scenario, 3);
-    assert.equal(idsByName(members).get('demo-0'), plain.memberId);
+    assert.equal(idsByName(members).get('demo-0'), unmanaged.memberId);
     const { names } = scenario.local().template;
     assert.deepEqual(
       new Set(members.flatMap(({ peerUrls }) => peerUrls)),
       new Set(ORDINALS.map((ordinal) => peerUrlOf(names, ordinal))),
     );
-    const writer = await settledWriter(scenario, 'w');
+    const writer = await writeAndStop(scenario, 'w');
     await assertSound(scenario, {
       voters: 3,
       writers: [writer],
@@ -142,30 +142,35 @@ for (const { version, place, size } of [
       freshStarts: 0,
     });
     for (const ordinal of ORDINALS) {
-      await assertPlainKeys(scenario, plain, ordinal);
+      await assertPlainKeys(scenario, unmanaged, ordinal);
     }
-    assert.equal(updatesDone(scenario), 1);
-    assert.equal(journal.said(undefined, { decision: 'set-data-aside' }).length, 0);
+    assert.equal(countUrlUpdates(scenario), 1);
+    assert.equal(journal.findLines(undefined, { decision: 'set-data-aside' }).length, 0);
   });
 }
 
-type Remade = {
+type RecreatedCluster = {
   readonly scenario: Scenario;
-  /** What it wrote before was acknowledged by the cluster that is gone. */
+  /** Holds the writes that the deleted cluster acknowledged. */
   readonly writer: Writer;
   readonly before: ReadonlyMap<string, string>;
   readonly data: readonly AgentStatus['data'][];
-  /** Lines from this number on were said by the agents of the new cluster. */
+  /** The index of the first log line from the agents of the new cluster. */
   readonly from: number;
 };
 
-/** A cluster of three that was deleted with everything Kubernetes knew of it, and made again on its volumes. */
-async function aRemadeCluster(t: TestContext, apiFault: ApiFault = { kind: 'none' }): Promise<Remade> {
+/**
+ * Starts a three-member cluster, deletes all its Kubernetes objects, and re-creates the cluster on the same volumes.
+ */
+async function recreateCluster(
+  t: TestContext,
+  apiFault: ApiFault = { kind: 'none' },
+): Promise<RecreatedCluster> {
   const seed = randomAddressSeed();
   const scenario = await aCluster(t, { size: 3, seed });
   const { journal } = scenario;
   const before = idsByName(await untilWhole(scenario, 3));
-  const writer = await settledWriter(scenario, 'w');
+  const writer = await writeAndStop(scenario, 'w');
   const data = ORDINALS.map((ordinal) => journal.statuses.get(ordinal)?.data ?? null);
   assert.ok(data.every((each) => each !== null));
   await scenario.stop();
@@ -175,16 +180,16 @@ async function aRemadeCluster(t: TestContext, apiFault: ApiFault = { kind: 'none
   return { scenario, writer, before, data, from };
 }
 
-/** A writer some of whose writes were acknowledged, and that has stopped. */
-async function settledWriter(scenario: Scenario, prefix: string): Promise<Writer> {
+/** Returns a stopped writer that has some acknowledged writes. */
+async function writeAndStop(scenario: Scenario, prefix: string): Promise<Writer> {
   const writer = aWriter(scenario, prefix);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   await writer.stop();
   return writer;
 }
 
-async function untilBlocked(scenario: Scenario, ordinals: readonly number[]): Promise<BlockedRecord> {
-  await scenario.journal.until('the agents wait for a human', () =>
+async function waitUntilBlocked(scenario: Scenario, ordinals: readonly number[]): Promise<BlockedRecord> {
+  await scenario.journal.until('the agents report FormationBlocked', () =>
     ordinals.every(
       (ordinal) => scenario.journal.statuses.get(ordinal)?.decision.reason === 'FormationBlocked',
     ),
@@ -194,12 +199,12 @@ async function untilBlocked(scenario: Scenario, ordinals: readonly number[]): Pr
   return record;
 }
 
-/** Nothing was started since line `from`, and nothing was ever put aside or changed. */
+/** Asserts that no etcd was started and no data or membership was changed since log line `from`. */
 function assertUntouched(scenario: Scenario, from: number): void {
   const { journal } = scenario;
-  assert.equal(journal.said(undefined, { stage: 'starting' }, from).length, 0, 'nothing was started');
+  assert.equal(journal.findLines(undefined, { stage: 'starting' }, from).length, 0, 'nothing was started');
   for (const decision of ['set-data-aside', 'take-in-data', 'seed', 'claim-seed', 'join-as-learner']) {
-    assert.equal(journal.said(undefined, { decision }, from).length, 0, decision);
+    assert.equal(journal.findLines(undefined, { decision }, from).length, 0, decision);
   }
   const calls = journal.lines.slice(from).filter(({ line }) => 'membershipCall' in line);
   assert.deepEqual(calls, []);
@@ -209,16 +214,16 @@ function assertUntouched(scenario: Scenario, from: number): void {
   );
 }
 
-function humanWrites(scenario: Scenario, record: FormationRecord): Promise<void> {
+function writeRecord(scenario: Scenario, record: FormationRecord): Promise<void> {
   return writeFormation(scenario, formatFormationRecord(record));
 }
 
-function updatesDone(scenario: Scenario): number {
-  return scenario.journal.said(undefined, { membershipCall: 'MemberUpdate', msg: 'MemberUpdate done' })
+function countUrlUpdates(scenario: Scenario): number {
+  return scenario.journal.findLines(undefined, { membershipCall: 'MemberUpdate', outcome: { kind: 'done' } })
     .length;
 }
 
-function markerOn(scenario: Scenario, ordinal: number): Marker {
+function readMarker(scenario: Scenario, ordinal: number): Marker {
   const path = join(pathsOf(scenario.folder).volumeOf(ordinal), 'quorate.json');
   const marker = parseMarker(readFileSync(path, 'utf8'));
   assert.ok(!('invalid' in marker));

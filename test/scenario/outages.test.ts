@@ -1,4 +1,4 @@
-/** F57, F58, F62, F66, F84: what happens around a cluster that was whole. */
+/** F57, F58, F62, F66, F84: outages in the environment of a healthy cluster. */
 import assert from 'node:assert/strict';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ import { idsByName, untilWhole } from './support/until-whole.ts';
 
 const FORMED = { add: 2, promote: 2 } as const;
 
-test('F57: names that lead elsewhere in a running cluster change nothing, restarts included', async (t) => {
+test('F57: wrong DNS records do not affect a running cluster, even across a restart', async (t) => {
   const dns = await aNameServer(t);
   const scenario = await aCluster(t, { size: 3, agentEnv: dns.agentEnv });
   dns.publish(scenario, trueAddresses(scenario, [0, 1, 2]));
@@ -24,12 +24,12 @@ test('F57: names that lead elsewhere in a running cluster change nothing, restar
   const { block } = scenario.local().template;
   dns.publish(scenario, { 0: podAddressOf(block, 1), 1: podAddressOf(block, 2), 2: podAddressOf(block, 0) });
   scenario.kill(1, 'etcd');
-  await writer.untilMore(50);
+  await writer.waitForWrites(50);
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });
 });
 
-test('F58: without DNS a running cluster serves on, and every member can restart', async (t) => {
+test('F58: without DNS, a running cluster keeps serving, and every member can restart', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const before = idsByName(await untilWhole(scenario, 3));
   const writer = aWriter(scenario);
@@ -39,11 +39,11 @@ test('F58: without DNS a running cluster serves on, and every member can restart
     scenario.kill(ordinal, 'etcd');
     assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   }
-  await writer.untilMore(50);
+  await writer.waitForWrites(50);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });
 });
 
-test('F66: a janitor that was paused with its decision taken looks again before it acts', async (t) => {
+test('F66: an agent that was paused after deciding to remove a member observes again before it acts', async (t) => {
   const scenario = await aCluster(t, { size: 5 });
   const { journal } = scenario;
   const before = idsByName(await untilWhole(scenario, 5));
@@ -58,27 +58,27 @@ test('F66: a janitor that was paused with its decision taken looks again before 
   });
   scenario.local().scale(3);
   await Promise.all([3, 4].map((ordinal) => scenario.local().deletePod(ordinal, { force: true })));
-  const { ordinal: janitor } = await journal.untilSaid(undefined, { decision: 'remove-orphan' }, 0);
+  const { ordinal: remover } = await journal.waitForLine(undefined, { decision: 'remove-orphan' }, 0);
   scenario.local().setApiFault({ kind: 'none' });
   scenario.local().scale(5);
   await journal.until('Pods 3 and 4 serve again', () =>
     [3, 4].every((ordinal) => journal.statuses.get(ordinal)?.decision.kind === 'settled'),
   );
-  scenario.kill(janitor, 'agent', 'SIGCONT');
-  await writer.untilMore(50);
+  scenario.kill(remover, 'agent', 'SIGCONT');
+  await writer.waitForWrites(50);
   assert.deepEqual(idsByName(await untilWhole(scenario, 5)), before);
   await assertSound(scenario, { voters: 5, writers: [writer], calls: { add: 4, promote: 4 } });
 });
 
-test('F66: a leader whose whole machine stood still comes back as a follower and loses nothing', async (t) => {
+test('F66: a leader whose machine was frozen returns as a follower and loses no data', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const before = idsByName(await untilWhole(scenario, 3));
   await moveLeaderTo(scenario, 2);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   scenario.kill(2, 'agent', 'SIGSTOP');
   scenario.kill(2, 'etcd', 'SIGSTOP');
-  await writer.untilMore(100);
+  await writer.waitForWrites(100);
   scenario.kill(2, 'etcd', 'SIGCONT');
   scenario.kill(2, 'agent', 'SIGCONT');
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
@@ -90,14 +90,14 @@ for (const fault of [
   { kind: 'status', code: 404 },
   { kind: 'status', code: 410 },
 ] as const) {
-  const what = fault.kind === 'status' ? `answers ${fault.code}` : 'is unreachable';
-  test(`F84: while the API ${what} members serve, restart and are not removed`, async (t) => {
+  const what = fault.kind === 'status' ? `returns ${fault.code}` : 'is unreachable';
+  test(`F84: while the API ${what}, members serve, restart and are not removed`, async (t) => {
     const scenario = await aCluster(t, { size: 3 });
     const before = idsByName(await untilWhole(scenario, 3));
     const writer = aWriter(scenario);
-    await writer.untilMore(20);
+    await writer.waitForWrites(20);
     scenario.local().setApiFault(fault);
-    await writer.untilMore(50);
+    await writer.waitForWrites(50);
     for (const ordinal of [0, 1, 2]) {
       scenario.kill(ordinal, 'agent');
       scenario.kill(ordinal, 'etcd');
@@ -110,7 +110,7 @@ for (const fault of [
   });
 }
 
-test('F62: a member whose disk is full is named, keeps its data, and goes on once there is space', {
+test('F62: a member with a full disk reports VolumeFull, keeps its data, and resumes when there is free space', {
   skip: NO_SMALL_DISKS,
 }, async (t) => {
   const folder = aFolderOfSmallDisks(t, '700m', [2]);
@@ -119,19 +119,19 @@ test('F62: a member whose disk is full is named, keeps its data, and goes on onc
   const before = idsByName(await untilWhole(scenario, 3));
   await moveLeaderTo(scenario, 0);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   const ballast = join(pathsOf(folder).volumeOf(2), 'ballast');
   fill(ballast);
-  await writeMuch(scenario);
-  await journal.untilSaid(2, { reason: 'VolumeFull' }, 0);
-  assert.equal(journal.said(2, { decision: 'set-data-aside' }).length, 0);
-  await writer.untilMore(20);
+  await growDatabase(scenario);
+  await journal.waitForLine(2, { reason: 'VolumeFull' }, 0);
+  assert.equal(journal.findLines(2, { decision: 'set-data-aside' }).length, 0);
+  await writer.waitForWrites(20);
   rmSync(ballast);
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED, etcdExits: 3 });
 });
 
-/** Takes all space that is left, up to the last chunk that fits. */
+/** Fills the file system until no further chunk fits. */
 function fill(ballast: string): void {
   const chunk = Buffer.alloc(64 * 1024);
   try {
@@ -144,7 +144,7 @@ function fill(ballast: string): void {
 }
 
 /** Writes until the database has to grow. */
-async function writeMuch(scenario: Scenario): Promise<void> {
+async function growDatabase(scenario: Scenario): Promise<void> {
   const client = scenario.clients.of(scenario.clientUrl(0));
   for (let number = 0; number < 200; number++) {
     await client.put(`large/${number}`).value('x'.repeat(200_000));

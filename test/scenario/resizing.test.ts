@@ -1,4 +1,4 @@
-/** A person wants another size of a local cluster: it is reached in steps that keep a quorum, whatever was before. */
+/** A local cluster reaches a new size in steps that keep a quorum, regardless of its previous state. */
 import { test } from 'node:test';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aCluster, type Scenario } from './support/a-cluster.ts';
@@ -8,17 +8,17 @@ import { untilWhole } from './support/until-whole.ts';
 
 const CALLS = { add: 2, promote: 2, remove: 2 };
 
-async function aWrittenCluster(t: Scenario['t'], version?: string): Promise<[Scenario, Writer]> {
+async function startClusterWithWrites(t: Scenario['t'], version?: string): Promise<[Scenario, Writer]> {
   const scenario = await aCluster(t, { size: 3, ...(version === undefined ? {} : { version }) });
   await untilWhole(scenario, 3);
   const writer = aWriter(scenario);
-  await writer.untilMore(20);
+  await writer.waitForWrites(20);
   return [scenario, writer];
 }
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`F41, F43: 3 to 0 to 1 ends at 1 with every write: all resume, then two leave (${version})`, async (t) => {
-    const [scenario, writer] = await aWrittenCluster(t, version);
+  test(`F41, F43: resizing from 3 to 0 to 1 keeps every write: all members resume, then two leave (${version})`, async (t) => {
+    const [scenario, writer] = await startClusterWithWrites(t, version);
     scenario.local().resize(0);
     await scenario.journal.until('all Pods are gone', () => scenario.pods().length === 0);
     scenario.local().resize(1);
@@ -26,17 +26,17 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-test('F41: a cluster of 3 that is stopped and started with size 1 ends at 1 with every write', async (t) => {
-  const [scenario, writer] = await aWrittenCluster(t);
+test('F41: a three-member cluster that is stopped and started with size 1 scales down and keeps every write', async (t) => {
+  const [scenario, writer] = await startClusterWithWrites(t);
   await scenario.stop();
   await scenario.start({ size: 1 });
   await assertSound(scenario, { voters: 1, writers: [writer], calls: CALLS });
 });
 
-test('F41: a power cut while 3 become 1 ends at 1 with every write, whoever had left by then', async (t) => {
-  const [scenario, writer] = await aWrittenCluster(t);
+test('F41: a scale-down from 3 to 1 completes after a power failure and keeps every write', async (t) => {
+  const [scenario, writer] = await startClusterWithWrites(t);
   scenario.local().scale(1);
-  await scenario.journal.until('a hook is called', () =>
+  await scenario.journal.until('a preStop hook is called', () =>
     scenario.journal.events.some(({ kind }) => kind === 'pre-stop-called'),
   );
   await scenario.stop();

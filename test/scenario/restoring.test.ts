@@ -1,4 +1,4 @@
-/** A cluster gets the data of a backup, as a new generation, from whoever serves it. */
+/** Restores a backup into a cluster as a new generation. The test serves the data in place of the restore Job. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -27,34 +27,34 @@ import { quarantined } from './support/volumes.ts';
 const ORDINALS = [0, 1, 2];
 const PORT = 2384;
 
-test('a restored cluster forms anew from its seed’s data, and the old data is kept aside', async (t) => {
+test('a restored cluster forms from the data of its seed, and the previous data is quarantined', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   await untilWhole(scenario, 3);
   const client = (): ReturnType<Scenario['clients']['of']> => scenario.clients.of(scenario.clientUrl(0));
   const watcher = await client().watch().prefix('app/').create();
   const seen: number[] = [];
   watcher.on('data', ({ header }) => seen.push(Number(header.revision)));
-  const refused = once(watcher, 'error');
+  const watchError = once(watcher, 'error');
   await client().put('app/kept').value('yes');
   const snapshot = await saveSnapshot(t, scenario);
   await client().delete().prefix('app/');
   await client().put('app/later').value('lost');
-  const { generation, notes } = await replaceData(t, scenario, snapshot, { listSha256: '0'.repeat(64) });
+  const { generation, entries } = await replaceData(t, scenario, snapshot, { listSha256: '0'.repeat(64) });
   await Promise.all(ORDINALS.map((ordinal) => scenario.local().deletePod(ordinal)));
   const { journal } = scenario;
-  await journal.until('the data that is noted is not there', () =>
+  await journal.until('the seed rejects data with the wrong digest', () =>
     journal
-      .said(undefined, { decision: 'take-restored-data' })
-      .some(({ line }) => String(line['msg']).includes('serves other data than is noted')),
+      .findLines(undefined, { decision: 'take-restored-data' })
+      .some(({ line }) => String(line['msg']).includes('does not match the digest')),
   );
-  // As when the Job that serves the data had to start again.
-  await writeFormation(scenario, await readFormation(scenario), notes);
+  // Record the correct digest, as the operator does after the Job that serves the data has restarted.
+  await writeFormation(scenario, await readFormation(scenario), entries);
 
   await untilWhole(scenario, 3);
   const keys = await client().getAll().prefix('app/').strings();
   assert.deepEqual(keys, { 'app/kept': 'yes' });
-  // Whoever watches is told to list anew, and finds no revision that went back.
-  assert.match(String(await refused), /canceled/);
+  // Watches are canceled, so clients must list again. The revision that they then see has not decreased.
+  assert.match(String(await watchError), /canceled/);
   const { header } = await client().get('app/kept').exec();
   assert.ok(seen.length > 0);
   assert.ok(Number(header.revision) > Math.max(...seen));
@@ -63,11 +63,12 @@ test('a restored cluster forms anew from its seed’s data, and the old data is 
   for (const ordinal of ORDINALS) {
     assert.match(quarantined(scenario, ordinal).join(), /^[^,]*-DataDiscarded$/);
   }
-  assert.equal(journal.said(undefined, { msg: 'data of a backup taken' }).length, 1);
+  // An agent logs the field `generation` only when it has installed restored data.
+  assert.equal(journal.findLines(undefined, { generation }).length, 1);
   await assertSound(scenario, { voters: 3, calls: { add: 4, promote: 4 }, clusterIds: 2 });
 });
 
-test('back from a restore, with all keys, as the same cluster', async (t) => {
+test('a rolled-back restore returns to the same cluster with all its keys', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const members = idsByName(await untilWhole(scenario, 3));
   const client = (): ReturnType<Scenario['clients']['of']> => scenario.clients.of(scenario.clientUrl(0));
@@ -77,29 +78,34 @@ test('back from a restore, with all keys, as the same cluster', async (t) => {
   await Promise.all(ORDINALS.map((ordinal) => scenario.local().deletePod(ordinal)));
   await untilWhole(scenario, 3);
   assert.equal(await client().get('app/later').string(), null);
-  await client().put('app/restored').value('given up');
+  await client().put('app/restored').value('rolled back');
 
-  await giveUp(scenario, replaced);
+  await rollBack(scenario, replaced);
 
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), members);
   const keys = await client().getAll().prefix('app/').strings();
   assert.deepEqual(keys, { 'app/later': 'kept' });
-  const next = await client().put('app/next').value('goes on');
+  const next = await client().put('app/next').value('after the rollback');
   assert.equal(Number(next.header.revision), Number(header.revision) + 1);
   for (const ordinal of ORDINALS) {
-    assert.match(quarantined(scenario, ordinal).join(), /^[^,]*-ForeignData$/, 'the restored data is kept');
+    assert.match(
+      quarantined(scenario, ordinal).join(),
+      /^[^,]*-ForeignData$/,
+      'the restored data is quarantined',
+    );
   }
   await assertSound(scenario, { voters: 3, calls: { add: 4, promote: 4 }, clusterIds: 2 });
 });
 
-test('back from a restore that one member never heard of', async (t) => {
+test('a restore is rolled back although one member never observed the restore', async (t) => {
   const scenario = await aCluster(t, { size: 3 });
   const members = idsByName(await untilWhole(scenario, 3));
   const { journal } = scenario;
   const snapshot = await saveSnapshot(t, scenario);
   await scenario.clients.of(scenario.clientUrl(0)).put('app/later').value('kept');
   const replaced = await replaceData(t, scenario, snapshot);
-  // As on a node that is cut off: it keeps its data and says nothing, so the others form the cluster without it.
+  // Imitate a partitioned node: member 2 keeps its data and does not respond, so the others form the cluster without
+  // it.
   scenario.kill(2, 'agent', 'SIGSTOP');
   await Promise.all([0, 1].map((ordinal) => scenario.local().deletePod(ordinal)));
   await journal.until('two members serve the restored data', () =>
@@ -110,12 +116,12 @@ test('back from a restore that one member never heard of', async (t) => {
   );
   scenario.kill(2, 'agent', 'SIGCONT');
 
-  await giveUp(scenario, replaced);
+  await rollBack(scenario, replaced);
 
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), members);
-  // Its marker is of the first generation still, and says so until it starts again.
+  // The marker of member 2 has the first generation until the member restarts.
   await scenario.local().deletePod(2);
-  await journal.untilSaid(2, { decision: 'write-marker', reason: 'DataTakenBack' }, 0);
+  await journal.waitForLine(2, { decision: 'write-marker', reason: 'DataTakenBack' }, 0);
   assert.deepEqual(idsByName(await untilWhole(scenario, 3)), members);
   assert.deepEqual(quarantined(scenario, 2), []);
   const keys = await scenario.clients.of(scenario.clientUrl(2)).getAll().prefix('app/').strings();
@@ -125,35 +131,38 @@ test('back from a restore that one member never heard of', async (t) => {
 
 type Replaced = {
   readonly before: FormedRecord;
-  /** Of the restored data. */
+  /** The generation of the restored data. */
   readonly generation: number;
-  readonly notes: Readonly<Record<string, string>>;
+  readonly entries: Readonly<Record<string, string>>;
 };
 
-/** Writes what gives the cluster the data of `snapshot`, once its Pods start anew; `wrong`: not as it is noted in truth. */
+/**
+ * Writes the records that make the Pods use the data of `snapshot` at their next start. `overrides` replaces fields of
+ * the restore source with incorrect values.
+ */
 async function replaceData(
   t: TestContext,
   scenario: Scenario,
   snapshot: string,
-  wrong: Partial<RestoreSource> = {},
+  overrides: Partial<RestoreSource> = {},
 ): Promise<Replaced> {
   const before = await recordOf(scenario);
   assert.ok(before.phase === 'Formed');
   const { clusterUid, maxLearners } = before;
   const generation = before.generation + 1;
   const next: FormationRecord = { phase: 'Unformed', clusterUid, generation, maxLearners, discarding: true };
-  const source = await aServedRestore(t, scenario, snapshot, next);
-  const notes = (noted: RestoreSource) => ({ [RESTORE_KEY]: formatRestoreSource(noted) });
-  await writeFormation(scenario, formatFormationRecord(next), notes({ ...source, ...wrong }));
-  return { before, generation, notes: notes(source) };
+  const source = await serveRestoredData(t, scenario, snapshot, next);
+  const entriesOf = (recorded: RestoreSource) => ({ [RESTORE_KEY]: formatRestoreSource(recorded) });
+  await writeFormation(scenario, formatFormationRecord(next), entriesOf({ ...source, ...overrides }));
+  return { before, generation, entries: entriesOf(source) };
 }
 
-/** Has the data from before count again, and restarts whoever runs other data. */
-async function giveUp(scenario: Scenario, { before, generation, notes }: Replaced): Promise<void> {
+/** Rolls back to the previous data, and restarts the members that run other data. */
+async function rollBack(scenario: Scenario, { before, generation, entries }: Replaced): Promise<void> {
   const next = { ...before, generation: generation + 1 };
   const dataReturn = { generation: next.generation, fromGeneration: before.generation };
   await writeFormation(scenario, formatFormationRecord(next), {
-    ...notes,
+    ...entries,
     [RETURN_KEY]: formatRollbackRecord(dataReturn),
   });
   const others = ORDINALS.filter(
@@ -168,8 +177,8 @@ async function recordOf(scenario: Scenario): Promise<FormationRecord> {
   return record;
 }
 
-/** The data directory of the first member out of `snapshot`, served as the Job of a restore does. */
-async function aServedRestore(
+/** Restores `snapshot` into a data directory for the first member, and serves the directory as the restore Job does. */
+async function serveRestoredData(
   t: TestContext,
   scenario: Scenario,
   snapshot: string,
@@ -177,7 +186,7 @@ async function aServedRestore(
 ): Promise<RestoreSource> {
   const { names } = scenario.local().template;
   const dataDirectory = join(temporaryFolder(t), 'data');
-  const wish = {
+  const options = {
     file: snapshot,
     dataDirectory,
     memberName: memberNameOf(names, 0),
@@ -186,7 +195,7 @@ async function aServedRestore(
     bumpsRevision: true,
     skipsHashCheck: false,
   };
-  await restoreSnapshot(await etcdutlOf(scenario.version, t.signal), wish, t.signal);
+  await restoreSnapshot(await etcdutlOf(scenario.version, t.signal), options, t.signal);
   const addresses = await claimLoopbackAddresses();
   const host = addresses.of(0);
   const served = await serveData(dataDirectory, { host, port: PORT, identity: undefined });

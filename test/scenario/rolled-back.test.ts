@@ -1,4 +1,4 @@
-/** F15: volumes that are set back to an old copy, of whose members it is noted how far they had come. */
+/** F15: a volume is rolled back to an old copy after its member's applied index was recorded. */
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,11 +14,11 @@ import { assertSound } from './support/universal-oracle.ts';
 import { untilWhole } from './support/until-whole.ts';
 import { quarantined } from './support/volumes.ts';
 
-/** An agent's figures are as old as its last look, a second at most, and wake nobody. */
-const LOOK_MS = 250;
+/** An agent's applied index is up to one second old, and a change does not end a long poll, so the test polls. */
+const POLL_MS = 250;
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`F15: a volume that was rolled back and a lagging member never form a quorum (${version})`, async (t) => {
+  test(`F15: a rolled-back volume and a lagging member never form a quorum (${version})`, async (t) => {
     const scenario = await aCluster(t, { size: 3, version });
     const { journal } = scenario;
     const data = pathsOf(scenario.folder).dataOf(1);
@@ -28,9 +28,9 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await untilWhole(scenario, 3);
     holdDown(scenario, 2);
     const writer = aWriter(scenario);
-    await writer.untilMore(50);
+    await writer.waitForWrites(50);
     await writer.stop();
-    await noteApplied(scenario, 50, t.signal);
+    await recordAppliedIndex(scenario, 50, t.signal);
     scenario.kill(2, 'agent');
     await scenario.stop();
     rmSync(data, { recursive: true });
@@ -38,23 +38,23 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const [fromEvent, fromLine] = [journal.events.length, journal.lines.length];
     await scenario.start();
     const zero = await freezeAtStart(scenario, 0, fromEvent);
-    await journal.untilSaid(1, { decision: 'wait', reason: 'QuorumLost' }, fromLine);
-    await journal.untilSaid(2, { reason: 'QuorumLost' }, fromLine);
-    zero.letUp();
+    await journal.waitForLine(1, { decision: 'wait', reason: 'QuorumLost' }, fromLine);
+    await journal.waitForLine(2, { reason: 'QuorumLost' }, fromLine);
+    zero.resume();
     await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
-    assert.deepEqual(journal.said(1, { decision: 'resume' }, fromLine), []);
+    assert.deepEqual(journal.findLines(1, { decision: 'resume' }, fromLine), []);
     assert.match(quarantined(scenario, 1).join(' '), /^\S+-DataRolledBack$/);
   });
 }
 
-/** Does the operator's part for member 1, once its agent reports more than `entries`. */
-async function noteApplied(scenario: Scenario, entries: number, signal: AbortSignal): Promise<void> {
+/** Records the applied index of member 1, as the operator does, once its agent reports more than `entries`. */
+async function recordAppliedIndex(scenario: Scenario, entries: number, signal: AbortSignal): Promise<void> {
   const report = await scenario.local().agentStatus(1, signal);
   assert.ok(report.kind === 'answers' && report.status.data !== null);
   const { data, etcd } = report.status;
   if (Number(etcd.raftAppliedIndex) <= entries) {
-    await scenario.journal.next(LOOK_MS, signal);
-    return noteApplied(scenario, entries, signal);
+    await scenario.journal.next(POLL_MS, signal);
+    return recordAppliedIndex(scenario, entries, signal);
   }
   const indexes = { [data.memberId]: etcd.raftAppliedIndex };
   await writeFormation(scenario, await readFormation(scenario), {

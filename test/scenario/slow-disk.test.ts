@@ -1,4 +1,4 @@
-/** A leader whose disk has become slow delays every write of every client, until another leads. */
+/** A leader with a slow disk delays every client write until another member leads. */
 import { test } from 'node:test';
 import { aCluster } from './support/a-cluster.ts';
 import { aWriter } from './support/acknowledged-writer.ts';
@@ -7,7 +7,7 @@ import { delaySyncs, NO_SLOW_SYNCS } from './support/slow-syncs.ts';
 import { assertSound } from './support/universal-oracle.ts';
 import { untilWhole } from './support/until-whole.ts';
 
-test('a leader whose disk is slow hands over to a voter with a faster one, and stays a voter', {
+test('a leader with a slow disk transfers leadership to a voter with a faster disk, and remains a voter', {
   skip: NO_SLOW_SYNCS,
 }, async (t) => {
   const scenario = await aCluster(t, { size: 3 });
@@ -15,8 +15,8 @@ test('a leader whose disk is slow hands over to a voter with a faster one, and s
   await moveLeaderTo(scenario, 1);
   const writer = aWriter(scenario);
   delaySyncs(t, scenario.local().killContainer(1, 'etcd', 'SIGCONT'), 150);
-  await scenario.journal.untilSaid(1, { decision: 'hand-over', reason: 'DiskSlow' });
-  await scenario.journal.untilSaid(1, { decision: 'settled', reason: 'DiskSlow' });
-  await writer.untilMore(100);
+  await scenario.journal.waitForLine(1, { decision: 'hand-over', reason: 'DiskSlow' });
+  await scenario.journal.waitForLine(1, { decision: 'settled', reason: 'DiskSlow' });
+  await writer.waitForWrites(100);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });

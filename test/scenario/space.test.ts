@@ -1,4 +1,4 @@
-/** F62, F63: clients that write more than the volumes hold are refused; nobody ends for it, and nothing is lost. */
+/** F62, F63: etcd rejects writes before the volumes are full. No member crashes, and no data is lost. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/space-budget.ts';
@@ -8,38 +8,38 @@ import { aFolderOfSmallDisks, NO_SMALL_DISKS } from './support/small-disks.ts';
 import { assertSound } from './support/universal-oracle.ts';
 import { untilWhole } from './support/until-whole.ts';
 
-/** Most of what one request may carry. */
+/** Close to the maximum size of a request. */
 const LARGE = 'x'.repeat(930_000);
 const FORMED = { add: 2, promote: 2 } as const;
 const NOSPACE = /database space exceeded/;
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`F63: on the smallest volumes ${version} refuses writes before they are full, and every write that it took is there`, {
+  test(`F63: on the smallest volumes, etcd ${version} rejects writes before the disk is full, and keeps every acknowledged write`, {
     skip: NO_SMALL_DISKS,
   }, async (t) => {
-    const scenario = await aSmallCluster(t, version);
-    const taken = await writeUntilRefused(scenario);
-    assert.ok(taken.length > 10, `only ${taken.length} writes were taken`);
-    await scenario.journal.untilSaid(undefined, { reason: 'SpaceLow' }, 0);
-    await assertAllThere(scenario, taken);
-    await forgetAll(scenario);
+    const scenario = await startSmallCluster(t, version);
+    const acknowledged = await writeUntilRejected(scenario);
+    assert.ok(acknowledged.length > 10, `only ${acknowledged.length} writes were acknowledged`);
+    await scenario.journal.waitForLine(undefined, { reason: 'SpaceLow' }, 0);
+    await assertKeysExist(scenario, acknowledged);
+    await deleteAndCompact(scenario);
     await assertWritable(scenario);
     await assertSound(scenario, { voters: 3, calls: FORMED });
   });
 
-  test(`F62: on the smallest volumes ${version} refuses writes while its log grows faster than old log goes`, {
+  test(`F62: on the smallest volumes, etcd ${version} rejects writes if its WAL grows faster than old segments are purged`, {
     skip: NO_SMALL_DISKS,
   }, async (t) => {
-    const scenario = await aSmallCluster(t, version);
-    const refusal = await overwriteUntilRefused(scenario);
-    assert.match(refusal, NOSPACE);
-    await scenario.journal.untilSaid(undefined, { decision: 'raise-space-alarm' }, 0);
+    const scenario = await startSmallCluster(t, version);
+    const rejection = await overwriteUntilRejected(scenario);
+    assert.match(rejection, NOSPACE);
+    await scenario.journal.waitForLine(undefined, { decision: 'raise-space-alarm' }, 0);
     await assertWritable(scenario);
     await assertSound(scenario, { voters: 3, calls: FORMED });
   });
 }
 
-test('F63: a database that is larger than its volume should hold keeps the quota that it has', async (t) => {
+test('F63: a database that is already too large for its volume keeps its current quota', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   const database = scenario.clients.of(scenario.clientUrl(0));
@@ -53,7 +53,7 @@ test('F63: a database that is larger than its volume should hold keeps the quota
   await assertSound(scenario, { voters: 1, calls: { add: 0, promote: 0 } });
 });
 
-async function aSmallCluster(t: Scenario['t'], version: string): Promise<Scenario> {
+async function startSmallCluster(t: Scenario['t'], version: string): Promise<Scenario> {
   const folder = aFolderOfSmallDisks(t, String(VOLUME_BYTES_MIN), [0, 1, 2]);
   const agentEnv = { QUORATE_VOLUME_BYTES: String(VOLUME_BYTES_MIN) };
   const scenario = await aCluster(t, { size: 3, version, folder, agentEnv });
@@ -61,37 +61,39 @@ async function aSmallCluster(t: Scenario['t'], version: string): Promise<Scenari
   return scenario;
 }
 
-/** Writes more than a volume could ever hold; returns the keys that were acknowledged. */
-async function writeUntilRefused(scenario: Scenario): Promise<readonly string[]> {
+/** Writes until etcd rejects a write, and returns the acknowledged keys. */
+async function writeUntilRejected(scenario: Scenario): Promise<readonly string[]> {
   const client = scenario.clients.of(scenario.clientUrl(1));
-  const taken: string[] = [];
+  const acknowledged: string[] = [];
   for (let number = 0; number * LARGE.length < VOLUME_BYTES_MIN; number++) {
     const key = `large/${number}`;
     try {
       await client.put(key).value(LARGE);
-      taken.push(key);
+      acknowledged.push(key);
     } catch (error) {
       assert.match(String(error), NOSPACE);
-      return taken;
+      return acknowledged;
     }
   }
-  throw new Error(`${taken.length} writes were taken, more than the volume is large`);
+  throw new Error(`${acknowledged.length} writes were acknowledged, which exceeds the size of the volume`);
 }
 
-/** The write that reaches the quota is refused, and etcd may have applied it all the same. */
-async function assertAllThere(scenario: Scenario, taken: readonly string[]): Promise<void> {
+/**
+ * Asserts that every member has these keys. Allows more, because etcd may apply the write that it rejects at the quota.
+ */
+async function assertKeysExist(scenario: Scenario, acknowledged: readonly string[]): Promise<void> {
   for (const ordinal of scenario.pods()) {
     const client = scenario.clients.of(scenario.clientUrl(ordinal));
     const found = new Set(await client.getAll().prefix('large/').keys());
     assert.deepEqual(
-      taken.filter((key) => !found.has(key)),
+      acknowledged.filter((key) => !found.has(key)),
       [],
     );
   }
 }
 
-/** Deletes and compacts everything; tried until it is done, since agents move the leader meanwhile. */
-async function forgetAll({ clients, clientUrl, journal, t }: Scenario): Promise<void> {
+/** Deletes and compacts all keys. Retries on errors, because the agents move the leader in the meantime. */
+async function deleteAndCompact({ clients, clientUrl, journal, t }: Scenario): Promise<void> {
   const client = clients.of(clientUrl(0));
   for (;;) {
     try {
@@ -106,17 +108,17 @@ async function forgetAll({ clients, clientUrl, journal, t }: Scenario): Promise<
 }
 
 /**
- * The agents lift the alarm by themselves, and then every member takes writes again. One that looked before it was lifted
- * may raise it once more, so a write is tried until it is taken.
+ * Asserts that the agents disarm the alarm automatically, and that every member then accepts writes. An agent with an
+ * older observation may raise the alarm again, so each write is retried.
  */
 async function assertWritable(scenario: Scenario): Promise<void> {
   const { journal, t } = scenario;
-  await journal.untilSaid(undefined, { decision: 'disarm-space-alarm' }, 0);
+  await journal.waitForLine(undefined, { decision: 'disarm-space-alarm' }, 0);
   for (const ordinal of scenario.pods()) {
     const client = scenario.clients.of(scenario.clientUrl(ordinal));
-    for (let isTaken = false; !isTaken; ) {
+    for (let isAcknowledged = false; !isAcknowledged; ) {
       t.signal.throwIfAborted();
-      isTaken = await client
+      isAcknowledged = await client
         .put('small')
         .value('again')
         .then(
@@ -130,8 +132,8 @@ async function assertWritable(scenario: Scenario): Promise<void> {
   );
 }
 
-/** The database stays small, since nothing old is kept; the log gets every write. Returns the first refusal. */
-async function overwriteUntilRefused(scenario: Scenario): Promise<string> {
+/** Overwrites and compacts two keys, so that only the WAL grows. Returns the first error. */
+async function overwriteUntilRejected(scenario: Scenario): Promise<string> {
   const client = scenario.clients.of(scenario.clientUrl(1));
   for (let number = 0; number * LARGE.length < 8 * VOLUME_BYTES_MIN; number++) {
     try {
@@ -141,5 +143,5 @@ async function overwriteUntilRefused(scenario: Scenario): Promise<string> {
       return String(error);
     }
   }
-  throw new Error('nothing was ever refused');
+  throw new Error('etcd did not reject any write');
 }

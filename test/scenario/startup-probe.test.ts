@@ -1,4 +1,6 @@
-/** What a kubelet is told that asks whether etcd has started: from then on it sends clients there, and may end it. */
+/**
+ * Returns the HTTP status of the startup probe. After a success, the kubelet sends clients to etcd and may restart it.
+ */
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
@@ -14,7 +16,7 @@ async function probe({ local, t }: Scenario): Promise<number> {
   return answer.status;
 }
 
-test('F68: an etcd that waits at the gate has not started, although the one before it had', async (t) => {
+test('F68: the startup probe fails while etcd waits at the gate, even if the previous etcd had started', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   assert.equal(await probe(scenario), 200);
@@ -22,14 +24,14 @@ test('F68: an etcd that waits at the gate has not started, although the one befo
   t.after(() => occupant.close());
   const host = podAddressOf(scenario.local().template.block, 0);
   await whileDown(scenario, 0, () => occupant.listen({ host, port: PORTS.metrics }));
-  await scenario.journal.untilSaid(0, { reason: 'PortTaken' });
+  await scenario.journal.waitForLine(0, { reason: 'PortTaken' });
   assert.equal(await probe(scenario), 503);
   occupant.close();
   await untilWhole(scenario, 1);
   assert.equal(await probe(scenario), 200);
 });
 
-test('an etcd that was locked by hand, and refuses its agent, has started', async (t) => {
+test('the startup probe succeeds if authentication was enabled manually and etcd rejects the agent', async (t) => {
   const scenario = await aCluster(t, { size: 1 });
   await untilWhole(scenario, 1);
   const etcd = scenario.clients.of(scenario.clientUrl(0));

@@ -1,4 +1,4 @@
-/** Another minor of etcd on the same data: what 3.5 wrote must not kill 3.7. */
+/** Runs another etcd minor version on the same data. WAL entries from 3.5 must not crash 3.7. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,36 +20,39 @@ import { quarantined } from './support/volumes.ts';
 const KEYS = { one: '1', two: '2', three: '3' };
 const NO_CALLS = { add: 0, promote: 0 };
 const TWO_JOINS = { add: 2, promote: 2 };
-const SET_ASIDE = { decision: 'set-data-aside' };
+const QUARANTINE = { decision: 'set-data-aside' };
 
-test('one member with three keys goes from 3.5 over 3.6 to 3.7 without a crash', async (t) => {
+test('one member with three keys upgrades from 3.5 through 3.6 to 3.7 without a crash', async (t) => {
   const scenario = await aCluster(t, { size: 1, version: '3.5.35' });
   await untilWhole(scenario, 1);
   await putKeys(scenario);
   assert.ok(await isLogOld(scenario, 0));
   await changeVersionAtOnce(scenario, '3.6.16');
   await untilWhole(scenario, 1);
-  await untilNoted(scenario, 0, 6);
+  await waitForCleanMark(scenario, 0, 6);
   assert.match(
     messagesOf(scenario, 0, { decision: 'resume' }).at(-1) ?? '',
-    /starting it, with a snapshot after [0-9]+ entries/,
+    /\bsnapshot after \d+ entries\b/,
   );
-  assert.ok(!(await isLogOld(scenario, 0)), 'the snapshot is there as soon as it serves, on an idle cluster');
+  assert.ok(
+    !(await isLogOld(scenario, 0)),
+    'the snapshot exists as soon as the member serves, even in an idle cluster',
+  );
   await changeVersionAtOnce(scenario, '3.7.3');
   await untilWhole(scenario, 1);
-  await untilNoted(scenario, 0, 7);
+  await waitForCleanMark(scenario, 0, 7);
   await assertKeys(scenario, 0);
   await assertSound(scenario, { voters: 1, calls: NO_CALLS });
-  assert.equal(scenario.journal.said(undefined, SET_ASIDE).length, 0);
+  assert.equal(scenario.journal.findLines(undefined, QUARANTINE).length, 0);
 });
 
-test('a start that cleans the log is the only one with another number of entries to a snapshot', async (t) => {
+test('only the start that cleans the WAL uses a different snapshot count', async (t) => {
   const etcdOptions = { snapshotCount: 7_777 };
   const scenario = await aCluster(t, { size: 1, version: '3.5.35', etcdOptions });
   await untilWhole(scenario, 1);
   await changeVersionAtOnce(scenario, '3.6.16');
   await untilWhole(scenario, 1);
-  await untilNoted(scenario, 0, 6);
+  await waitForCleanMark(scenario, 0, 6);
   await scenario.local().deletePod(0);
   await untilWhole(scenario, 1);
   const log = readFileSync(pathsOf(scenario.folder).logOf(0, 'etcd'), 'utf8');
@@ -62,52 +65,54 @@ test('a start that cleans the log is the only one with another number of entries
   await assertSound(scenario, { voters: 1, calls: NO_CALLS, writers: [] });
 });
 
-test('three members are rolled from 3.5 over 3.6 to 3.7 under writes', { timeout: 240_000 }, async (t) => {
+test('three members upgrade one at a time from 3.5 through 3.6 to 3.7 while a client writes', {
+  timeout: 240_000,
+}, async (t) => {
   const scenario = await aCluster(t, { size: 3, version: '3.5.35' });
   await untilWhole(scenario, 3);
   const writer = aWriter(scenario);
-  await writer.untilMore(50);
+  await writer.waitForWrites(50);
   await rollVersion(scenario, '3.6.16');
   for (const ordinal of scenario.pods()) {
-    await untilNoted(scenario, ordinal, 6);
+    await waitForCleanMark(scenario, ordinal, 6);
     assert.ok(!(await isLogOld(scenario, ordinal)));
   }
   await rollVersion(scenario, '3.7.3');
   for (const ordinal of scenario.pods()) {
-    await untilNoted(scenario, ordinal, 7);
+    await waitForCleanMark(scenario, ordinal, 7);
   }
-  await writer.untilMore(50);
+  await writer.waitForWrites(50);
   await assertSound(scenario, { voters: 3, writers: [writer], calls: TWO_JOINS });
-  assert.equal(scenario.journal.said(undefined, SET_ASIDE).length, 0);
+  assert.equal(scenario.journal.findLines(undefined, QUARANTINE).length, 0);
 });
 
-test('3.7 is not started on what a plain 3.6 left of a log of 3.5; set back to 3.6, that cleans it', async (t) => {
+test('etcd 3.7 is not started on a 3.5 WAL that an unmanaged 3.6 left, and going back to 3.6 cleans the WAL', async (t) => {
   const folder = makeFolder();
   const volume = pathsOf(folder).volumeOf(0);
   await aPlainEtcd(t, '3.5.35', volume, 'default.etcd');
-  const plain = await aPlainEtcd(t, '3.6.16', volume, 'default.etcd');
+  const unmanaged = await aPlainEtcd(t, '3.6.16', volume, 'default.etcd');
   const scenario = await aCluster(t, { size: 1, version: '3.7.3', folder });
   const { journal } = scenario;
   await adopt(scenario);
-  await journal.until('it waits', () => reasonOf(scenario, 0) === 'DataTooOld');
+  await journal.until('the agent reports DataTooOld', () => reasonOf(scenario, 0) === 'DataTooOld');
   const message = journal.statuses.get(0)?.decision.message ?? '';
-  assert.match(message, /that etcd 3\.5 wrote and 3\.7 dies of; not starting it, touching nothing/);
-  assert.match(message, /Set the version back to 3\.6/);
+  assert.match(message, /\b3\.7\b.*\b3\.5\b/);
+  assert.match(message, /\bback to 3\.6\b/);
   assert.equal(journal.statuses.get(0)?.log, 'old');
   await scenario.local().setEtcdVersion('3.6.16', t.signal);
   await scenario.local().deletePod(0);
   await untilWhole(scenario, 1);
-  await untilNoted(scenario, 0, 6);
-  await assertPlainKeys(scenario, plain, 0);
+  await waitForCleanMark(scenario, 0, 6);
+  await assertPlainKeys(scenario, unmanaged, 0);
   await scenario.local().setEtcdVersion('3.7.3', t.signal);
   await scenario.local().deletePod(0);
   await untilWhole(scenario, 1);
-  await assertPlainKeys(scenario, plain, 0);
-  assert.equal(journal.said(undefined, SET_ASIDE).length, 0);
+  await assertPlainKeys(scenario, unmanaged, 0);
+  assert.equal(journal.findLines(undefined, QUARANTINE).length, 0);
   await assertSound(scenario, { voters: 1, calls: NO_CALLS, freshStarts: 0 });
 });
 
-test('a member of 3.7 whose log is too old joins anew while a leader of 3.7 serves', {
+test('a 3.7 member whose WAL is too old rejoins as a new member if a 3.7 leader serves', {
   timeout: 240_000,
 }, async (t) => {
   const scenario = await aCluster(t, { size: 3, version: '3.5.35' });
@@ -121,13 +126,13 @@ test('a member of 3.7 whose log is too old joins anew while a leader of 3.7 serv
     await untilWhole(scenario, 3);
   }
   const writer = aWriter(scenario);
-  await writer.untilMore(50);
+  await writer.waitForWrites(50);
   await whileDown(scenario, 2, () => {
     rmSync(data, { recursive: true });
     cpSync(kept, data, { recursive: true });
     rmSync(join(pathsOf(scenario.folder).volumeOf(2), 'quorate.json'));
   });
-  await scenario.journal.untilSaid(2, { ...SET_ASIDE, reason: 'DataTooOld' }, 0);
+  await scenario.journal.waitForLine(2, { ...QUARANTINE, reason: 'DataTooOld' }, 0);
   await untilWhole(scenario, 3);
   assert.match(quarantined(scenario, 2)[0] ?? '', /-DataTooOld$/);
   await assertSound(scenario, {
@@ -148,17 +153,17 @@ async function assertKeys(scenario: Scenario, ordinal: number): Promise<void> {
   assert.deepEqual(found, KEYS);
 }
 
-/** Whether 3.7 would die of what the member of `ordinal` has in its log right now. */
+/** Returns whether the current WAL of `ordinal` would crash etcd 3.7. */
 async function isLogOld(scenario: Scenario, ordinal: number): Promise<boolean> {
   const tail = await readLogTail(pathsOf(scenario.folder).dataOf(ordinal), 7, scenario.t.signal);
   assert.equal(tail.kind, 'read');
   return tail.lastV2Index !== null;
 }
 
-/** Resolves once the agent of `ordinal` has noted that its log is clean for etcd 3.`minor`. */
-async function untilNoted(scenario: Scenario, ordinal: number, minor: number): Promise<void> {
+/** Waits until the marker of `ordinal` records that its WAL is clean for etcd 3.`minor`. */
+async function waitForCleanMark(scenario: Scenario, ordinal: number, minor: number): Promise<void> {
   const path = join(pathsOf(scenario.folder).volumeOf(ordinal), 'quorate.json');
-  await scenario.journal.until(`${ordinal} notes that its log is clean for 3.${minor}`, () => {
+  await scenario.journal.until(`the marker of member ${ordinal} records a clean WAL for 3.${minor}`, () => {
     const marker = parseMarker(existsSync(path) ? readFileSync(path, 'utf8') : '');
     return !('invalid' in marker) && marker.logCleanFor === minor;
   });
@@ -169,16 +174,19 @@ function messagesOf(
   ordinal: number,
   matches: Readonly<Record<string, unknown>>,
 ): readonly string[] {
-  return scenario.journal.said(ordinal, matches).map(({ line }) => String(line['msg']));
+  return scenario.journal.findLines(ordinal, matches).map(({ line }) => String(line['msg']));
 }
 
 function reasonOf(scenario: Scenario, ordinal: number): string | undefined {
   return scenario.journal.statuses.get(ordinal)?.decision.reason;
 }
 
-/** A human adopts what blocks the formation. */
+/** Adopts the data that blocks formation, as a user would. */
 async function adopt(scenario: Scenario): Promise<void> {
-  await scenario.journal.until('it is blocked', () => reasonOf(scenario, 0) === 'FormationBlocked');
+  await scenario.journal.until(
+    'the agent reports FormationBlocked',
+    () => reasonOf(scenario, 0) === 'FormationBlocked',
+  );
   const record = parseFormationRecord((await readFormation(scenario)) ?? '');
   const clusterId = scenario.journal.statuses.get(0)?.data?.clusterId;
   assert.ok(!('invalid' in record) && clusterId !== undefined);

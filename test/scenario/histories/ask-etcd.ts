@@ -1,10 +1,10 @@
 import type { HashingEtcd3 } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import type { Answer, Request } from './operation.ts';
 
-/** Long enough for an election; what takes longer stays open. */
+/** Long enough for an election. A request that takes longer is recorded without a response. */
 const DEADLINE_MS = 1_500;
 
-/** Carries out `request` by one call; rejects when nobody knows what came of it. */
+/** Sends `request` as one call. Rejects if the outcome is unknown. */
 export async function askEtcd({ kv }: HashingEtcd3, request: Request): Promise<Answer> {
   const key = Buffer.from(request.key);
   const options = { deadline: Date.now() + DEADLINE_MS };
@@ -22,13 +22,13 @@ export async function askEtcd({ kv }: HashingEtcd3, request: Request): Promise<A
       return { was: textOf(prev_kvs[0]) };
     }
     case 'cas': {
-      const look = { request_range: { key } };
+      const read = { request_range: { key } };
       const write = { request_put: { key, value: Buffer.from(request.value) } };
       const isExpected =
         request.expected === null
           ? ({ key, result: 'Equal', target: 'Version', version: '0' } as const)
           : ({ key, result: 'Equal', target: 'Value', value: Buffer.from(request.expected) } as const);
-      const transaction = { compare: [isExpected], success: [look, write], failure: [look] };
+      const transaction = { compare: [isExpected], success: [read, write], failure: [read] };
       const { succeeded, responses } = await kv.txn(transaction, options);
       return { was: textOf(responses[0]?.response_range.kvs[0]), done: succeeded };
     }

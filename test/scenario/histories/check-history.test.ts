@@ -10,11 +10,11 @@ const cas = (expected: string | null, value: string): Request => ({ kind: 'cas',
 const get: Request = { kind: 'get', key };
 const remove: Request = { kind: 'delete', key };
 
-/** Each after the last was answered; `lost` answers never come. */
+/** Each step starts after the response to the previous step. A `lost` response never arrives. */
 const CASES: Readonly<
   Record<string, { readonly can: boolean; readonly steps: readonly (readonly [Request, Answer | 'lost'])[] }>
 > = {
-  'each answer tells what was there': {
+  'each response returns the previous value': {
     can: true,
     steps: [
       [put('1'), { was: null }],
@@ -25,14 +25,14 @@ const CASES: Readonly<
       [get, { was: '4' }],
     ],
   },
-  'a comparison that holds is refused': {
+  'a compare-and-swap fails although its comparison is true': {
     can: false,
     steps: [
       [put('1'), { was: null }],
       [cas('1', '2'), { was: '1', done: false }],
     ],
   },
-  'a write without an answer takes effect late': {
+  'a write without a response takes effect late': {
     can: true,
     steps: [
       [put('1'), 'lost'],
@@ -40,7 +40,7 @@ const CASES: Readonly<
       [get, { was: '1' }],
     ],
   },
-  'a write without an answer takes effect twice': {
+  'a write without a response takes effect twice': {
     can: false,
     steps: [
       [put('1'), 'lost'],
@@ -48,14 +48,14 @@ const CASES: Readonly<
       [get, { was: '1' }],
     ],
   },
-  'a write is seen before it was asked for': {
+  'a write is read before it was sent': {
     can: false,
     steps: [
       [get, { was: '1' }],
       [put('1'), 'lost'],
     ],
   },
-  'two deletes without an answer take effect when they like': {
+  'two deletes without a response take effect at different times': {
     can: true,
     steps: [
       [remove, 'lost'],
@@ -66,7 +66,7 @@ const CASES: Readonly<
       [get, { was: null }],
     ],
   },
-  'one delete without an answer takes effect twice': {
+  'one delete without a response takes effect twice': {
     can: false,
     steps: [
       [remove, 'lost'],
@@ -78,9 +78,9 @@ const CASES: Readonly<
   },
 };
 
-describe('the check of histories', () => {
+describe('the linearizability checker', () => {
   for (const [name, { can, steps }] of Object.entries(CASES)) {
-    it(`says that this ${can ? 'can' : 'cannot'} have happened: ${name}`, async (t) => {
+    it(`${can ? 'accepts' : 'rejects'} a history in which ${name}`, async (t) => {
       const history = steps.map(([request, answer], index): Operation => {
         const operation = { ...request, client: index, call: 2 * index };
         return answer === 'lost' ? operation : { ...operation, ...answer, return: 2 * index + 1 };

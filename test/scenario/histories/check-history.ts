@@ -5,18 +5,17 @@ import { LINEARIZABILITY } from '../../../scripts/tools/go-tools.ts';
 import { runCommand } from '../../../src/runtime/run-command.ts';
 import type { Operation } from './operation.ts';
 
-/** Minutes of a few clients take it less than a second; what takes longer has a reason worth knowing. */
+/** Checking several minutes of a few clients takes less than a second. A longer check should be investigated. */
 const CHECK_SECONDS_MAX = 60;
-/** It ends by itself; this is for a machine that stands still. */
+/** The checker has its own time limit. This timeout covers a stalled machine. */
 const TIMEOUT_MS = 2 * CHECK_SECONDS_MAX * 1_000;
 
 export type Verdict = { readonly isLinearizable: boolean; readonly explanation: string };
 
 /**
- * Says whether `history` can have happened in one order (see `linearizability/main.go`), and leaves both it and a
- * picture of what is wrong in `folder`, under `name`.
- *
- * @throws Error when there is no verdict within the time and memory that it may take
+ * Checks whether `history` is linearizable (see `linearizability/main.go`). Writes the history, and a visualization of
+ * any violation, to files called `name` in `folder`.
+ * @throws Error if the checker exceeds its time or memory limit
  */
 export async function checkHistory(
   history: readonly Operation[],
@@ -30,7 +29,7 @@ export async function checkHistory(
   const command = { file: checker, args, environment: process.env, timeoutMs: TIMEOUT_MS };
   const result = await runCommand(command, signal);
   if (result.kind !== 'exited' || (result.code !== 0 && result.code !== 1)) {
-    throw new Error(`no verdict on ${file}: ${JSON.stringify(result)}`);
+    throw new Error(`failed to check ${file}: ${JSON.stringify(result)}`);
   }
   return { isLinearizable: result.code === 0, explanation: result.output.trim() };
 }

@@ -1,4 +1,4 @@
-/** Clients that ask whichever member they like, all of the same few keys, and write down what they saw. */
+/** Clients that send requests for the same few keys to random members, and record the responses. */
 
 import { clientUrlOf } from '../../../src/model/naming.ts';
 import { createRandom, type Random } from '../../../src/playground/demo/random.ts';
@@ -9,21 +9,23 @@ import type { Operation, Request } from './operation.ts';
 
 export const KEYS = ['history/a', 'history/b', 'history/c'];
 const CLIENTS = 5;
-/** Between two operations of one client: they shall meet, and leave the machine to the cluster. */
+/**
+ * The pause between two operations of a client: short enough for overlaps, long enough to leave CPU for the cluster.
+ */
 const PACE_MS_MAX = 30;
-/** Few deletes: where nothing is, less can be lost. */
+/** Deletes are rare, because a missing key cannot reveal a lost write. */
 const KINDS = ['get', 'get', 'get', 'put', 'put', 'put', 'cas', 'cas', 'cas', 'delete'] as const;
 
 export type Clients = {
-  /** Ends them and gives everything that they asked; safe to call twice. */
+  /** Stops the clients and returns all their operations. Safe to call twice. */
   readonly stop: () => Promise<readonly Operation[]>;
-  /** Carries out one more request, as a client of its own; undefined where there is no answer. */
+  /** Sends one more request as an additional client. Returns undefined if there is no response. */
   readonly ask: (ordinal: number, request: Request) => Promise<Operation | undefined>;
 };
 
-/** Starts them; they end with the test. */
+/** Starts the clients. They stop when the test ends. */
 export function startClients(scenario: Scenario, seed: number): Clients {
-  // The names stay when the cluster is stopped, and a client goes on asking.
+  // Read the names once, because clients keep sending requests while the cluster is stopped.
   const { names } = scenario.local().template;
   const history: Operation[] = [];
   const startedAt = process.hrtime.bigint();
@@ -62,7 +64,7 @@ export function startClients(scenario: Scenario, seed: number): Clients {
   return { stop, ask: (ordinal, request) => askAs(CLIENTS, ordinal, request) };
 }
 
-/** gRPC's own word for a call that found no connection; all else may have reached a member. */
+/** Returns whether gRPC reports that the call had no connection. Any other failed call may have reached a member. */
 function wasNeverSent(error: unknown): boolean {
   return error instanceof Error && error.message.includes('No connection established');
 }

@@ -1,6 +1,6 @@
 /**
- * A proxy before each member, through which all others reach it, that can be cut: nothing passes any more, and
- * nobody is told, as when a cable is pulled out.
+ * A proxy in front of each member, through which all other members connect. A partition silently drops all traffic, as
+ * an unplugged cable does.
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
@@ -9,11 +9,11 @@ import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 import type { Scenario } from '../support/a-cluster.ts';
 
 export type CuttableNetwork = AsyncDisposable & {
-  /** Makes members advertise the proxies. */
+  /** Makes the members advertise the addresses of the proxies. */
   readonly agentEnv: Readonly<Record<string, string>>;
-  /** Where the members are; before that nothing is passed on. */
-  readonly leadTo: (scenario: Scenario) => void;
-  /** Cuts the member of `ordinal`, whose ID is `id`, off from all others; gives how to end that. */
+  /** Points the proxies at the members of a cluster. Nothing is forwarded before this call. */
+  readonly forwardTo: (scenario: Scenario) => void;
+  /** Isolates the member with this ordinal and member ID. Returns a function that ends the partition. */
   readonly cutOff: (ordinal: number, id: string | undefined) => () => void;
 };
 
@@ -26,7 +26,7 @@ type Connection = {
 
 type Cut = { readonly ordinal: number; readonly id: string | undefined };
 
-/** One proxy for each member that a cluster of `size` has. */
+/** Starts one proxy for each member of a cluster of `size`. */
 export async function startCuttableNetwork(size: number): Promise<CuttableNetwork> {
   const addresses = await claimLoopbackAddresses();
   const connections = new Set<Connection>();
@@ -38,7 +38,7 @@ export async function startCuttableNetwork(size: number): Promise<CuttableNetwor
     const connection: Connection = { to, socket };
     connections.add(connection);
     socket.on('error', () => {}).once('close', () => connections.delete(connection));
-    // Who dials says who it is in the first request, and no server of etcd speaks before it is asked.
+    // The dialing member identifies itself in its first request, and etcd servers never send data first.
     socket.once('data', (bytes) => {
       socket.pause();
       connection.from = memberIdIn(bytes);
@@ -46,7 +46,7 @@ export async function startCuttableNetwork(size: number): Promise<CuttableNetwor
         socket.destroy();
       } else if (![...cuts].some((cut) => crosses(connection, cut))) {
         socket.unshift(bytes);
-        connection.onward = passTo(socket, addressOf(to), port);
+        connection.onward = forward(socket, addressOf(to), port);
       }
     });
   };
@@ -59,7 +59,7 @@ export async function startCuttableNetwork(size: number): Promise<CuttableNetwor
   );
   return {
     agentEnv: { QUORATE_HOST_TEMPLATE: `${addresses.prefix}1{ordinal}` },
-    leadTo: (scenario) => {
+    forwardTo: (scenario) => {
       const { block } = scenario.local().template;
       addressOf = (ordinal) => podAddressOf(block, ordinal);
     },
@@ -90,7 +90,7 @@ export async function startCuttableNetwork(size: number): Promise<CuttableNetwor
   };
 }
 
-/** Of the member that asks, as etcd's peers say it in each request for raft. */
+/** Returns the sender's member ID, which etcd includes in each raft request. */
 function memberIdIn(request: Buffer): string | undefined {
   return /^x-server-from: ([0-9a-f]+)\r$/im.exec(request.toString('latin1'))?.[1];
 }
@@ -101,7 +101,7 @@ async function listen(host: string, port: number, accept: (socket: Socket) => vo
   return server;
 }
 
-function passTo(socket: Socket, target: string, port: number): Socket {
+function forward(socket: Socket, target: string, port: number): Socket {
   const onward = connect(port, target);
   onward.on('error', () => {}).once('close', () => socket.destroy());
   socket.once('close', () => onward.destroy());

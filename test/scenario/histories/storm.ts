@@ -1,4 +1,4 @@
-/** Faults drawn at random: pure, so that a seed tells all. */
+/** Generates random faults. The functions are pure, so a seed reproduces all faults. */
 import type { Random } from '../../../src/playground/demo/random.ts';
 import { CONTAINERS, type ContainerName } from '../../../src/playground/local/cluster-layout.ts';
 
@@ -14,59 +14,63 @@ export type Strike =
   | { readonly kind: 'delete-pod'; readonly ordinal: number; readonly force: boolean }
   | { readonly kind: 'lose-disk'; readonly ordinal: number }
   | { readonly kind: 'scale'; readonly size: number }
-  /** Kills everything at once, as a power cut does. */
+  /** Kills all processes at once, as a power failure does. */
   | { readonly kind: 'kill-all' }
-  /** Ends everything in order, the supervisor included, and starts it again. */
+  /** Stops all processes gracefully, including the supervisor, and starts them again. */
   | { readonly kind: 'restart-all' };
 
-/** One after another, each `afterMs` later than the last; then there is calm until the cluster is whole again. */
+/**
+ * A sequence of faults, each `afterMs` after the previous fault. No more faults follow until the cluster is healthy.
+ */
 export type Storm = {
-  readonly strikes: readonly { readonly afterMs: number; readonly strike: Strike }[];
-  /** What the cluster is to have in the end, and the most that it was to have since it was whole. */
+  readonly faults: readonly { readonly afterMs: number; readonly fault: Strike }[];
+  /** The final desired size, and the largest desired size since the cluster was last healthy. */
   readonly size: number;
   readonly largest: number;
 };
 
-/** What two processors carry. */
+/** The largest cluster that two CPUs can run. */
 export const SIZE_MAX = 5;
-const STRIKES_MAX = 4;
+const FAULTS_MAX = 4;
 const AFTER_MS_MAX = 1_500;
-/** Beyond an election, and beyond what an agent takes its own look at the others for. */
+/** Longer than an election, and longer than an agent considers its observation of the other members current. */
 const FOR_MS_MAX = 6_000;
 
-/** The next storm over a cluster that is whole at `size`. */
+/** Returns the next burst of faults for a healthy cluster of `size`. */
 export function drawStorm(random: Random, size: number): Storm {
-  const lost = disksLost(random, size);
-  const strikes: Strike[] = lost.map((ordinal) => ({ kind: 'lose-disk', ordinal }));
+  const lost = drawLostDisks(random, size);
+  const faults: Strike[] = lost.map((ordinal) => ({ kind: 'lose-disk', ordinal }));
   let current = size;
   let largest = size;
-  for (let left = random.below(STRIKES_MAX) + (lost.length === 0 ? 1 : 0); left > 0; left--) {
-    const strike = drawStrike(random, current);
-    strikes.push(strike);
-    current = strike.kind === 'scale' ? strike.size : current;
+  for (let left = random.below(FAULTS_MAX) + (lost.length === 0 ? 1 : 0); left > 0; left--) {
+    const fault = drawFault(random, current);
+    faults.push(fault);
+    current = fault.kind === 'scale' ? fault.size : current;
     largest = Math.max(largest, current);
   }
   return {
-    strikes: strikes.map((strike) => ({ afterMs: random.below(AFTER_MS_MAX), strike })),
+    faults: faults.map((fault) => ({ afterMs: random.below(AFTER_MS_MAX), fault })),
     size: current,
     largest,
   };
 }
 
-/** Only of a minority, and only while all are whole: more is what no etcd survives. */
-function disksLost(random: Random, size: number): readonly number[] {
+/**
+ * Returns the ordinals that lose their disks: only a minority of a healthy cluster, because etcd cannot survive more.
+ */
+function drawLostDisks(random: Random, size: number): readonly number[] {
   const total = random.below(3) === 0 ? random.below(Math.floor((size - 1) / 2) + 1) : 0;
   const first = random.below(size);
   return Array.from({ length: total }, (_, index) => (first + index) % size);
 }
 
-function drawStrike(random: Random, size: number): Strike {
+function drawFault(random: Random, size: number): Strike {
   const ordinal = random.below(size);
   const containers = [['agent'], ['etcd'], CONTAINERS][random.below(3)] as readonly ContainerName[];
   const forMs = random.below(FOR_MS_MAX);
-  // Also even ones: whoever scales step by step passes them.
+  // Even sizes are included, because a stepwise scale operation passes through them.
   const otherSize = 1 + ((size + random.below(SIZE_MAX - 1)) % SIZE_MAX);
-  const strikes: readonly Strike[] = [
+  const faults: readonly Strike[] = [
     { kind: 'kill', ordinal, containers },
     { kind: 'kill', ordinal, containers },
     { kind: 'freeze', ordinal, containers, forMs },
@@ -78,14 +82,14 @@ function drawStrike(random: Random, size: number): Strike {
     { kind: 'kill-all' },
     { kind: 'restart-all' },
   ];
-  return strikes[random.below(strikes.length)] ?? { kind: 'kill-all' };
+  return faults[random.below(faults.length)] ?? { kind: 'kill-all' };
 }
 
-/** One line, such as `after 290 ms kill 1 etcd, after 1200 ms scale 5`. */
-export function describeStorm({ strikes }: Storm): string {
-  const words = strikes.map(
-    ({ afterMs, strike: { kind, ...details } }) =>
+/** Formats a burst as one line, such as `after 290 ms kill 1 etcd, after 1200 ms scale 5`. */
+export function describeStorm({ faults }: Storm): string {
+  const parts = faults.map(
+    ({ afterMs, fault: { kind, ...details } }) =>
       `after ${afterMs} ms ${kind} ${Object.values(details).join(' ')}`,
   );
-  return `  ${words.join(', ')}`;
+  return `  ${parts.join(', ')}`;
 }

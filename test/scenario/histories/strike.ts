@@ -4,43 +4,43 @@ import type { Scenario } from '../support/a-cluster.ts';
 import type { CuttableNetwork } from './cuttable-network.ts';
 import type { Storm, Strike } from './storm.ts';
 
-/** Lets `storm` loose; resolves once everything that was held is let go. */
-export async function unleash(scenario: Scenario, network: CuttableNetwork, storm: Storm): Promise<void> {
-  const underWay: Promise<void>[] = [];
-  for (const { afterMs, strike } of storm.strikes) {
+/** Applies the faults of `burst`. Resolves when all freezes and partitions have ended. */
+export async function unleash(scenario: Scenario, network: CuttableNetwork, burst: Storm): Promise<void> {
+  const pending: Promise<void>[] = [];
+  for (const { afterMs, fault } of burst.faults) {
     await pause(afterMs, scenario.t.signal);
-    const struck = hit(scenario, network, strike).catch(forgiveAbsence);
-    underWay.push(struck);
-    if (strike.kind === 'restart-all') {
-      await struck;
+    const applied = applyFault(scenario, network, fault).catch(ignoreMissingTarget);
+    pending.push(applied);
+    if (fault.kind === 'restart-all') {
+      await applied;
     }
   }
-  await Promise.all(underWay);
+  await Promise.all(pending);
 }
 
-async function hit(scenario: Scenario, network: CuttableNetwork, strike: Strike): Promise<void> {
+async function applyFault(scenario: Scenario, network: CuttableNetwork, fault: Strike): Promise<void> {
   const { signal } = scenario.t;
-  switch (strike.kind) {
+  switch (fault.kind) {
     case 'kill':
-      return signalAll(scenario, strike, 'SIGKILL');
+      return signalAll(scenario, fault, 'SIGKILL');
     case 'freeze':
-      signalAll(scenario, strike, 'SIGSTOP');
-      await pause(strike.forMs, signal);
-      return signalAll(scenario, strike, 'SIGCONT');
+      signalAll(scenario, fault, 'SIGSTOP');
+      await pause(fault.forMs, signal);
+      return signalAll(scenario, fault, 'SIGCONT');
     case 'cut-off': {
-      const mend = network.cutOff(
-        strike.ordinal,
-        scenario.journal.statuses.get(strike.ordinal)?.etcd.memberId ?? undefined,
+      const reconnect = network.cutOff(
+        fault.ordinal,
+        scenario.journal.statuses.get(fault.ordinal)?.etcd.memberId ?? undefined,
       );
-      await pause(strike.forMs, signal);
-      return mend();
+      await pause(fault.forMs, signal);
+      return reconnect();
     }
     case 'delete-pod':
-      return scenario.local().deletePod(strike.ordinal, { force: strike.force });
+      return scenario.local().deletePod(fault.ordinal, { force: fault.force });
     case 'lose-disk':
-      return scenario.local().wipeVolume(strike.ordinal);
+      return scenario.local().wipeVolume(fault.ordinal);
     case 'scale':
-      return scenario.local().scale(strike.size);
+      return scenario.local().scale(fault.size);
     case 'kill-all':
       for (const ordinal of scenario.pods()) {
         signalAll(scenario, { ordinal, containers: ['agent', 'etcd'] }, 'SIGKILL');
@@ -61,13 +61,13 @@ function signalAll(
     try {
       scenario.kill(ordinal, container, signal);
     } catch (error) {
-      forgiveAbsence(error);
+      ignoreMissingTarget(error);
     }
   }
 }
 
-/** Another strike was faster: what is not there cannot be hit. */
-function forgiveAbsence(error: unknown): void {
+/** Ignores the error of a fault whose target was already removed by another fault. */
+function ignoreMissingTarget(error: unknown): void {
   if (!(error instanceof LocalClusterError)) {
     throw error;
   }

@@ -1,10 +1,10 @@
-// Linearizability says whether what clients of etcd saw can have happened in one order, each operation between its
-// call and its answer:
+// Linearizability checks whether a history of etcd client operations is linearizable: whether the operations can be
+// put in one order in which each takes effect between its call and its response.
 //
 //	linearizability [-seconds N] [-picture FILE] HISTORY
 //
-// HISTORY has one JSON object a line, see operation. Exit status: 0 it can, 1 it cannot, 2 there is no such history,
-// 3 undecided within the time and memory that it may take.
+// HISTORY has one JSON object per line; see operation. The exit status is 0 if the history is linearizable, 1 if it is
+// not, 2 if it cannot be read, and 3 if the check exceeds its time or memory limit.
 package main
 
 import (
@@ -27,8 +27,8 @@ const (
 const memoryBytesMax = 1 << 30
 
 func main() {
-	seconds := flag.Int("seconds", 60, "how long it may take")
-	picture := flag.String("picture", "", "where to draw a history that cannot have happened, as HTML")
+	seconds := flag.Int("seconds", 60, "time limit in seconds")
+	picture := flag.String("picture", "", "HTML file for the visualization of a history that is not linearizable")
 	flag.Parse()
 	if flag.NArg() != 1 {
 		flag.Usage()
@@ -36,7 +36,7 @@ func main() {
 	}
 	keys, err := readFile(flag.Arg(0))
 	if err != nil {
-		end(unreadable, "%s cannot be read: %v", flag.Arg(0), err)
+		end(unreadable, "failed to read %s: %v", flag.Arg(0), err)
 	}
 	go watchMemory()
 	os.Exit(check(keys, time.Now().Add(time.Duration(*seconds)*time.Second), *picture))
@@ -51,7 +51,7 @@ func readFile(path string) (map[string][]operation, error) {
 	return readHistory(file)
 }
 
-// check goes through one key after another, since a history is linearizable if and only if each of its keys is.
+// check checks each key separately, because a history is linearizable if and only if the history of each key is.
 func check(keys map[string][]operation, deadline time.Time, picture string) int {
 	names := make([]string, 0, len(keys))
 	total, unknown := 0, 0
@@ -73,21 +73,21 @@ func check(keys map[string][]operation, deadline time.Time, picture string) int 
 			explain(name, ops, picture)
 			return impossible
 		case porcupine.Unknown:
-			fmt.Printf("undecided in time: key %s with %d operations\n", name, len(ops))
+			fmt.Printf("undecided within the time limit: key %s with %d operations\n", name, len(ops))
 			return undecided
 		}
 	}
-	fmt.Printf("linearizable: %d operations on %d keys, %d of them without an answer\n", total, len(keys), unknown)
+	fmt.Printf("linearizable: %d operations on %d keys, %d of them without a response\n", total, len(keys), unknown)
 	return 0
 }
 
-// watchMemory ends the program before the machine has to.
+// watchMemory exits the program before the machine runs out of memory.
 func watchMemory() {
 	sample := []metrics.Sample{{Name: "/memory/classes/total:bytes"}}
 	for range time.Tick(50 * time.Millisecond) {
 		metrics.Read(sample)
 		if sample[0].Value.Uint64() > memoryBytesMax {
-			end(undecided, "undecided: more than %d MiB of memory would be needed", memoryBytesMax>>20)
+			end(undecided, "undecided: the check needs more than %d MiB of memory", memoryBytesMax>>20)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 type register struct {
 	exists bool
 	value  string
-	// openDeletes counts those deletes without an answer that took effect, see settle.
+	// openDeletes counts the deletes without a response that took effect; see settle.
 	openDeletes int
 }
 
@@ -28,7 +28,7 @@ func textOf(value *string) string {
 
 var hashSeed = maphash.MakeSeed()
 
-// model is one key of etcd.
+// model describes the behavior of one etcd key.
 var model = porcupine.Model{
 	Init:              func() any { return register{} },
 	Step:              func(state, input, _ any) (bool, any) { return step(state.(register), input.(operation)) },
@@ -36,7 +36,7 @@ var model = porcupine.Model{
 	DescribeOperation: func(input, _ any) string { return describe(input.(operation)) },
 }
 
-// step says whether op can have met state, and what it left behind.
+// step returns whether op is valid in state, and the resulting state.
 func step(state register, op operation) (bool, register) {
 	comparisonHolds := op.Kind == "cas" && state.holds(op.Expected)
 	if op.isKnown() && (!state.holds(op.Was) || op.Done != comparisonHolds) {
@@ -63,10 +63,10 @@ func describe(op operation) string {
 	case "put":
 		asked = "put " + op.Value
 	case "cas":
-		asked = fmt.Sprintf("put %s if there is %s", op.Value, textOf(op.Expected))
+		asked = fmt.Sprintf("put %s if the value is %s", op.Value, textOf(op.Expected))
 	}
 	if !op.isKnown() {
-		return asked + ": no answer"
+		return asked + ": no response"
 	}
-	return fmt.Sprintf("%s: there was %s", asked, textOf(op.Was))
+	return fmt.Sprintf("%s: the previous value was %s", asked, textOf(op.Was))
 }

@@ -8,15 +8,15 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// settle gives the operations of one key as the checker takes them, each with the time in which it took effect.
+// settle converts the operations of one key for the checker, each with the interval in which it can have taken effect.
 //
-// One without an answer may take effect at any later time or never, and the search doubles with every one of them.
-// Three rules keep it small, and leave the verdict as it is:
-//   - A read without an answer says nothing.
-//   - No value is written twice, and every answer tells the value before it. So a write whose value nobody saw can be
-//     left out, and one whose value was seen had taken effect when the first who saw it was answered.
-//   - One delete is like another: whatever order there is, there is one in which those without an answer take effect
-//     in the order of their calls. The model demands that, and those that never did come last.
+// An operation without a response may take effect at any later time or never, so each one doubles the search space.
+// Three rules keep the search small without changing the result:
+//   - A read without a response has no effect, and is omitted.
+//   - No value is written twice, and every response includes the previous value. A write whose value no client saw can
+//     therefore be omitted, and a write whose value was seen took effect before the first response with that value.
+//   - Deletes are interchangeable: if any valid order exists, there is also one in which the deletes without a response
+//     take effect in call order. The model requires that order, and deletes that never took effect come last.
 func settle(ops []operation) []porcupine.Operation {
 	ops = slices.Clone(ops)
 	slices.SortFunc(ops, func(a, b operation) int { return cmp.Compare(a.Call, b.Call) })
@@ -45,7 +45,7 @@ func settle(ops []operation) []porcupine.Operation {
 	return settled
 }
 
-// firstSeen gives for each value when the first who saw it was answered. Clients compare only with what they were told.
+// firstSeen returns the time of the first response with each value. Clients compare only with values that they have seen.
 func firstSeen(ops []operation) map[string]int64 {
 	seen := make(map[string]int64)
 	for _, op := range ops {

@@ -1,4 +1,4 @@
-/** A real cluster for one scenario: real agents, real etcds, real DNS, in a folder that is cleaned up. */
+/** A cluster for one scenario, with real agents, etcd processes and DNS, in a directory that is removed afterward. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,19 +20,19 @@ import { describeCluster } from './describe-cluster.ts';
 import { Journal } from './journal.ts';
 import { watchStatuses } from './watch-statuses.ts';
 
-/** The kubelet's rule, with its 10 s to 5 min made short: nobody learns anything from waiting. */
-const SHORT_BACK_OFF = { firstMs: 200, maxMs: 1_000, resetAfterMs: 600_000 };
+/** The kubelet's restart backoff, shortened from its 10 s to 5 min to keep the tests fast. */
+const SHORT_BACKOFF = { firstMs: 200, maxMs: 1_000, resetAfterMs: 600_000 };
 
-/** A preStop hook may take all of it but 2 s. */
+/** A preStop hook may use all but 2 s of this time. */
 const GRACE_SECONDS = 20;
 
 export type ClusterWish = {
   readonly size: number;
-  /** Such as `3.6.16`, the default. */
+  /** The etcd version, such as `3.6.16` (the default). */
   readonly version?: string;
-  /** One of `makeFolder`, with something in it already; otherwise a new one. */
+  /** A prepared directory from `makeFolder`. The default is a new directory. */
   readonly folder?: string;
-  /** Makes the etcd that Pods run out of the one installed, such as a wrapper around it. */
+  /** Maps the path of the installed etcd to the program that the Pods run, such as a wrapper script. */
   readonly etcdPath?: (installed: string) => string;
 } & Pick<
   Partial<LocalClusterOptions>,
@@ -50,38 +50,38 @@ export type ClusterWish = {
 
 export type ProcessOfPod = { readonly ordinal: number; readonly container: ContainerName };
 
-/** One cluster under test. After `restart` the same object stands for the cluster that came back. */
+/** One cluster under test. The object remains valid across `stop` and `start`. */
 export type Scenario = {
   readonly t: TestContext;
   readonly version: string;
   readonly journal: Journal;
   readonly clients: Etcd3Clients;
   readonly folder: string;
-  /** The running cluster; never keep it beyond `restart`. */
+  /** Returns the running cluster. The result is invalid after `stop`. */
   readonly local: () => LocalCluster;
   readonly clientUrl: (ordinal: number) => string;
-  /** Ordinals whose Pods exist now, lowest first. */
+  /** Returns the ordinals of the existing Pods in ascending order. */
   readonly pods: () => readonly number[];
-  /** Sends a signal to one process; what dies of it is not held against it. */
+  /** Sends a signal to one process. The resulting exit does not count as unexpected. */
   readonly kill: (ordinal: number, container: ContainerName, signal?: NodeJS.Signals) => void;
-  /** Processes that this test killed, by pid. */
+  /** The processes that this test killed, by PID. */
   readonly killed: ReadonlyMap<number, ProcessOfPod>;
-  /** Stops all processes as a node that goes down. */
+  /** Stops all processes, as a node shutdown does. */
   readonly stop: () => Promise<void>;
-  /** Starts again what `stop` ended. */
+  /** Restarts the cluster after `stop`. */
   readonly start: (change?: Partial<ClusterWish>) => Promise<void>;
 };
 
-/** Starts a cluster; it is stopped after the test, whatever happens. */
-export async function aCluster(t: TestContext, wish: ClusterWish): Promise<Scenario> {
+/** Starts a cluster, which is always stopped after the test. */
+export async function aCluster(t: TestContext, settings: ClusterWish): Promise<Scenario> {
   if (!existsSync(AGENT_ENTRY)) {
     throw new Error(`${AGENT_ENTRY} is missing; run \`make bundle\` first`);
   }
-  const folder = wish.folder ?? makeFolder();
-  const version = wish.version ?? DEFAULT_ETCD_VERSION;
-  const pathOfEtcd = async (wanted: string, signal: AbortSignal): Promise<string> => {
-    const path = await installedEtcd(wanted, signal);
-    return wish.etcdPath?.(path) ?? path;
+  const folder = settings.folder ?? makeFolder();
+  const version = settings.version ?? DEFAULT_ETCD_VERSION;
+  const pathOfEtcd = async (requested: string, signal: AbortSignal): Promise<string> => {
+    const path = await installedEtcd(requested, signal);
+    return settings.etcdPath?.(path) ?? path;
   };
   await installedEtcd(version, t.signal);
   const journal: Journal = new Journal(() => describeCluster(journal, pathsOf(folder)));
@@ -96,7 +96,7 @@ export async function aCluster(t: TestContext, wish: ClusterWish): Promise<Scena
     }
     return current;
   };
-  const noteKilled = (pid: number | null, ordinal: number, container: ContainerName): void => {
+  const recordKill = (pid: number | null, ordinal: number, container: ContainerName): void => {
     if (pid !== null) {
       killed.set(pid, { ordinal, container });
     }
@@ -107,15 +107,15 @@ export async function aCluster(t: TestContext, wish: ClusterWish): Promise<Scena
     }
     current = await startLocalCluster(
       {
-        backOff: SHORT_BACK_OFF,
+        backOff: SHORT_BACKOFF,
         graceSeconds: GRACE_SECONDS,
         agentEntry: [AGENT_ENTRY],
-        ...optionsOf({ ...wish, ...change }),
-        ...(change.size === undefined && pods.size > 0 ? {} : { size: change.size ?? wish.size }),
+        ...optionsOf({ ...settings, ...change }),
+        ...(change.size === undefined && pods.size > 0 ? {} : { size: change.size ?? settings.size }),
         folder,
         keep: true,
         ...(existsSync(pathsOf(folder).clusterFile) ? {} : { etcdVersion: version }),
-        onAgentLine: (ordinal, line) => journal.noteLine(ordinal, line),
+        onAgentLine: (ordinal, line) => journal.recordLine(ordinal, line),
         onEvent: (event) => {
           if (event.kind === 'pod-created') {
             pods.add(event.ordinal);
@@ -126,7 +126,7 @@ export async function aCluster(t: TestContext, wish: ClusterWish): Promise<Scena
           } else if (event.kind === 'container-exited' && event.pid !== null) {
             running.delete(event.pid);
           }
-          journal.noteEvent(event);
+          journal.recordEvent(event);
         },
       },
       { findEtcd: pathOfEtcd, environment: process.env },
@@ -138,7 +138,7 @@ export async function aCluster(t: TestContext, wish: ClusterWish): Promise<Scena
     const stopping = current;
     current = undefined;
     for (const [pid, { ordinal, container }] of running) {
-      noteKilled(pid, ordinal, container);
+      recordKill(pid, ordinal, container);
     }
     await stopping?.stop();
     journal.statuses.clear();
@@ -163,7 +163,7 @@ export async function aCluster(t: TestContext, wish: ClusterWish): Promise<Scena
       if (signal === 'SIGSTOP') {
         awaitFrozen(pid);
       } else if (signal !== 'SIGCONT') {
-        noteKilled(pid, ordinal, container);
+        recordKill(pid, ordinal, container);
       }
     },
     killed,
@@ -172,26 +172,26 @@ export async function aCluster(t: TestContext, wish: ClusterWish): Promise<Scena
   };
 }
 
-/** A folder of its own, for a cluster that is started there; it goes with that cluster. */
+/** Creates a directory for a cluster. The directory is removed together with that cluster. */
 export function makeFolder(): string {
   return mkdtempSync(join(tmpdir(), 'quorate-scenario-'));
 }
 
-/** A folder of its own, removed after the test. */
+/** Creates a directory that is removed after the test. */
 export function temporaryFolder(t: TestContext): string {
   const folder = makeFolder();
   t.after(() => removeFolder(folder));
   return folder;
 }
 
-/** Unless somebody wants to look at what is left. */
+/** Removes a directory, unless QUORATE_SCENARIO_KEEP is set for debugging. */
 function removeFolder(folder: string): void {
   if (process.env['QUORATE_SCENARIO_KEEP'] === undefined) {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function optionsOf(wish: ClusterWish): Partial<LocalClusterOptions> {
-  const { size: _size, version: _version, folder: _folder, etcdPath: _etcdPath, ...options } = wish;
+function optionsOf(settings: ClusterWish): Partial<LocalClusterOptions> {
+  const { size: _size, version: _version, folder: _folder, etcdPath: _etcdPath, ...options } = settings;
   return options;
 }

@@ -9,18 +9,18 @@ import { startEtcd } from '../../support/etcd-process.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 import type { Scenario } from './a-cluster.ts';
 
-/** What somebody's etcd left on a volume, who had never heard of an agent. */
+/** The data that an etcd without an agent left on a volume. */
 export type PlainEtcd = {
   readonly clusterId: EtcdId;
   readonly memberId: EtcdId;
   readonly keys: ReadonlyMap<string, string>;
 };
 
-/** As etcd advertises itself unless it is told better (3.5–3.7, `DefaultInitialAdvertisePeerURLs`). */
+/** etcd's default advertised peer URL (3.5–3.7, `DefaultInitialAdvertisePeerURLs`). */
 const PEER_URL = 'http://localhost:2380';
 const KEYS_TOTAL = 50;
 
-/** Runs the official program alone, with its data at `place` on `volume`, until it has stored some keys. */
+/** Runs a standalone etcd with its data at `place` on `volume`, stores some keys, and stops the process. */
 export async function aPlainEtcd(
   t: TestContext,
   version: string,
@@ -55,8 +55,12 @@ export async function aPlainEtcd(
   }
 }
 
-/** Reads every key of `plain` through the member of `ordinal`. */
-export async function assertPlainKeys(scenario: Scenario, plain: PlainEtcd, ordinal: number): Promise<void> {
+/** Asserts that the member of `ordinal` has every key of `unmanaged`. */
+export async function assertPlainKeys(
+  scenario: Scenario,
+  unmanaged: PlainEtcd,
+  ordinal: number,
+): Promise<void> {
   const found = await scenario.clients.of(scenario.clientUrl(ordinal)).getAll().prefix('plain/').strings();
-  assert.deepEqual(new Map(Object.entries(found)), new Map(plain.keys));
+  assert.deepEqual(new Map(Object.entries(found)), new Map(unmanaged.keys));
 }

@@ -2,25 +2,25 @@ import { pause } from '../../../src/runtime/abort.ts';
 import type { Scenario } from './a-cluster.ts';
 import { PATIENCE_MS } from './journal.ts';
 
-/** A write that is not acknowledged within this is tried anew, under another key, with another member. */
+/** After this time without an acknowledgment, the writer continues with another key and another member. */
 const WRITE_DEADLINE_MS = 1_000;
-/** Between two writes: two hundred a second are plenty, and leave the machine to the cluster. */
+/** The pause between writes. 200 writes per second are enough, and leave CPU for the cluster. */
 const PACE_MS = 5;
 const PACE_AFTER_FAILURE_MS = 25;
 
-/** A client that writes all the time and remembers what was acknowledged. */
+/** A client that writes continuously and records the acknowledged writes. */
 export type Writer = {
   /** Key and value of each acknowledged write. */
   readonly acknowledged: ReadonlyMap<string, string>;
-  /** Longest time between two acknowledgements so far, in ms. */
+  /** Returns the longest time between two acknowledgments so far, in ms. */
   readonly longestGapMs: () => number;
-  /** Resolves once `count` more writes were acknowledged. */
-  readonly untilMore: (count: number) => Promise<void>;
-  /** Resolves once the last write was answered; safe to call twice. */
+  /** Resolves after `count` more writes are acknowledged. */
+  readonly waitForWrites: (count: number) => Promise<void>;
+  /** Stops writing, and resolves when the last write has completed. Safe to call twice. */
   readonly stop: () => Promise<void>;
 };
 
-/** Starts writing; it ends with the test. No key is written twice, so no answer is ambiguous. */
+/** Starts a writer that stops when the test ends. No key is written twice, so no response is ambiguous. */
 export function aWriter(scenario: Scenario, prefix = 'w'): Writer {
   const acknowledged = new Map<string, string>();
   const stopping = new AbortController();
@@ -55,7 +55,7 @@ export function aWriter(scenario: Scenario, prefix = 'w'): Writer {
   return {
     acknowledged,
     longestGapMs: () => gapMs,
-    untilMore: (count) => untilSize(scenario, acknowledged, acknowledged.size + count, waiting),
+    waitForWrites: (count) => waitForSize(scenario, acknowledged, acknowledged.size + count, waiting),
     stop,
   };
 }
@@ -76,14 +76,14 @@ async function write(scenario: Scenario, turn: number, key: string, value: strin
   }
 }
 
-async function untilSize(
+async function waitForSize(
   scenario: Scenario,
   acknowledged: ReadonlyMap<string, string>,
   size: number,
   waiting: Set<() => void>,
 ): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
-  const patience = setTimeout(() => {
+  const timeout = setTimeout(() => {
     const what = `only ${acknowledged.size} of ${size} writes were acknowledged within ${PATIENCE_MS / 1000} s`;
     reject(new Error(`${what}\n${scenario.journal.describe()}`));
   }, PATIENCE_MS);
@@ -95,7 +95,7 @@ async function untilSize(
   waiting.add(check);
   check();
   await promise.finally(() => {
-    clearTimeout(patience);
+    clearTimeout(timeout);
     waiting.delete(check);
   });
 }

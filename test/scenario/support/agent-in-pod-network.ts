@@ -1,4 +1,4 @@
-/** Becomes the agent, in the network of its Pod and with all the Pod's addresses. */
+/** Replaces this process with the agent, in the network namespace of its Pod and with all addresses of the Pod. */
 import { addressBlockOf, podAddressOf } from '../../../src/playground/local/cluster-layout.ts';
 import { AGENT_ENTRY } from '../../support/run-program.ts';
 

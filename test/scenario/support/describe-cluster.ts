@@ -8,7 +8,7 @@ const ETCD_LINES = 8;
 const LINE_CHARS_MAX = 320;
 const EVENTS = 12;
 
-/** How things stand, for a failed test: each member's last word, and the ends of its logs. */
+/** Describes the cluster for a failed test: the latest events, and each member's last status and log lines. */
 export function describeCluster(journal: Journal, paths: ClusterPaths | undefined): string {
   const parts = [
     `events: ${journal.events
@@ -21,8 +21,9 @@ export function describeCluster(journal: Journal, paths: ClusterPaths | undefine
     const tails =
       paths === undefined ? [] : CONTAINERS.map((name) => tailOf(paths.logOf(ordinal, name), name));
     if (status !== undefined || tails.some((tail) => tail !== '')) {
-      const word = status === undefined ? 'silent' : `${status.decision.kind} ${status.decision.reason}`;
-      parts.push(`member ${ordinal}: ${word}: ${status?.decision.message ?? ''}`, ...tails);
+      const state =
+        status === undefined ? 'not responding' : `${status.decision.kind} ${status.decision.reason}`;
+      parts.push(`member ${ordinal}: ${state}: ${status?.decision.message ?? ''}`, ...tails);
     }
   }
   return parts.join('\n');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { formationNameOf } from '../../../src/playground/local/cluster-layout.ts';
 import type { Scenario } from './a-cluster.ts';
 
-/** The text of the formation record as the API has it; undefined when it has none. */
+/** Returns the text of the formation record from the API, or undefined if the ConfigMap has no record. */
 export async function readFormation(scenario: Scenario): Promise<string | undefined> {
   const response = await fetch(urlOf(scenario));
   assert.equal(response.status, 200);
@@ -12,16 +12,19 @@ export async function readFormation(scenario: Scenario): Promise<string | undefi
   return typeof record === 'string' ? record : undefined;
 }
 
-/** Replaces the formation record, as a person with kubectl would; undefined takes it away. `notes` stand beside it. */
+/**
+ * Replaces the formation record, as a user would with kubectl. Undefined removes the record. `entries` are the other
+ * keys of the ConfigMap.
+ */
 export async function writeFormation(
   scenario: Scenario,
   text: string | undefined,
-  notes: Readonly<Record<string, string>> = {},
+  entries: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const response = await fetch(urlOf(scenario), {
     method: 'PUT',
     headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ metadata: {}, data: text === undefined ? {} : { record: text, ...notes } }),
+    body: JSON.stringify({ metadata: {}, data: text === undefined ? {} : { record: text, ...entries } }),
   });
   assert.equal(response.status, 200);
 }

@@ -1,25 +1,25 @@
 import type { Scenario } from './a-cluster.ts';
 
 /**
- * Keeps the etcd of `ordinal` from running: its agent is frozen, and etcd killed, so that the next one waits
- * at the gate for an answer that does not come. Returns how to end that.
+ * Keeps the etcd of `ordinal` down until `resume` is called. Freezes the agent and kills etcd, so that the restarted
+ * etcd waits at the gate.
  */
-export function holdDown(scenario: Scenario, ordinal: number): { readonly letUp: () => void } {
+export function holdDown(scenario: Scenario, ordinal: number): { readonly resume: () => void } {
   scenario.kill(ordinal, 'agent', 'SIGSTOP');
   try {
     scenario.kill(ordinal, 'etcd');
   } catch {
-    // It is between two starts; the next one waits at the gate as well.
+    // etcd is between two starts. The next process also waits at the gate.
   }
-  return { letUp: () => scenario.kill(ordinal, 'agent', 'SIGCONT') };
+  return { resume: () => scenario.kill(ordinal, 'agent', 'SIGCONT') };
 }
 
-/** Freezes the agent of `ordinal` as soon as it is started, long before it can do anything. */
+/** Freezes the agent of `ordinal` as soon as its process starts, long before the agent can act. */
 export async function freezeAtStart(
   scenario: Scenario,
   ordinal: number,
   fromEvent = 0,
-): Promise<{ readonly letUp: () => void }> {
+): Promise<{ readonly resume: () => void }> {
   await scenario.journal.until(`agent ${ordinal} starts`, () =>
     scenario.journal.events
       .slice(fromEvent)
@@ -29,16 +29,16 @@ export async function freezeAtStart(
       ),
   );
   scenario.kill(ordinal, 'agent', 'SIGSTOP');
-  return { letUp: () => scenario.kill(ordinal, 'agent', 'SIGCONT') };
+  return { resume: () => scenario.kill(ordinal, 'agent', 'SIGCONT') };
 }
 
-/** Resolves once the etcd of `ordinal` that was killed is gone and a new one was started, waiting at the gate. */
+/** Resolves when the killed etcd of `ordinal` has been restarted. The new process waits at the gate. */
 export async function untilEtcdRestarted(
   scenario: Scenario,
   ordinal: number,
   fromEvent: number,
 ): Promise<void> {
-  await scenario.journal.until(`etcd ${ordinal} is started again`, () =>
+  await scenario.journal.until(`etcd ${ordinal} restarts`, () =>
     scenario.journal.events
       .slice(fromEvent)
       .some(
@@ -48,11 +48,11 @@ export async function untilEtcdRestarted(
   );
 }
 
-/** Does `action` while no etcd runs on the volume of `ordinal`; one waits at the gate until it is done. */
+/** Runs `action` while no etcd uses the volume of `ordinal`. The restarted etcd waits at the gate in the meantime. */
 export async function whileDown(scenario: Scenario, ordinal: number, action: () => void): Promise<void> {
   const from = scenario.journal.events.length;
   const down = holdDown(scenario, ordinal);
   await untilEtcdRestarted(scenario, ordinal, from);
   action();
-  down.letUp();
+  down.resume();
 }

@@ -1,48 +1,49 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import type { AgentLine } from '../../../src/playground/local/agent-log-line.ts';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 
 export type SaidLine = { readonly ordinal: number; readonly atMs: number; readonly line: AgentLine };
 
-/** Longest wait for anything; it only turns a hang into a failure, so it is generous. */
+/** The default timeout of a wait. It is generous, because it only turns a hang into a failure. */
 export const PATIENCE_MS = 60_000;
 
-/** Everything that happened to one cluster so far, and a way to wait for what has not happened yet. */
+/** Records the events, log lines and statuses of one cluster, and lets a test wait for new ones. */
 export class Journal {
   readonly events: ClusterEvent[] = [];
   readonly lines: SaidLine[] = [];
-  /** The latest status of each agent that answers. */
+  /** The latest status of each agent that responds. */
   readonly statuses = new Map<number, AgentStatus>();
-  /** Every cluster ID that any etcd ever reported, as long as this scenario runs. */
+  /** Every cluster ID that any etcd has reported during this scenario. */
   readonly clusterIds = new Set<string>();
   readonly #waiting = new Set<() => void>();
-  readonly #lineListeners = new Set<(said: SaidLine) => void>();
+  readonly #lineListeners = new Set<(logged: SaidLine) => void>();
   readonly #describe: () => string;
 
-  /** `describe` says how things stand, for the message of a wait that failed. */
+  /** `describe` returns the state of the cluster for the message of a failed wait. */
   constructor(describe: () => string) {
     this.#describe = describe;
   }
 
-  noteEvent(event: ClusterEvent): void {
+  recordEvent(event: ClusterEvent): void {
     this.events.push(event);
-    this.#look();
+    this.#notifyWaiters();
   }
 
-  noteLine(ordinal: number, line: AgentLine): void {
-    const said = { ordinal, atMs: Date.now(), line };
-    this.lines.push(said);
+  recordLine(ordinal: number, line: AgentLine): void {
+    const logged = { ordinal, atMs: Date.now(), line };
+    this.lines.push(logged);
     for (const listener of this.#lineListeners) {
-      listener(said);
+      listener(logged);
     }
-    this.#look();
+    this.#notifyWaiters();
   }
 
-  noteStatus(ordinal: number, status: AgentStatus | undefined): void {
+  recordStatus(ordinal: number, status: AgentStatus | undefined): void {
     if (status === undefined) {
-      // Only news wakes: those who wait for a silent agent would else wake one another for ever.
+      // Notify only on a change. Otherwise the watchers of unresponsive agents would wake each other indefinitely.
       if (this.statuses.delete(ordinal)) {
-        this.#look();
+        this.#notifyWaiters();
       }
       return;
     }
@@ -50,26 +51,29 @@ export class Journal {
     if (status.etcd.clusterId !== null) {
       this.clusterIds.add(status.etcd.clusterId);
     }
-    this.#look();
+    this.#notifyWaiters();
   }
 
-  /** How things stand, for people. */
+  /** Returns a human-readable description of the cluster. */
   describe(): string {
     return this.#describe();
   }
 
-  /** Calls `listener` with each line from now on, before anybody who waits; returns how to stop that. */
-  onLine(listener: (said: SaidLine) => void): () => void {
+  /**
+   * Calls `listener` with each new line, before any waiter is notified. Returns a function that removes the listener.
+   */
+  onLine(listener: (logged: SaidLine) => void): () => void {
     this.#lineListeners.add(listener);
     return () => this.#lineListeners.delete(listener);
   }
 
-  /** Resolves once `condition` holds; looked at whenever something happens. */
-  async until(what: string, condition: () => boolean, patienceMs: number = PATIENCE_MS): Promise<void> {
+  /** Resolves when `condition` is true. The condition is evaluated after every event, line and status. */
+  async until(what: string, condition: () => boolean, timeoutMs: number = PATIENCE_MS): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const tooLong = setTimeout(
-      () => reject(new Error(`not within ${patienceMs / 1000} s: ${what}\n${this.#describe()}`)),
-      patienceMs,
+    const timeout = setTimeout(
+      () =>
+        reject(new Error(`timed out after ${timeoutMs / 1000} s waiting until ${what}\n${this.#describe()}`)),
+      timeoutMs,
     );
     const check = (): void => {
       if (condition()) {
@@ -79,12 +83,12 @@ export class Journal {
     this.#waiting.add(check);
     check();
     await promise.finally(() => {
-      clearTimeout(tooLong);
+      clearTimeout(timeout);
       this.#waiting.delete(check);
     });
   }
 
-  /** Resolves at the next thing that happens, or after `ms` at the latest. */
+  /** Resolves at the next event, line or status, or after `ms` at the latest. */
   async next(ms: number, signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer = setTimeout(resolve, ms);
@@ -95,42 +99,46 @@ export class Journal {
     this.#waiting.delete(resolve);
   }
 
-  /** Lines of `ordinal` (of any when undefined) from number `from` on that `matches` likes. */
-  said(
+  /**
+   * Returns the log lines with the fields in `matches`, starting at index `from`. An undefined ordinal matches all
+   * agents.
+   */
+  findLines(
     ordinal: number | undefined,
     matches: Readonly<Record<string, unknown>>,
     from = 0,
   ): readonly SaidLine[] {
     return this.lines
       .slice(from)
-      .filter((each) => (ordinal === undefined || each.ordinal === ordinal) && isLike(each.line, matches));
+      .filter((each) => (ordinal === undefined || each.ordinal === ordinal) && hasFields(each.line, matches));
   }
 
-  /** Resolves once `ordinal` has said such a line, not counting those before line number `from`. */
-  async untilSaid(
+  /** Resolves with the first matching log line at or after index `from`. */
+  async waitForLine(
     ordinal: number | undefined,
     matches: Readonly<Record<string, unknown>>,
     from = this.lines.length,
   ): Promise<SaidLine> {
     const who = ordinal === undefined ? 'any agent' : `agent ${ordinal}`;
     await this.until(
-      `${who} says ${JSON.stringify(matches)}`,
-      () => this.said(ordinal, matches, from).length > 0,
+      `${who} logs ${JSON.stringify(matches)}`,
+      () => this.findLines(ordinal, matches, from).length > 0,
     );
-    const [first] = this.said(ordinal, matches, from);
+    const [first] = this.findLines(ordinal, matches, from);
     if (first === undefined) {
       throw new Error('unreachable');
     }
     return first;
   }
 
-  #look(): void {
+  #notifyWaiters(): void {
     for (const check of this.#waiting) {
       check();
     }
   }
 }
 
-function isLike(line: AgentLine, matches: Readonly<Record<string, unknown>>): boolean {
-  return Object.entries(matches).every(([key, value]) => line[key] === value);
+/** Returns whether a log line has all the fields in `matches`. */
+export function hasFields(line: AgentLine, matches: Readonly<Record<string, unknown>>): boolean {
+  return Object.entries(matches).every(([key, value]) => isDeepStrictEqual(line[key], value));
 }

@@ -1,34 +1,34 @@
 import type { Scenario } from './a-cluster.ts';
 import type { SaidLine } from './journal.ts';
 
-/** Whom to kill at a step: the agent, or agent and etcd together, as when the Pod's node resets. */
+/** The processes to kill at a step: the agent, or both the agent and etcd, as when the node resets. */
 export type Victims = readonly ('agent' | 'etcd')[];
 
-/** Steps taken so far: each is one `decision reason`, `verdict reason` or `membershipCall` of one ordinal. */
+/** The steps so far. Each is the `decision reason`, `verdict reason` or `membershipCall` of one ordinal. */
 export type Steps = {
   readonly killedAt: ReadonlySet<string>;
   readonly stop: () => void;
 };
 
 /**
- * From now on kills `victims` of an ordinal the first time its agent says that it decided, called or concluded
- * something, once for each such step. The line comes before its action is carried out and after the action
- * before it, so every gap between two actions is hit, at no fixed point within it.
+ * Kills the `victims` of a Pod the first time that its agent logs each decision, membership call or verdict. The agent
+ * logs a step after the previous action and before the next, so a kill hits every gap between two actions, at a varying
+ * point.
  */
 export function killAtEachStep(
   scenario: Scenario,
   victims: Victims,
-  wanted: (said: SaidLine) => boolean = () => true,
+  filter: (logged: SaidLine) => boolean = () => true,
 ): Steps {
   const killedAt = new Set<string>();
-  const stop = scenario.journal.onLine((said) => {
-    const step = stepOf(said);
-    if (step === undefined || killedAt.has(step) || !wanted(said)) {
+  const stop = scenario.journal.onLine((logged) => {
+    const step = stepOf(logged);
+    if (step === undefined || killedAt.has(step) || !filter(logged)) {
       return;
     }
     killedAt.add(step);
     for (const victim of victims) {
-      killIfRunning(scenario, said.ordinal, victim);
+      killIfRunning(scenario, logged.ordinal, victim);
     }
   });
   return { killedAt, stop };
@@ -41,13 +41,13 @@ function stepOf({ ordinal, line }: SaidLine): string | undefined {
     : `${ordinal}: ${String(what)} ${String(line['reason'] ?? '')}`;
 }
 
-/** There is no action after these that could be cut off. */
+/** No action follows these decisions, so there is nothing to interrupt. */
 const IDLE: ReadonlySet<string> = new Set(['wait', 'settled', 'stay-out']);
 
 function killIfRunning(scenario: Scenario, ordinal: number, victim: 'agent' | 'etcd'): void {
   try {
     scenario.kill(ordinal, victim);
   } catch {
-    // It is between two starts, or its Pod is gone.
+    // The container is between two starts, or its Pod is gone.
   }
 }

@@ -6,7 +6,7 @@ import { memberNameOf } from '../../../src/model/naming.ts';
 import type { Scenario } from './a-cluster.ts';
 import { confirmedList } from './until-whole.ts';
 
-/** The ID of the member of `ordinal` in `members`. */
+/** Returns the member ID of `ordinal` in `members`. */
 export function idOf(scenario: Scenario, members: readonly Member[], ordinal: number): EtcdId {
   const name = memberNameOf(scenario.local().template.names, ordinal);
   const found = members.find((member) => member.name === name);
@@ -14,7 +14,7 @@ export function idOf(scenario: Scenario, members: readonly Member[], ordinal: nu
   return found.id;
 }
 
-/** The client URL of the member that leads, as the member of ordinal 0 says. */
+/** Returns the client URL of the leader, according to member 0. */
 export async function leaderUrl(scenario: Scenario): Promise<string> {
   const status = await createEtcd3MaintenanceApi(scenario.clients).status(
     scenario.clientUrl(0),
@@ -26,7 +26,7 @@ export async function leaderUrl(scenario: Scenario): Promise<string> {
   return leader?.clientUrls[0] ?? assert.fail('there is no leader');
 }
 
-/** Makes the member of `ordinal` the leader, and waits until its agent knows. */
+/** Makes the member of `ordinal` the leader, and waits until its agent reports the change. */
 export async function moveLeaderTo(scenario: Scenario, ordinal: number): Promise<void> {
   const target = idOf(scenario, await confirmedList(scenario, 0), ordinal);
   const from = await leaderUrl(scenario);
@@ -35,7 +35,7 @@ export async function moveLeaderTo(scenario: Scenario, ordinal: number): Promise
     assert.equal(moved.kind, 'done');
   }
   await scenario.journal.until(
-    `agent ${ordinal} knows that it leads`,
+    `agent ${ordinal} reports that its member leads`,
     () => scenario.journal.statuses.get(ordinal)?.etcd.leaderId === target,
   );
 }

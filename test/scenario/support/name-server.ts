@@ -16,21 +16,21 @@ const PORTS = [
 const TTL_SECONDS = 5;
 const NXDOMAIN = 3;
 
-/** By ordinal; two where a Pod has both families. */
+/** Addresses by ordinal. A dual-stack Pod has two. */
 type Addresses = Readonly<Record<number, string | readonly string[]>>;
 
-/** A name server that says what the test wants it to, in place of the cluster's own. */
+/** A name server that the test controls. It replaces the name server of the local cluster. */
 export type NameServer = {
-  /** Makes agents ask it. */
+  /** Makes the agents use this server. */
   readonly agentEnv: Readonly<Record<string, string>>;
-  /** Publishes exactly these ordinals, at their own addresses or at others. */
+  /** Publishes exactly these ordinals, with their real addresses or with wrong ones. */
   readonly publish: (scenario: Scenario, addresses: Addresses) => void;
-  /** Names asked for so far, and when (`Date.now()`). */
+  /** The names queried so far, with the time of each query (`Date.now()`). */
   readonly questions: readonly { readonly name: string; readonly atMs: number }[];
   readonly setFault: (fault: DnsFault) => void;
 };
 
-/** Starts it for one test. `negativeTtlMs` is how long it repeats a "no such name", as a cache would. */
+/** Starts a name server for one test. Like a cache, the server repeats an NXDOMAIN response for `negativeTtlMs`. */
 export async function aNameServer(
   t: TestContext,
   options: { readonly address?: string; readonly port?: number; readonly negativeTtlMs?: number } = {},
@@ -75,7 +75,7 @@ export async function aNameServer(
   };
 }
 
-/** The addresses that `ordinals` truly have. */
+/** Returns the real addresses of `ordinals`. */
 export function trueAddresses(
   scenario: Scenario,
   ordinals: readonly number[],

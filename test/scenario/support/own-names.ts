@@ -1,6 +1,6 @@
 /**
- * A mount namespace in which /etc/resolv.conf names a server of ours, so that agents and etcd know their
- * peers by name, as on Kubernetes, and not by address.
+ * Runs tests in a mount namespace whose /etc/resolv.conf points to a test name server, so that agents and etcd reach
+ * their peers by DNS name, as on Kubernetes.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,10 +11,10 @@ import { runInNamespaces } from './own-namespaces.ts';
 
 const VARIABLE = 'QUORATE_SCENARIO_NAME_SERVER';
 
-/** The address for the name server, on port 53; undefined outside of such a namespace. */
+/** The address on which the name server must listen, on port 53. Undefined outside the namespace. */
 export const NAME_SERVER_ADDRESS: string | undefined = process.env[VARIABLE];
 
-/** Runs the tests of `file` once more, in a namespace of their own; fails when one of them does. */
+/** Runs the tests of `file` again in a new mount namespace. Fails if any of them fails. */
 export async function runWithOwnNames(t: TestContext, file: string): Promise<void> {
   await using addresses = await claimLoopbackAddresses();
   const address = addresses.of(9);
@@ -26,7 +26,7 @@ export async function runWithOwnNames(t: TestContext, file: string): Promise<voi
   });
 }
 
-/** The path of a resolv.conf that names `address` alone, until the test ends. */
+/** Writes a temporary resolv.conf with `address` as the only name server, and returns its path. */
 export function aResolvConf(t: TestContext, address: string): string {
   const path = join(temporaryFolder(t), 'resolv.conf');
   writeFileSync(path, `nameserver ${address}\noptions timeout:1 attempts:2\n`);

@@ -1,40 +1,40 @@
-/** Tests that need a network, or names, of their own run once more in Linux namespaces. Only root can make them. */
+/** Runs tests that need their own network or DNS configuration in Linux namespaces, which requires root. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 
-/** Why there can be none; false when there can. */
+/** The reason to skip tests that need namespaces, or false if they can run. */
 export const NO_NAMESPACES: string | false =
-  process.getuid?.() === 0 ? false : 'only root may give a process namespaces of its own';
+  process.getuid?.() === 0 ? false : 'creating namespaces requires root';
 
 type Namespaces = {
-  /** As `unshare` calls them, such as `--mount`. */
+  /** Options for `unshare`, such as `--mount`. */
   readonly kinds: readonly string[];
-  /** For `sh`, before the tests begin; its arguments are `$1`, `$2`, … */
+  /** An `sh` script that runs before the tests, with `arguments` as `$1`, `$2` and so on. */
   readonly setUp: string;
   readonly arguments: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
 };
 
-/** Runs the tests of `file` once more, in namespaces of their own; fails when one of them does, or the set-up. */
+/** Runs the tests of `file` again in new namespaces. Fails if the setup or any test fails. */
 export async function runInNamespaces(t: TestContext, file: string, namespaces: Namespaces): Promise<void> {
-  const { kinds, setUp, arguments: given, environment: added } = namespaces;
+  const { kinds, setUp, arguments: setUpArguments, environment: added } = namespaces;
   const { NODE_TEST_CONTEXT: _context, ...environment } = process.env;
   const script = `set -e\n${setUp}\nexec "$NODE" --test --test-reporter=spec "$FILE"`;
-  const child = spawn('unshare', [...kinds, 'sh', '-c', script, 'sh', ...given], {
+  const child = spawn('unshare', [...kinds, 'sh', '-c', script, 'sh', ...setUpArguments], {
     env: { ...environment, ...added, NODE: process.execPath, FILE: file },
     stdio: ['ignore', 'pipe', 'pipe'],
     signal: t.signal,
   });
-  const [said, complained, [code]] = await Promise.all([
+  const [stdout, stderr, [code]] = await Promise.all([
     text(child.stdout),
     text(child.stderr),
     once(child, 'exit'),
   ]);
-  for (const line of said.split('\n').filter((each) => /^[✔✖﹣]/.test(each))) {
+  for (const line of stdout.split('\n').filter((each) => /^[✔✖﹣]/.test(each))) {
     t.diagnostic(line);
   }
-  assert.equal(code, 0, `${said}\n${complained}`);
+  assert.equal(code, 0, `${stdout}\n${stderr}`);
 }

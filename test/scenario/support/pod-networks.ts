@@ -1,4 +1,4 @@
-/** Members with a network each, as Pods have: IPv6 alone, or both families in either order. */
+/** Gives each member its own network namespace, as a Pod has: IPv6-only, or dual-stack in either order. */
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -9,13 +9,13 @@ import { runInNamespaces } from './own-namespaces.ts';
 
 const VARIABLE = 'QUORATE_SCENARIO_POD_NETWORKS';
 
-/** Whether this process runs where those networks are. */
+/** Whether this process runs in the namespace that contains the Pod networks. */
 export const HAS_POD_NETWORKS: boolean = process.env[VARIABLE] !== undefined;
 
-/** Where a name server can be reached by all of them, on port 53. */
+/** An address for a name server on port 53 that all Pods can reach. */
 export const NAME_SERVER_OF_PODS = 'fd71:7:7:6::3';
 
-/** Runs the tests of `file` once more, where those networks are; fails when one of them does. */
+/** Runs the tests of `file` again in a namespace that contains the Pod networks. Fails if any of them fails. */
 export async function runWithPodNetworks(t: TestContext, file: string): Promise<void> {
   await runInNamespaces(t, file, {
     kinds: ['--net', '--mount'],
@@ -27,23 +27,23 @@ export async function runWithPodNetworks(t: TestContext, file: string): Promise<
 
 export type PodNetwork = {
   readonly name: 'six' | 'both';
-  /** What a Pod's addresses begin with, its first one first. */
+  /** The prefixes of a Pod's addresses, starting with the primary address. */
   readonly blocks: readonly AddressBlock[];
-  /** The same for those that the Service publishes. */
+  /** The prefixes of the addresses that the Service publishes. */
   readonly published: readonly AddressBlock[];
 };
 
-const SIX_ALONE = blockOf('fd71:7:7:6');
-const [SIX, FOUR] = [blockOf('fd71:7:7:7'), blockOf('127.80.7')];
+const IPV6_ONLY = blockOf('fd71:7:7:6');
+const [IPV6, IPV4] = [blockOf('fd71:7:7:7'), blockOf('127.80.7')];
 
 export const POD_NETWORKS = {
-  'IPv6 alone': { name: 'six', blocks: [SIX_ALONE], published: [SIX_ALONE] },
-  'IPv6 first': { name: 'both', blocks: [SIX, FOUR], published: [SIX, FOUR] },
-  'IPv4 first': { name: 'both', blocks: [FOUR, SIX], published: [FOUR, SIX] },
-  'IPv4 first under a Service with IPv6 alone': { name: 'both', blocks: [FOUR, SIX], published: [SIX] },
+  'IPv6 only': { name: 'six', blocks: [IPV6_ONLY], published: [IPV6_ONLY] },
+  'IPv6 first': { name: 'both', blocks: [IPV6, IPV4], published: [IPV6, IPV4] },
+  'IPv4 first': { name: 'both', blocks: [IPV4, IPV6], published: [IPV4, IPV6] },
+  'IPv4 first with an IPv6-only Service': { name: 'both', blocks: [IPV4, IPV6], published: [IPV6] },
 } as const satisfies Readonly<Record<string, PodNetwork>>;
 
-/** Has agents and etcds run in the networks of their Pods, with the environment that they have there. */
+/** Returns the options that run each agent and etcd in the network of its Pod, with the environment of a Pod. */
 export function inPodNetwork(t: TestContext, { name, blocks }: PodNetwork): Omit<ClusterWish, 'size'> {
   const [block] = blocks;
   return {
@@ -57,7 +57,7 @@ export function inPodNetwork(t: TestContext, { name, blocks }: PodNetwork): Omit
     },
     etcdPath: (installed) => {
       const path = join(temporaryFolder(t), 'etcd');
-      // Its only argument is --config-file=…/run/ORDINAL/etcd.yaml.
+      // The only argument of etcd is --config-file=…/run/ORDINAL/etcd.yaml.
       writeFileSync(
         path,
         `#!/bin/sh\nordinal=$(basename "$(dirname "\${1#*=}")")\nexec nsenter --net="/run/netns/${name}-$ordinal" '${installed}' "$@"\n`,
@@ -71,7 +71,7 @@ export function inPodNetwork(t: TestContext, { name, blocks }: PodNetwork): Omit
 function blockOf(text: string): AddressBlock {
   const block = addressBlockOf(text);
   if (block === undefined) {
-    throw new Error(`${text} is no block`);
+    throw new Error(`${text} is not an address block`);
   }
   return block;
 }

@@ -7,7 +7,7 @@ import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-main
 import { createEtcd3SnapshotApi } from '../../../src/adapters/etcd/etcd3-snapshot-api.ts';
 import { type Scenario, temporaryFolder } from './a-cluster.ts';
 
-/** Saves what ordinal 0 has, as `etcdctl snapshot save` does; gives the file's path. */
+/** Saves a snapshot of member 0, as `etcdctl snapshot save` does, and returns the path of the file. */
 export async function saveSnapshot(t: TestContext, { clients, clientUrl }: Scenario): Promise<string> {
   const api = createEtcd3SnapshotApi(clients, createEtcd3MaintenanceApi(clients));
   const snapshot = await api.snapshot(clientUrl(0), t.signal);

@@ -2,8 +2,8 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
 
-/** Why a test with slow disks cannot run here; false where it can. */
-export const NO_SLOW_SYNCS = hasStrace() ? false : 'only strace can delay what a process writes to its disk';
+/** The reason to skip tests that need slow disks, or false if they can run. */
+export const NO_SLOW_SYNCS = hasStrace() ? false : 'delaying disk syncs requires strace';
 
 function hasStrace(): boolean {
   try {
@@ -14,7 +14,7 @@ function hasStrace(): boolean {
   }
 }
 
-/** From now on until the test ends, each sync of the process `pid` to its disk takes `delayMs` longer. */
+/** Delays each fdatasync of the process `pid` by `delayMs` until the test ends. */
 export function delaySyncs(t: TestContext, pid: number, delayMs: number): void {
   const inject = `inject=fdatasync:delay_exit=${delayMs * 1_000}`;
   const tracer = spawn('strace', ['-f', '-qq', '-o', '/dev/null', '-e', inject, '-p', String(pid)]);

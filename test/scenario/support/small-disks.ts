@@ -4,10 +4,10 @@ import type { TestContext } from 'node:test';
 import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import { makeFolder } from './a-cluster.ts';
 
-/** Why a test with small disks cannot run here; false where it can. */
-export const NO_SMALL_DISKS = process.getuid?.() === 0 ? false : 'only root may mount a small file system';
+/** The reason to skip tests that need small disks, or false if they can run. */
+export const NO_SMALL_DISKS = process.getuid?.() === 0 ? false : 'mounting a small file system requires root';
 
-/** A file system of `size`, such as `700m`, unmounted after the test. */
+/** Mounts a file system of `size`, such as `700m`, and returns its path. It is unmounted after the test. */
 export function aSmallDisk(t: TestContext, size: string): string {
   const folder = makeFolder();
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', folder]);
@@ -18,7 +18,7 @@ export function aSmallDisk(t: TestContext, size: string): string {
   return folder;
 }
 
-/** A folder for a cluster whose members with these ordinals have a volume of `size` each. */
+/** Creates a cluster directory in which each of `ordinals` has a volume of `size`. */
 export function aFolderOfSmallDisks(t: TestContext, size: string, ordinals: readonly number[]): string {
   const folder = makeFolder();
   mkdirSync(pathsOf(folder).volumes, { recursive: true });

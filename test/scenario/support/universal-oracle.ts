@@ -1,14 +1,13 @@
 /**
- * What must hold after every scenario, whatever was done in it:
- *
- *  1. every acknowledged write is readable, linearizably, from every voter;
- *  2. all voters have equal hashes at a common revision;
- *  3. there was exactly one cluster ID;
- *  4. the voters are the wanted ones and there is no learner;
- *  5. no process ended that this test or Kubernetes did not end, and none is in a restart loop;
- *  6. no more membership calls took effect than were needed;
- *  7. no etcd but the seed's ever started a new cluster;
- *  8. no agent reported an error of its own.
+ * The invariants that must hold after every scenario:
+ * 1. Every voter returns every acknowledged write in a linearizable read.
+ * 2. All voters have equal hashes at a common revision.
+ * 3. There was exactly one cluster ID.
+ * 4. The voters are the desired members, and there is no learner.
+ * 5. No process exited unless the test or Kubernetes stopped it, and none is in a restart loop.
+ * 6. No more membership calls took effect than were needed.
+ * 7. Only the seed's etcd ever started a new cluster.
+ * 8. No agent logged an error.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
@@ -21,23 +20,23 @@ import type { Writer } from './acknowledged-writer.ts';
 import type { SaidLine } from './journal.ts';
 import { untilWhole } from './until-whole.ts';
 
-/** Calls that took effect or may have; those not named must not have been made at all. */
+/** The maximum number of successful calls of each kind. The limit of an omitted kind is 0. */
 export type CallLimits = { readonly add?: number; readonly promote?: number; readonly remove?: number };
 
 export type Expected = {
   readonly voters: number;
-  /** Of the whole scenario, forming included; not counted where faults are drawn at random. */
+  /** The limits for the entire scenario, including formation. Scenarios with random faults omit them. */
   readonly calls?: CallLimits;
   readonly writers?: readonly Writer[];
-  /** Ends of etcd that are part of the scenario, such as starts on data that is corrupt. */
+  /** The number of expected etcd exits, such as failed starts on corrupt data. */
   readonly etcdExits?: number;
-  /** Starts of etcd on an empty volume as `new`; 1 unless the seed is made to start over. */
+  /** The maximum number of etcd starts as a `new` cluster on an empty volume. The default is 1. */
   readonly freshStarts?: number;
-  /** How many cluster IDs there may have been at most; 1 unless the scenario makes a second cluster. */
+  /** The maximum number of cluster IDs. The default is 1. */
   readonly clusterIds?: number;
 };
 
-/** Waits until the cluster is whole, stops the writers, and checks everything. */
+/** Waits until the cluster is healthy, stops the writers, and checks all invariants. */
 export async function assertSound(scenario: Scenario, expected: Expected): Promise<void> {
   await untilWhole(scenario, expected.voters);
   await Promise.all((expected.writers ?? []).map((writer) => writer.stop()));
@@ -55,7 +54,7 @@ export async function assertSound(scenario: Scenario, expected: Expected): Promi
     }
     assert.ok(
       freshStarts(scenario) <= (expected.freshStarts ?? 1),
-      `etcd started as new ${freshStarts(scenario)} times`,
+      `etcd started a new cluster ${freshStarts(scenario)} times`,
     );
     assertNoAgentErrors(scenario);
   } catch (error) {
@@ -66,10 +65,10 @@ export async function assertSound(scenario: Scenario, expected: Expected): Promi
   }
 }
 
-/** Reads through each member, so that a member that lacks something cannot hide behind another. */
+/** Reads the acknowledged writes through each member, so that one member cannot mask a loss on another. */
 async function assertNothingLost(scenario: Scenario, writer: Writer): Promise<void> {
   const prefix = [...writer.acknowledged.keys()][0]?.split('/')[0];
-  assert.ok(prefix !== undefined, 'not one write was acknowledged');
+  assert.ok(prefix !== undefined, 'no write was acknowledged');
   for (const ordinal of scenario.pods()) {
     const found = await scenario.clients
       .of(scenario.clientUrl(ordinal))
@@ -81,7 +80,7 @@ async function assertNothingLost(scenario: Scenario, writer: Writer): Promise<vo
   }
 }
 
-/** Tries to compare at one revision while nothing is written; each try is a handful of calls. */
+/** The number of attempts to get all hashes at the same revision. Each attempt takes a few calls. */
 const HASH_TRIES_MAX = 20;
 
 async function assertEqualHashes(scenario: Scenario): Promise<void> {
@@ -115,58 +114,61 @@ function describe(hashes: readonly Hash[]): string {
     .join('; ');
 }
 
-/** An agent that dies at the gate takes its etcd along, so an agent killed may cost one more end of etcd. */
+/**
+ * Asserts that no process exited unexpectedly. Each killed agent allows one etcd exit, because an etcd that waits at
+ * the gate exits with its agent.
+ */
 function assertNoStrayExits(scenario: Scenario, etcdExitsAllowed: number): void {
   const { journal, killed } = scenario;
-  const doomed = new Set<string>();
+  const deletedPods = new Set<string>();
   const stray: ClusterEvent[] = [];
   for (const event of journal.events) {
     if (event.kind === 'pod-deleting' || event.kind === 'pod-gone') {
-      doomed.add(event.podUid);
+      deletedPods.add(event.podUid);
     }
     const isKilled = 'pid' in event && event.pid !== null && killed.has(event.pid);
-    if (event.kind === 'container-exited' && !doomed.has(event.podUid) && !isKilled) {
+    if (event.kind === 'container-exited' && !deletedPods.has(event.podUid) && !isKilled) {
       stray.push(event);
     }
   }
   const agentsKilled = [...killed.values()].filter((each) => each.container === 'agent').length;
   const unequal = unequalLists(scenario);
-  // Who gets no answer in time starts on its own data, and learns only then that it was removed (F43, F84).
-  const removed = journal.said(undefined, { decision: 'set-data-aside', reason: 'RemovedData' }).length;
+  // A member that gets no response in time starts with its data, and exits when it learns of its removal (F43, F84).
+  const removed = journal.findLines(undefined, { decision: 'set-data-aside', reason: 'RemovedData' }).length;
   const allowed = { agent: 0, etcd: etcdExitsAllowed + agentsKilled + unequal + removed };
   for (const container of CONTAINERS) {
-    const ends = stray.filter((event) => 'container' in event && event.container === container);
+    const exits = stray.filter((event) => 'container' in event && event.container === container);
     assert.ok(
-      ends.length <= allowed[container],
-      `processes of ${container} that ended by themselves, of which ${allowed[container]} are expected: ${JSON.stringify(ends)}`,
+      exits.length <= allowed[container],
+      `unexpected exits of ${container} (at most ${allowed[container]} are allowed): ${JSON.stringify(exits)}`,
     );
   }
 }
 
 /**
- * A first start fails when somebody registers in the very moment; the agents avoid it by taking turns, and
- * where they miss one another the next start has the new list.
+ * A first start fails if another member registers at the same time. The agents take turns to avoid this; if it still
+ * happens, the next start uses the new member list.
  */
 const UNEQUAL_LISTS_MAX = 2;
 
-/** How often that happened; each time costs one end of etcd, and a registration made anew. */
+/** Returns the number of such failed starts. Each causes one etcd exit and one new registration. */
 function unequalLists(scenario: Scenario): number {
   return Math.min(UNEQUAL_LISTS_MAX, etcdLogLines(scenario, ['error validating peerURLs']).length);
 }
 
 const CALLS = { add: 'MemberAdd', promote: 'MemberPromote', remove: 'MemberRemove' } as const;
 
-/** What came of the calls of one kind. `unknown` ones may have taken effect, or were dropped by raft. */
+/** The outcomes of the calls of one kind. An `unknown` call either took effect or was dropped by raft. */
 export type CallCount = { readonly done: number; readonly refused: number; readonly unknown: number };
 
-/** Counts the calls of one kind by what came of them. */
+/** Counts the calls of one kind by outcome. */
 export function countCalls(scenario: Scenario, kind: keyof typeof CALLS): CallCount {
-  const outcomes = scenario.journal.said(undefined, { membershipCall: CALLS[kind] }).map(outcomeOf);
-  const count = (wanted: string): number => outcomes.filter((outcome) => outcome === wanted).length;
+  const outcomes = scenario.journal.findLines(undefined, { membershipCall: CALLS[kind] }).map(outcomeOf);
+  const count = (outcomeKind: string): number => outcomes.filter((outcome) => outcome === outcomeKind).length;
   return { done: count('done'), refused: count('refused'), unknown: count('unknown') };
 }
 
-/** How many calls of a kind took effect, or may have. */
+/** Returns the number of calls of one kind that took effect or may have. */
 export function callsMade(scenario: Scenario, kind: keyof typeof CALLS): number {
   const { done, unknown } = countCalls(scenario, kind);
   return done + unknown;
@@ -176,27 +178,29 @@ function outcomeOf({ line: { outcome } }: SaidLine): unknown {
   return typeof outcome === 'object' && outcome !== null && 'kind' in outcome ? outcome.kind : undefined;
 }
 
-/** raft drops a change that follows another or an election too closely; only its deadline tells. */
+/** raft silently drops a change that closely follows another change or an election, so the call times out. */
 const DROPPED_MAX = 3;
 
 function assertCalls(scenario: Scenario, limits: CallLimits): void {
   for (const kind of ['add', 'promote', 'remove'] as const) {
     const { done, refused, unknown } = countCalls(scenario, kind);
     if (refused + unknown > 0) {
-      scenario.t.diagnostic(`${CALLS[kind]}: ${done} done, ${refused} refused, ${unknown} unanswered`);
+      scenario.t.diagnostic(
+        `${CALLS[kind]}: ${done} done, ${refused} rejected, ${unknown} without a response`,
+      );
     }
     const limit = (limits[kind] ?? 0) + (kind === 'promote' ? 0 : unequalLists(scenario));
-    assert.ok(done <= limit, `${CALLS[kind]} was done ${done} times; ${limit} are enough`);
-    assert.ok(unknown <= DROPPED_MAX, `${CALLS[kind]} was not answered ${unknown} times`);
+    assert.ok(done <= limit, `${CALLS[kind]} succeeded ${done} times, but the limit is ${limit}`);
+    assert.ok(unknown <= DROPPED_MAX, `${CALLS[kind]} got no response ${unknown} times`);
   }
 }
 
-/** How often any etcd started a new cluster on an empty volume, as its own log says. */
+/** Returns how often any etcd started a new cluster on an empty volume, according to the etcd logs. */
 export function freshStarts(scenario: Scenario): number {
   return etcdLogLines(scenario, ['"initial-cluster-state":"new"', '"member-initialized":false']).length;
 }
 
-/** Lines with all of `parts` in the logs of every etcd. */
+/** Returns the lines of all etcd logs that contain all of `parts`. */
 function etcdLogLines(scenario: Scenario, parts: readonly string[]): readonly string[] {
   const paths = pathsOf(scenario.folder);
   const logs = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => paths.logOf(ordinal, 'etcd'));
@@ -210,5 +214,5 @@ const PINO_ERROR = 50;
 
 function assertNoAgentErrors(scenario: Scenario): void {
   const errors = scenario.journal.lines.filter(({ line }) => Number(line['level']) >= PINO_ERROR);
-  assert.deepEqual(errors, [], 'an agent reported errors of its own');
+  assert.deepEqual(errors, [], 'an agent logged errors');
 }

@@ -5,43 +5,47 @@ import { memberNameOf } from '../../../src/model/naming.ts';
 import type { Scenario } from './a-cluster.ts';
 import { PATIENCE_MS } from './journal.ts';
 
-/** How long to wait for news before a check that failed is made again anyway. */
+/** The longest time before a failed check is repeated if nothing happens. */
 const CHECK_AGAIN_MS = 200;
 
 /**
- * Resolves once the cluster is whole at size `n`: exactly the Pods 0 to n-1, each agent says that it serves,
- * and each etcd confirms by a linearizable read that these are the voters and that there are no learners.
+ * Waits until the cluster is healthy at size `n`: exactly the Pods 0 to n-1 exist, each agent reports that it serves,
+ * and each etcd confirms with a linearizable read that these are the voters and that there are no learners.
  */
 export async function untilWhole(
   scenario: Scenario,
   n: number,
-  patienceMs: number = PATIENCE_MS,
+  timeoutMs: number = PATIENCE_MS,
 ): Promise<readonly Member[]> {
   const { journal, t } = scenario;
-  const deadlineMs = performance.now() + patienceMs;
+  const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     const leftMs = Math.max(1, deadlineMs - performance.now());
-    await journal.until(`${n} agents serve, and no other`, () => allServe(scenario, n), leftMs);
+    await journal.until(`exactly ${n} agents serve`, () => allServe(scenario, n), leftMs);
     const lists = await Promise.all(scenario.pods().map((ordinal) => confirmedList(scenario, ordinal)));
     const [first] = lists;
-    if (first !== undefined && lists.length === n && lists.every((list) => isWhole(scenario, list, n))) {
+    if (
+      first !== undefined &&
+      lists.length === n &&
+      lists.every((list) => hasExactlyVoters(scenario, list, n))
+    ) {
       return first;
     }
     if (performance.now() >= deadlineMs) {
       throw new Error(
-        `not whole at ${n} within ${patienceMs / 1000} s: ${JSON.stringify(lists)}\n${journal.describe()}`,
+        `the cluster was not healthy at size ${n} within ${timeoutMs / 1000} s: ${JSON.stringify(lists)}\n${journal.describe()}`,
       );
     }
     await journal.next(CHECK_AGAIN_MS, t.signal);
   }
 }
 
-/** The ID of each member, by name. */
+/** Returns the ID of each member by name. */
 export function idsByName(members: readonly Member[]): ReadonlyMap<string, EtcdId> {
   return new Map(members.map((member) => [member.name, member.id]));
 }
 
-/** The member list as a quorum has it, asked of `ordinal`; empty when it does not answer. */
+/** Returns the linearizable member list from `ordinal`, or an empty list if the request fails. */
 export async function confirmedList(scenario: Scenario, ordinal: number): Promise<readonly Member[]> {
   const api = createEtcd3MemberApi(scenario.clients);
   const answer = await api.listMembers(scenario.clientUrl(ordinal), true, scenario.t.signal);
@@ -68,12 +72,12 @@ function allServe(scenario: Scenario, n: number): boolean {
   );
 }
 
-function isWhole(scenario: Scenario, members: readonly Member[], n: number): boolean {
+function hasExactlyVoters(scenario: Scenario, members: readonly Member[], n: number): boolean {
   const { names } = scenario.local().template;
-  const wanted = Array.from({ length: n }, (_, ordinal) => memberNameOf(names, ordinal));
+  const desired = Array.from({ length: n }, (_, ordinal) => memberNameOf(names, ordinal));
   return (
     members.length === n &&
     members.every((member) => isStarted(member) && !member.isLearner) &&
-    wanted.every((name) => members.some((member) => member.name === name))
+    desired.every((name) => members.some((member) => member.name === name))
   );
 }

@@ -5,20 +5,20 @@ import { RECORD_TYPE, readRecord } from '../../../src/adapters/etcd/wal-record.t
 import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import type { Scenario } from './a-cluster.ts';
 
-/** Takes away what Kubernetes knew of the stopped cluster; its volumes stay. */
+/** Deletes the Kubernetes objects of a stopped cluster, and keeps its volumes. */
 export function forgetCluster(scenario: Scenario): void {
   const { clusterFile, apiFile } = pathsOf(scenario.folder);
   rmSync(clusterFile);
   rmSync(apiFile);
 }
 
-/** What was put aside on the volume of `ordinal`, oldest first. */
+/** Returns the quarantined entries on the volume of `ordinal`, oldest first. */
 export function quarantined(scenario: Scenario, ordinal: number): readonly string[] {
   const folder = join(pathsOf(scenario.folder).volumeOf(ordinal), 'quarantine');
   return existsSync(folder) ? readdirSync(folder).toSorted() : [];
 }
 
-/** Leaves of the log of `ordinal` what etcd had made of it before its first entry; only while no etcd runs on it. */
+/** Zeroes the WAL of `ordinal` from its first entry on. etcd must not be running on the volume. */
 export function blankLog(scenario: Scenario, ordinal: number): void {
   const folder = join(pathsOf(scenario.folder).dataOf(ordinal), 'member', 'wal');
   const [name = '', ...others] = readdirSync(folder).filter((each) => each.endsWith('.wal'));

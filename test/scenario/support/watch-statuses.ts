@@ -1,12 +1,12 @@
 import type { LocalCluster } from '../../../src/playground/local/local-cluster.ts';
 import type { Journal } from './journal.ts';
 
-/** How long one long-poll lasts when nothing changes. */
+/** The duration of a long poll if nothing changes. */
 const POLL_SECONDS = 20;
-/** An agent that is silent is asked again when something happens, or after this. */
-const SILENT_MS = 250;
+/** An agent that does not respond is polled again at the next event, or after this time. */
+const RETRY_MS = 250;
 
-/** Keeps the journal's statuses up to date by long-polls, for as long as `cluster` runs. */
+/** Updates the journal's statuses with long polls while `cluster` runs. */
 export function watchStatuses(cluster: LocalCluster, journal: Journal, pods: () => readonly number[]): void {
   const stopped = new AbortController();
   void cluster.stopped.then(() => stopped.abort());
@@ -32,17 +32,17 @@ async function watchOne(
   let since: string | undefined;
   while (!signal.aborted) {
     const longPoll = since === undefined ? undefined : { since, waitSeconds: POLL_SECONDS };
-    const word = await cluster.agentStatus(ordinal, signal, longPoll);
+    const report = await cluster.agentStatus(ordinal, signal, longPoll);
     if (signal.aborted) {
       return;
     }
-    if (word.kind === 'answers') {
-      since = word.status.etag;
-      journal.noteStatus(ordinal, word.status);
+    if (report.kind === 'answers') {
+      since = report.status.etag;
+      journal.recordStatus(ordinal, report.status);
     } else {
       since = undefined;
-      journal.noteStatus(ordinal, undefined);
-      await journal.next(SILENT_MS, signal);
+      journal.recordStatus(ordinal, undefined);
+      await journal.next(RETRY_MS, signal);
     }
   }
 }
