@@ -1,106 +1,117 @@
-/** How the questions of an agent process travel, and their answers. */
+/** Simulates the latency of an agent's requests and of their responses. */
 import type { Agent } from './agent-state.ts';
 import { pause, reach } from './agent-time.ts';
 import { schedule } from './base-world.ts';
 import type { World } from './world.ts';
 
-/** Questions that were asked in one step travel together, as those of one look do; now and then one is on its own. */
+/**
+ * The requests of one step, which arrive together like those of one observation. Occasionally one arrives separately.
+ */
 export type Lane = {
   readonly step: number;
   readonly delayMs: number;
-  asked: number;
-  readonly questions: Question[];
+  size: number;
+  readonly requests: PendingRequest[];
 };
 
-/** Called where it arrives, and gives what happens when the answer is heard. */
-type Question = () => () => void;
+/** Runs when the request arrives, and returns a function that delivers the response. */
+type PendingRequest = () => () => void;
 
-const ASKING_MS_MAX = 25;
-const ON_ITS_OWN = 0.1;
-/** Several looks of the largest cluster; an agent that asks on and on needs time for it, as everybody does. */
-const ASKED_AT_ONCE_MAX = 200;
+const LATENCY_MS_MAX = 25;
+const SEPARATE_PROBABILITY = 0.1;
+/**
+ * Enough for several observations of the largest cluster. Further requests take time, so that a busy loop cannot stop
+ * the clock.
+ */
+const BATCH_SIZE_MAX = 200;
 
 /**
- * What `answer` gives where the question arrives, which may be at once. The process hears of it then, or when it goes
- * on; undefined is silence, in which it waits for `timeoutMs` and takes `silence` for an answer.
+ * Sends a request. `answer` computes the response when the request arrives, which may be immediately. A paused agent
+ * receives the response when it continues. If `answer` returns undefined, the agent waits for `timeoutMs` and gets
+ * `timeoutResult`.
  */
 export function ask<T>(
   world: World,
   agent: Agent,
   signal: AbortSignal,
   answer: () => T | undefined,
-  silence: T,
+  timeoutResult: T,
   timeoutMs: number,
 ): Promise<T> {
   if (signal.aborted) {
-    return Promise.resolve(silence);
+    return Promise.resolve(timeoutResult);
   }
-  const lane = laneOf(world, agent);
-  if (lane.delayMs === 0) {
-    const heard = answer();
-    return heard === undefined
-      ? hearNothing(world, agent, signal, silence, timeoutMs)
-      : Promise.resolve(heard);
+  const batch = batchOf(world, agent);
+  if (batch.delayMs === 0) {
+    const response = answer();
+    return response === undefined
+      ? timeOut(world, agent, signal, timeoutResult, timeoutMs)
+      : Promise.resolve(response);
   }
-  return travel(world, agent, lane, answer).then((heard) =>
-    heard === undefined ? hearNothing(world, agent, signal, silence, timeoutMs) : heard,
+  return sendDelayed(world, agent, batch, answer).then((response) =>
+    response === undefined ? timeOut(world, agent, signal, timeoutResult, timeoutMs) : response,
   );
 }
 
-function laneOf(world: World, agent: Agent): Lane {
-  const { lane } = agent;
-  if (lane?.step === world.steps && lane.asked < ASKED_AT_ONCE_MAX) {
-    lane.asked += 1;
-    return lane;
+function batchOf(world: World, agent: Agent): Lane {
+  const { batch } = agent;
+  if (batch?.step === world.steps && batch.size < BATCH_SIZE_MAX) {
+    batch.size += 1;
+    return batch;
   }
-  const isAtOnce = lane?.step !== world.steps && world.random.chance(0.5);
-  const delayMs = isAtOnce ? 0 : world.random.between(1, ASKING_MS_MAX);
-  agent.lane = { step: world.steps, delayMs, asked: 1, questions: [] };
-  return agent.lane;
+  const isImmediate = batch?.step !== world.steps && world.random.chance(0.5);
+  const delayMs = isImmediate ? 0 : world.random.between(1, LATENCY_MS_MAX);
+  agent.batch = { step: world.steps, delayMs, size: 1, requests: [] };
+  return agent.batch;
 }
 
-function travel<T>(
+function sendDelayed<T>(
   world: World,
   agent: Agent,
-  lane: Lane,
+  batch: Lane,
   answer: () => T | undefined,
 ): Promise<T | undefined> {
   return new Promise((resolve) => {
-    const question = (): (() => void) => {
-      const heard = answer();
-      return () => resolve(heard);
+    const request = (): (() => void) => {
+      const response = answer();
+      return () => resolve(response);
     };
-    if (world.random.chance(ON_ITS_OWN)) {
-      arriveWith(world, agent, world.random.between(1, ASKING_MS_MAX), [question]);
+    if (world.random.chance(SEPARATE_PROBABILITY)) {
+      scheduleArrival(world, agent, world.random.between(1, LATENCY_MS_MAX), [request]);
       return;
     }
-    lane.questions.push(question);
-    if (lane.questions.length === 1) {
-      arriveWith(world, agent, lane.delayMs, lane.questions);
+    batch.requests.push(request);
+    if (batch.requests.length === 1) {
+      scheduleArrival(world, agent, batch.delayMs, batch.requests);
     }
   });
 }
 
-function arriveWith(world: World, agent: Agent, delayMs: number, questions: readonly Question[]): void {
+function scheduleArrival(
+  world: World,
+  agent: Agent,
+  delayMs: number,
+  requests: readonly PendingRequest[],
+): void {
   schedule(world, delayMs, 'answers', () => {
     if (agent.isAlive) {
-      const answers = questions.map((question) => question());
+      const answers = requests.map((request) => request());
       reach(world, agent, 'answers', () => {
-        for (const hear of answers) {
-          hear();
+        for (const deliver of answers) {
+          deliver();
         }
       });
     }
   });
 }
 
-async function hearNothing<T>(
+async function timeOut<T>(
   world: World,
   agent: Agent,
   signal: AbortSignal,
-  silence: T,
+  timeoutResult: T,
   timeoutMs: number,
 ): Promise<T> {
   await pause(world, agent, timeoutMs, signal);
-  return silence;
+  return timeoutResult;
 }

@@ -1,4 +1,4 @@
-/** What the world knows of an agent's decisions, and so of the grounds on which it acts. */
+/** Records an agent's decisions, and the observations on which its actions are based. */
 import type { Rules } from '../../src/agent/decide/rules.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { note } from './base-world.ts';
@@ -7,7 +7,7 @@ import { indexAt } from './etcd-state.ts';
 import { VIEW_AGE_MS_MAX } from './judge-agent.ts';
 import type { World } from './world.ts';
 
-/** The world's rules, as the agent follows them: every decision is noted and judged. */
+/** Wraps the rules of the world so that every decision of the agent is recorded and checked. */
 export function notedRules(world: World, agent: Agent): Rules {
   const { code } = world;
   return {
@@ -17,14 +17,14 @@ export function notedRules(world: World, agent: Agent): Rules {
       agent.view = view;
       agent.decisionBefore = agent.decision;
       agent.decision = decision;
-      agent.looks += 1;
+      agent.observations += 1;
       agent.grounds = groundsOf(world, agent, view.askedAtMs, decision.reason);
       world.judge({ kind: 'decided', agent, view, decision });
       return decision;
     },
     decideLeave: (view) => {
       const verdict = code.decideLeave(view);
-      agent.looks += 1;
+      agent.observations += 1;
       agent.groundsOfHook = groundsOf(world, agent, world.nowMs, `preStop ${verdict.reason}`);
       note(
         world,
@@ -54,22 +54,22 @@ function groundsOf(world: World, agent: Agent, askedAtMs: number, reason: string
     podUid: uid,
     askedAtMs,
     sinceMs: Math.min(askedAtMs, trueSinceMs(agent, askedAtMs)),
-    look: agent.looks,
+    observation: agent.observations,
     reason,
     lag: lagOf(world, agent),
   };
 }
 
-/** An old answer of the API dates the look: what was true then is what the agent acts on. */
-function trueSinceMs({ oldAnswers }: Agent, askedAtMs: number): number {
+/** Returns the time at which the oldest stale API response of an observation was true. The agent acts on that state. */
+function trueSinceMs({ staleResponses }: Agent, askedAtMs: number): number {
   let sinceMs = Number.POSITIVE_INFINITY;
-  for (const { heardAtMs, trueAtMs } of oldAnswers) {
-    sinceMs = heardAtMs >= askedAtMs ? Math.min(sinceMs, trueAtMs) : sinceMs;
+  for (const { receivedAtMs, trueAtMs } of staleResponses) {
+    sinceMs = receivedAtMs >= askedAtMs ? Math.min(sinceMs, trueAtMs) : sinceMs;
   }
   return sinceMs;
 }
 
-/** How far the etcd beside it truly is behind its leader, in raft entries. */
+/** Returns how many raft entries the Pod's etcd really is behind its leader. */
 function lagOf(world: World, { pod }: Agent): number {
   const proc = pod.etcd.kind === 'serving' ? pod.etcd.proc : undefined;
   const leader = proc === undefined ? undefined : leaderHeardBy(world, proc);
@@ -78,13 +78,15 @@ function lagOf(world: World, { pod }: Agent): number {
     : indexAt(leader.dir.log, leader.dir.commit) - indexAt(proc.dir.log, proc.dir.commit);
 }
 
-/** The agent changes something, in its loop or its hook: judges that it may, and gives its grounds. */
+/**
+ * Records an action of the agent's loop or preStop hook, checks that the action is allowed, and returns its grounds.
+ */
 export function actOf(world: World, agent: Agent): Grounds {
   const isHook = agent.loop?.hook.isRunning() === true;
   const grounds = isHook ? agent.groundsOfHook : agent.grounds;
   world.actions += 1;
   world.judge({ kind: 'acted', agent, grounds, isHook });
-  // Who stood still is not excused by what was true before.
+  // An agent that was paused must not rely on what was true before the pause.
   return world.nowMs - grounds.askedAtMs > VIEW_AGE_MS_MAX
     ? { ...grounds, sinceMs: world.nowMs - VIEW_AGE_MS_MAX }
     : grounds;

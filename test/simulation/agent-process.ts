@@ -1,4 +1,4 @@
-/** An agent process: the shipped loop and hook over the ports of this world. */
+/** A simulated agent process: the production loop and preStop hook, connected to simulated adapters. */
 
 import type { AgentConfig } from '../../src/agent/config.ts';
 import { createLoop, type LoopDeps } from '../../src/agent/create-loop.ts';
@@ -24,13 +24,13 @@ import { NAMES, type World } from './world.ts';
 
 /** terminationGracePeriodSeconds. */
 export const GRACE_SECONDS = 30;
-/** Since when the runtime knows of the end of a container, as the agent is told to assume. */
+/** The delay with which the container runtime notices an exit, as configured for the agent. */
 const RUNTIME_LAG_MS = 500;
 
-/** What an agent reaches the world through; mutants of the shell wrap some of it. */
+/** The adapters of an agent. Adapter mutants wrap some of them. */
 export type AgentPorts = Omit<LoopDeps, 'members'> & { readonly members: SimulatedMemberApi };
 
-/** Starts an agent process in `pod`; it knows nothing of the one before. */
+/** Starts an agent process in `pod`. The process has no state from its predecessor. */
 export function runAgent(world: World, pod: Pod): void {
   const agent = createAgent(pod);
   const config = configOf(world, pod);
@@ -49,7 +49,7 @@ export function runAgent(world: World, pod: Pod): void {
       fetchBackup(world, pod);
       return { kind: 'fetched', place: 'restored' };
     },
-    stopEtcd: async () => killEtcd(world, pod, 'its agent stops it'),
+    stopEtcd: async () => killEtcd(world, pod, 'stopped by its agent'),
     members: createMemberApi(world, agent),
     maintenance: createMaintenanceApi(world, agent),
     peers: createPeerHttp(world, agent),
@@ -68,13 +68,18 @@ export function runAgent(world: World, pod: Pod): void {
     logger: createLog(world, agent),
     onDecision: () => undefined,
   };
-  const loop = createLoop(config, world.shell(ports, world, agent), stop.signal, notedRules(world, agent));
+  const loop = createLoop(
+    config,
+    world.wrapAdapters(ports, world, agent),
+    stop.signal,
+    notedRules(world, agent),
+  );
   agent.loop = loop;
   pod.agent = agent;
   agentStep(world, agent, world.random.between(20, 200), 'agent starts', () => void loop.run());
 }
 
-/** Runs the preStop hook; `done` is its HTTP answer, which never comes when the agent dies. */
+/** Runs the preStop hook. `done` represents the HTTP response, and is never called if the agent dies. */
 export function runLeaveHook(world: World, agent: Agent, done: () => void): void {
   agentStep(world, agent, 0, 'preStop', () => void agent.loop?.hook.run().then(done));
 }
@@ -85,7 +90,7 @@ const NO_GROUNDS: Grounds = {
   podUid: '',
   askedAtMs: 0,
   sinceMs: 0,
-  look: 0,
+  observation: 0,
   reason: '',
   lag: 0,
 };
@@ -97,16 +102,16 @@ function createAgent(pod: Pod): Agent {
     isAlive: true,
     pausedUntilMs: 0,
     held: [],
-    lane: undefined,
+    batch: undefined,
     view: undefined,
     decision: undefined,
     decisionBefore: undefined,
     grounds: NO_GROUNDS,
     groundsOfHook: NO_GROUNDS,
-    looks: 0,
-    calledOnLook: -1,
-    handOvers: 0,
-    oldAnswers: [],
+    observations: 0,
+    lastCallObservation: -1,
+    leaderTransfers: 0,
+    staleResponses: [],
     wake: () => undefined,
   };
 }
@@ -148,13 +153,15 @@ function configOf(world: World, { ordinal, uid, clusterUid, address }: Pod): Age
   };
 }
 
-/** Its lines go to the trace. A turn that throws is a bug of the agent or of this world, and ends the run. */
+/**
+ * Returns a logger that writes to the trace. A logged error is a bug in the agent or the simulator, and ends the run.
+ */
 function createLog(world: World, { pod }: Agent): LoopDeps['logger'] {
-  const say = (_fields: unknown, message?: string): void =>
+  const log = (_fields: unknown, message?: string): void =>
     note(world, () => `m${pod.ordinal} ${message ?? ''}`);
   return {
-    info: say,
-    warn: say,
+    info: log,
+    warn: log,
     error: (fields: { readonly err?: unknown }, message?: string) => {
       world.failure ??= fields.err ?? new Error(message);
     },

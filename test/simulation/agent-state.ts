@@ -1,4 +1,4 @@
-/** One agent process: the shipped loop, and what the world knows of it. */
+/** The state of a simulated agent process. */
 import type { Loop } from '../../src/agent/create-loop.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import type { MemberView } from '../../src/model/member-view.ts';
@@ -6,40 +6,40 @@ import type { Lane } from './agent-ask.ts';
 import type { Evidence } from './etcd-log.ts';
 import type { Pod } from './kube-state.ts';
 
-/** Lost when the process dies, all of it. */
+/** All of this state is lost when the process dies. */
 export type Agent = {
   readonly pod: Pod;
-  /** Undefined only while it is being put together. */
+  /** Undefined only during construction. */
   loop: Loop | undefined;
   isAlive: boolean;
-  /** SIGSTOP until then, in ms. */
+  /** The process is stopped (SIGSTOP) until this time, in ms. */
   pausedUntilMs: number;
-  /** What has reached the process since it was stopped, oldest first. */
+  /** The events that have reached the process while it was stopped, oldest first. */
   readonly held: AgentStep[];
-  /** Questions that it asked in the present step. */
-  lane: Lane | undefined;
-  /** What it decided last, on which view and grounds, and the decision before that. */
+  /** The requests of the current step. */
+  batch: Lane | undefined;
+  /** The latest decision with its view and grounds, and the previous decision. */
   view: MemberView | undefined;
   decision: Decision | undefined;
   decisionBefore: Decision | undefined;
   grounds: Grounds;
-  /** The same of its preStop hook. */
+  /** The grounds of the preStop hook's latest verdict. */
   groundsOfHook: Grounds;
-  /** How often both have decided, and at which decision a membership call was made last. */
-  looks: number;
-  calledOnLook: number;
-  /** How often its preStop hook moved the leader. */
-  handOvers: number;
-  /** Old answers of the API, as long as something may rest on them. */
-  readonly oldAnswers: OldAnswer[];
-  /** Somebody asks at its gate, or does not any more. */
+  /** The number of decisions and verdicts so far, and that number at the time of the latest membership call. */
+  observations: number;
+  lastCallObservation: number;
+  /** The number of leadership transfers by the preStop hook. */
+  leaderTransfers: number;
+  /** The stale API responses that a decision may still be based on. */
+  readonly staleResponses: OldAnswer[];
+  /** Wakes the loop when etcd starts or stops waiting at the gate. */
   wake: () => void;
 };
 
-/** On what it acts: `askedAtMs` is when it began to ask others. */
+/** The basis of an action. `askedAtMs` is the start of the observation. */
 export type Grounds = Evidence & { readonly askedAtMs: number };
 
-/** Something that happens to the process: an answer is heard, a pause is over. */
+/** An event in the process, such as a received response or an expired timer. */
 export type AgentStep = { readonly name: string; readonly run: () => void };
 
-export type OldAnswer = { readonly heardAtMs: number; readonly trueAtMs: number };
+export type OldAnswer = { readonly receivedAtMs: number; readonly trueAtMs: number };

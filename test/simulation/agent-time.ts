@@ -1,4 +1,4 @@
-/** How time passes for an agent process: what reaches it, how it waits, and where it stands still. */
+/** Virtual time for an agent process: event delivery, timers and pauses. */
 import type { Decision } from '../../src/model/decision.ts';
 import { withAbortScope } from '../../src/runtime/abort.ts';
 import type { Clock } from '../../src/runtime/clock.ts';
@@ -8,7 +8,7 @@ import type { SimulatedEvent } from './event-queue.ts';
 import { killAgent } from './kubelet.ts';
 import type { World } from './world.ts';
 
-/** Something reaches the process: it may die of it, or stand still before it takes it in. The event can be cancelled. */
+/** Schedules a cancelable event for the process. At delivery, the process may crash, or may be paused. */
 export function agentStep(
   world: World,
   agent: Agent,
@@ -19,7 +19,7 @@ export function agentStep(
   return world.queue.push(world.nowMs + delayMs, name, () => reach(world, agent, name, run));
 }
 
-/** Does `run` in the process, if it lives and does not stand still. */
+/** Calls `run` in the process. Does nothing if the process is dead, and queues the call if the process is paused. */
 export function reach(world: World, agent: Agent, name: string, run: () => void): void {
   if (!agent.isAlive) {
     return;
@@ -34,9 +34,9 @@ export function reach(world: World, agent: Agent, name: string, run: () => void)
   }
 }
 
-/** SIGSTOP for `forMs`. */
+/** Sends SIGSTOP, and SIGCONT after `forMs`. */
 export function stopAgent(world: World, agent: Agent, forMs: number): void {
-  note(world, () => `m${agent.pod.ordinal} agent stands still for ${forMs} ms`);
+  note(world, () => `m${agent.pod.ordinal} agent is paused for ${forMs} ms`);
   agent.pausedUntilMs = world.nowMs + forMs;
   schedule(world, forMs, 'SIGCONT', () => {
     if (agent.pausedUntilMs <= world.nowMs) {
@@ -45,7 +45,7 @@ export function stopAgent(world: World, agent: Agent, forMs: number): void {
   });
 }
 
-/** SIGCONT: it takes in what has reached it, one after the other. */
+/** Sends SIGCONT. The process handles its queued events in order. */
 export function continueAgent(world: World, agent: Agent): void {
   agent.pausedUntilMs = 0;
   for (const { name, run } of agent.held.splice(0)) {
@@ -53,7 +53,7 @@ export function continueAgent(world: World, agent: Agent): void {
   }
 }
 
-/** The world's time, as far as the process notices that it passes. */
+/** Returns a clock that runs on virtual time, and whose timers do not fire while the process is paused. */
 export function createAgentClock(world: World, agent: Agent): Clock {
   return {
     nowMs: () => world.nowMs,
@@ -61,39 +61,42 @@ export function createAgentClock(world: World, agent: Agent): Clock {
     pause: (ms, signal) => pause(world, agent, ms, signal),
     bounded: (ms, signal, work) =>
       withAbortScope(signal, async (scope, stop) => {
-        const timer = agentStep(world, agent, ms, 'time is up', () => stop());
+        const timer = agentStep(world, agent, ms, 'timeout', () => stop());
         try {
           return await work(scope);
         } finally {
           timer.isCancelled = true;
-          await mayStandStill(world, agent);
+          await maybePause(world, agent);
         }
       }),
   };
 }
 
-const RESTING: ReadonlySet<Decision['kind']> = new Set(['wait', 'stay-out', 'settled']);
+const IDLE_DECISIONS: ReadonlySet<Decision['kind']> = new Set(['wait', 'stay-out', 'settled']);
 
-/** A standstill does harm after a look on which something is to be done: likely where the last one was such. */
-async function mayStandStill(world: World, agent: Agent): Promise<void> {
+/**
+ * May pause the agent after an observation. A pause is harmful only before an action, which is likely if the previous
+ * decision was an action.
+ */
+async function maybePause(world: World, agent: Agent): Promise<void> {
   const { probability, forMs } = world.standstills;
-  const isAtWork = agent.decision !== undefined && !RESTING.has(agent.decision.kind);
-  if (isAtWork && world.random.chance(probability)) {
+  const isActive = agent.decision !== undefined && !IDLE_DECISIONS.has(agent.decision.kind);
+  if (isActive && world.random.chance(probability)) {
     stopAgent(world, agent, forMs);
     await new Promise<void>((resolve) => {
-      agentStep(world, agent, 0, 'has looked', resolve);
+      agentStep(world, agent, 0, 'observation ends', resolve);
     });
   }
 }
 
-/** Resolves after `ms`, or as soon as `signal` fires. */
+/** Resolves after `ms`, or as soon as `signal` aborts. */
 export function pause(world: World, agent: Agent, ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
       resolve();
       return;
     }
-    // Timers count whole milliseconds.
+    // Timers have a resolution of one millisecond.
     const timer = agentStep(world, agent, Math.ceil(ms), 'pause', () => {
       signal.removeEventListener('abort', end);
       resolve();

@@ -1,8 +1,8 @@
-/** The operator's part against volumes that are rolled back: it notes how far the voters that serve have come. */
+/** The operator's part of detecting rolled-back volumes: recording the applied index of each serving voter. */
 import { changeApi } from './kube-api.ts';
 import type { World } from './world.ts';
 
-/** Notes that now, where there is a cluster and an API. */
+/** Records the applied indexes, if the cluster is formed and the API is available. */
 export function noteAppliedIndexes(world: World): void {
   const { api, pods, isApiDown } = world.kube;
   if (api.record?.phase !== 'Formed' || isApiDown) {

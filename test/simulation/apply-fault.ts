@@ -16,7 +16,7 @@ import { strikeProcess } from './strike-process.ts';
 import { strikeVolume } from './strike-volume.ts';
 import type { World } from './world.ts';
 
-/** Plans `fault` for its instant. With `guardsDisks`, a disk is lost only while a majority keeps its own. */
+/** Schedules `fault`. With `guardsDisks`, a disk is lost only if a majority keeps its data. */
 export function planFault(world: World, fault: Fault, guardsDisks: boolean): void {
   schedule(world, fault.atMs, `fault ${fault.kind}`, () => {
     if (world.isHealed) {
@@ -61,11 +61,11 @@ function apply(world: World, fault: Fault, guardsDisks: boolean): void {
       strikeAll(world, fault);
       return;
     default:
-      strikeOne(world, fault, guardsDisks);
+      applyToPod(world, fault, guardsDisks);
   }
 }
 
-function strikeOne(
+function applyToPod(
   world: World,
   fault: Extract<Fault, { readonly ordinal: number }>,
   guardsDisks: boolean,

@@ -2,23 +2,23 @@ import type { EventQueue } from './event-queue.ts';
 import type { Network } from './network.ts';
 import type { Prng } from './prng.ts';
 
-/** Virtual time, chance and the network: what every part of the simulated world stands on. */
+/** The state that every part of the simulation uses: virtual time, the random generator and the network. */
 export type BaseWorld = {
   nowMs: number;
   steps: number;
   readonly random: Prng;
   readonly queue: EventQueue;
   readonly network: Network;
-  /** Where a readable trace goes; undefined when nobody reads one. */
+  /** Receives the human-readable trace. Undefined if tracing is off. */
   readonly trace: ((line: string) => void) | undefined;
 };
 
-/** Lets `run` happen `delayMs` from now, as a step of its own. */
+/** Schedules `run` as a separate step, `delayMs` from now. */
 export function schedule(world: BaseWorld, delayMs: number, name: string, run: () => void): void {
   world.queue.push(world.nowMs + delayMs, name, run);
 }
 
-/** Takes one step: the earliest event. False when nothing is left to happen. */
+/** Runs the earliest event. Returns false if the queue is empty. */
 export function step(world: BaseWorld): boolean {
   const event = world.queue.pop();
   if (event === undefined) {
@@ -30,7 +30,7 @@ export function step(world: BaseWorld): boolean {
   return true;
 }
 
-/** Writes a line of the trace, stamped with virtual time. */
+/** Writes a line to the trace, with the virtual time. */
 export function note(world: BaseWorld, text: () => string): void {
   world.trace?.(`${(world.nowMs / 1_000).toFixed(3).padStart(9)} s  ${text()}`);
 }

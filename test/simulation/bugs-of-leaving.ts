@@ -1,20 +1,20 @@
 import { type HistoricBug, leaving, shellOf } from './historic-bug.ts';
 import * as leaves from './mutants-of-leave.ts';
-import * as shells from './mutants-of-shell.ts';
-import * as themes from './themes.ts';
+import * as adapters from './mutants-of-shell.ts';
+import * as profiles from './themes.ts';
 
-/** Mistakes of members whose Pod stops. */
+/** Bugs in the handling of a terminating Pod. */
 export const BUGS_OF_LEAVING: readonly HistoricBug[] = [
   leaving(
     'leaves on every restart (F38)',
     ['noLeaveUnscaled', 'quorumKept'],
-    themes.RESTARTS,
+    profiles.RESTARTS,
     leaves.leavesOnRestart,
   ),
   leaving(
-    'leaves when the API does not answer (F84)',
+    'leaves when the API does not respond (F84)',
     ['noLeaveUnscaled', 'quorumKept'],
-    themes.RESTARTS,
+    profiles.RESTARTS,
     leaves.leavesUnasked,
   ),
   leaving(
@@ -24,45 +24,45 @@ export const BUGS_OF_LEAVING: readonly HistoricBug[] = [
     leaves.leavesAtZero,
   ),
   leaving(
-    'leaves when the set is deleted (F86)',
+    'leaves when the StatefulSet is deleted (F86)',
     ['noLeaveUnscaled', 'quorumKept'],
     { kinds: ['delete-set', 'delete-set', 'kill-etcd'], replicas: [3, 5] },
     leaves.leavesWithSet,
   ),
   leaving(
-    'hands leadership to and fro on its way out',
+    'transfers leadership back and forth during shutdown',
     ['converges'],
     { kinds: ['delete-all-pods', 'delete-pod'], replicas: [3, 5] },
     leaves.handsToAndFro,
   ),
   leaving(
-    'lets its Pod end though none that stays votes (F41)',
+    'lets its Pod terminate although no remaining member is a voter (F41)',
     ['converges'],
-    themes.LAST_ONE_EMPTY,
+    profiles.LAST_ONE_EMPTY,
     leaves.letsGoAsLastVoter,
   ),
   leaving(
-    'gives up after half the grace period (F41)',
+    'stops waiting after half of the grace period (F41)',
     ['converges'],
-    themes.LAST_ONE_DOWN,
+    profiles.LAST_ONE_DOWN,
     leaves.givesUpHalfWay,
   ),
   leaving(
-    'takes a silent API for a restart after 3 s (F84)',
+    'assumes a restart if the API does not respond for 3 s (F84)',
     ['converges'],
-    themes.LAST_ONE_UNHEARD,
+    profiles.LAST_ONE_UNHEARD,
     leaves.staysUntold,
   ),
   shellOf(
-    'asks nobody who is scaled away for the members',
+    'does not query members beyond the desired size for the member list',
     ['converges'],
-    themes.LAST_ONE_EMPTY,
-    shells.asksOnlyWanted,
+    profiles.LAST_ONE_EMPTY,
+    adapters.asksOnlyWanted,
   ),
   shellOf(
-    'leaves before the others have that on disk',
+    'leaves before the other members have persisted its removal',
     ['converges'],
-    themes.LAST_ONE_UNTOLD,
-    shells.leavesUnflushed,
+    profiles.LAST_ONE_UNTOLD,
+    adapters.leavesUnflushed,
   ),
 ];

@@ -1,4 +1,4 @@
-/** Mistakes on the way back from a restore or with an old copy, each put into the shipped decision table. */
+/** Bugs in restore rollbacks and with rolled-back volumes, each injected into the production decision function. */
 
 import { decideRolledBack } from '../../src/agent/decide/data/rolled-back.ts';
 import { decide } from '../../src/agent/decide/decide.ts';
@@ -11,37 +11,42 @@ import { GIVEN_UP, GIVEN_UP_UNHEARD, HELD, ROLLED_BACK } from './themes.ts';
 
 export const BUGS_OF_RESTORES: readonly HistoricBug[] = [
   deciding(
-    'takes its old data for foreign after a restore was given up',
+    'treats its previous data as foreign after a restore was rolled back',
     ['converges', 'quorumLostNoChange', 'noLastCopyLost'],
     GIVEN_UP,
-    missesTheNote,
+    ignoresRollbackRecord,
   ),
   deciding(
-    'joins anew beside its old data after a restore was given up',
+    'rejoins as a new member although it has its previous data after a restore was rolled back',
     ['converges', 'noLeaveUnscaled'],
     GIVEN_UP,
-    overlooksCopies,
+    ignoresDiscardedData,
   ),
   deciding(
-    'goes back to its old data while the restored data still takes writes',
+    'returns to its previous data while the restored cluster still accepts writes',
     ['oneClusterId'],
     GIVEN_UP_UNHEARD,
-    goesBackAtOnce,
+    rollsBackImmediately,
   ),
-  deciding('starts etcd although a recovery has it wait', ['quorumLostNoChange'], HELD, doesNotWait),
+  deciding(
+    'starts etcd although a recovery has fenced the member',
+    ['quorumLostNoChange'],
+    HELD,
+    ignoresFence,
+  ),
   deciding('starts a volume that was rolled back (F15)', ['writesSurvive'], ROLLED_BACK, (view) =>
     decide({ ...view, applied: undefined }),
   ),
   deciding(
-    'puts a volume that was rolled back away without a quorum',
+    'quarantines a rolled-back volume without a quorum',
     ['quorumLostNoChange', 'noLastCopyLost'],
     ROLLED_BACK,
     dropsOldCopy,
   ),
 ];
 
-/** "Another generation is another cluster." */
-function missesTheNote(view: MemberView): Decision {
+/** Ignores the rollback record, and so treats another generation as another cluster. */
+function ignoresRollbackRecord(view: MemberView): Decision {
   const versioned = versionedRecordOf(view);
   if (versioned === undefined) {
     return decide(view);
@@ -50,8 +55,8 @@ function missesTheNote(view: MemberView): Decision {
   return decide({ ...view, record: known(record, view.nowMs) });
 }
 
-/** "What lies in quarantine is for people." */
-function overlooksCopies(view: MemberView): Decision {
+/** Ignores the data that a restore moved to quarantine. */
+function ignoresDiscardedData(view: MemberView): Decision {
   if (view.volume.kind !== 'readable') {
     return decide(view);
   }
@@ -59,16 +64,16 @@ function overlooksCopies(view: MemberView): Decision {
   return decide({ ...view, volume });
 }
 
-/** "The record says so, hence it is so everywhere." */
-function goesBackAtOnce(view: MemberView): Decision {
+/** Trusts the rollback record without checking whether any member still serves the restored data. */
+function rollsBackImmediately(view: MemberView): Decision {
   const decision = decide(view);
   return decision.reason === 'RestoredDataServes'
-    ? decide({ ...view, siblings: [], voters: { kind: 'silent', why: 'not asked' } })
+    ? decide({ ...view, siblings: [], voters: { kind: 'silent', why: 'not queried' } })
     : decision;
 }
 
-/** "Own data waits for nobody." */
-function doesNotWait(view: MemberView): Decision {
+/** Ignores the fence record. */
+function ignoresFence(view: MemberView): Decision {
   const versioned = versionedRecordOf(view);
   if (versioned === undefined) {
     return decide(view);
@@ -77,7 +82,7 @@ function doesNotWait(view: MemberView): Decision {
   return decide({ ...view, record: known(record, view.nowMs) });
 }
 
-/** "An old copy is worth nothing." */
+/** Quarantines rolled-back data instead of waiting for a quorum. */
 function dropsOldCopy(view: MemberView): Decision {
   const decision = decide(view);
   return decision.kind === 'wait' && decideRolledBack(view) !== undefined

@@ -1,11 +1,11 @@
-/** Invariant 12: once intent and faults are at rest, the cluster becomes what was asked and falls silent. */
+/** Invariant 12: after the last edit and fault, the cluster reaches the desired state and becomes idle. */
 import { isStarted } from '../../src/model/member.ts';
 import { truthOf } from './etcd-state.ts';
 import type { Pod } from './kube-state.ts';
 import { isOutdated } from './restore-and-return.ts';
 import { ordinalOf, type World } from './world.ts';
 
-/** Whether every wanted ordinal is a settled voter and nobody else is a member. */
+/** Returns whether every desired ordinal is a settled voter and there are no other members. */
 export function isConverged(world: World): boolean {
   const { api, pods, isRecreating, isRestoring } = world.kube;
   if (isRecreating || isRestoring || api.record?.phase !== 'Formed' || pods.length !== api.replicas) {
@@ -35,7 +35,7 @@ function isSettled(pod: Pod): boolean {
   );
 }
 
-/** What everybody does, for the message of a run that did not converge. */
+/** Describes the state of every Pod, for the message of a run that did not converge. */
 export function describeWorld(world: World): string {
   const { api, pods } = world.kube;
   const record = api.record?.phase === 'Formed' ? api.record : undefined;

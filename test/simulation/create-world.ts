@@ -12,7 +12,6 @@ import { armSync } from './stateful-set.ts';
 import { NO_STANDSTILLS, type Shell, type World, type WorldFact } from './world.ts';
 import { startWriter } from './writer.ts';
 
-/** What a world is made of. */
 export type WorldOptions = {
   readonly seed: number;
   readonly version: EtcdVersion;
@@ -21,31 +20,41 @@ export type WorldOptions = {
   readonly writeWeight: number;
   readonly writeEveryMs: number;
   readonly code: Rules;
-  readonly shell: Shell;
+  readonly wrapAdapters: Shell;
   /** Whether agents can stop etcd, as they can in Pods with ephemeral storage. */
   readonly canStopEtcd?: boolean;
   readonly onFact?: (fact: WorldFact) => void;
   readonly trace?: (line: string) => void;
-  /** Breaches of other invariants are let pass, to see what they lead to; all are judged when left out. */
-  readonly judges?: readonly InvariantName[];
+  /**
+   * The invariants to check; the default is all. Other violations are ignored, so that their consequences can be
+   * tested.
+   */
+  readonly checkedInvariants?: readonly InvariantName[];
 };
 
-/** Nobody hears what is thrown while agents are at work, so the first breach is kept for whoever takes the next step. */
-function judgeUnlessExcused(
+/**
+ * Checks a fact. An agent would catch a thrown error, so the first violation is stored and reported before the next
+ * step.
+ */
+function checkAndStoreViolation(
   world: World,
   fact: WorldFact,
-  judges: readonly InvariantName[] | undefined,
+  checkedInvariants: readonly InvariantName[] | undefined,
 ): void {
   try {
     judgeFact(world, fact);
   } catch (error) {
-    if (!(error instanceof InvariantBroken) || judges === undefined || judges.includes(error.invariant)) {
+    if (
+      !(error instanceof InvariantBroken) ||
+      checkedInvariants === undefined ||
+      checkedInvariants.includes(error.invariant)
+    ) {
       world.failure ??= error;
     }
   }
 }
 
-/** A world in which a set of `replicas` was just created and never formed. */
+/** Creates a world with a new StatefulSet of `replicas` and an unformed cluster. */
 export function createWorld(options: WorldOptions): World {
   const { version } = options;
   const record = {
@@ -67,12 +76,12 @@ export function createWorld(options: WorldOptions): World {
     kube: createKubeModel(options.replicas, record),
     dns,
     code: options.code,
-    shell: options.shell,
+    wrapAdapters: options.wrapAdapters,
     version,
     canStopEtcd: options.canStopEtcd === true,
     judge: (fact) => {
       options.onFact?.(fact);
-      judgeUnlessExcused(world, fact, options.judges);
+      checkAndStoreViolation(world, fact, options.checkedInvariants);
     },
     agentCrashes: 0,
     standstills: NO_STANDSTILLS,

@@ -1,20 +1,20 @@
-/** The headless Service's names, as CoreDNS with its caches would answer. */
+/** The DNS records of the headless Service, as CoreDNS with its caches would return them. */
 export type DnsModel = {
   /** Published address by ordinal. */
   readonly published: (number | undefined)[];
-  /** Ordinals whose record no longer follows the Pod. */
+  /** Ordinals whose record is no longer updated when the Pod changes. */
   readonly frozen: Set<number>;
-  /** Ordinals whose name is answered with NXDOMAIN. */
+  /** Ordinals whose name returns NXDOMAIN. */
   readonly hidden: Set<number>;
   isDown: boolean;
 };
 
-/** Names nobody has published yet. */
+/** Creates a DNS model without records. */
 export function createDnsModel(): DnsModel {
   return { published: [], frozen: new Set(), hidden: new Set(), isDown: false };
 }
 
-/** The address that `ordinal`'s name resolves to; undefined when it has none or nobody answers. */
+/** Returns the address that the name of `ordinal` resolves to, or undefined if there is no record or DNS is down. */
 export function resolve(dns: DnsModel, ordinal: number): number | undefined {
   return dns.isDown || dns.hidden.has(ordinal) ? undefined : dns.published[ordinal];
 }

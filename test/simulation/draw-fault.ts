@@ -1,14 +1,14 @@
 import type { Fault, FaultKind } from './fault.ts';
 import type { Prng } from './prng.ts';
 
-/** What may be drawn: one kind of fault, or an edit that is soon taken back. */
+/** A kind of fault, or two size changes in quick succession. */
 export type PlanKind = FaultKind | 'edit-and-back';
 
-/** Longer than a look may be old, and for long enough that the cluster goes on without the one that stands still. */
-const STILL_MS = [4_500, 9_000, 15_000] as const;
-const LASTING_MS = [300, 1_500, 4_000, 9_000, 20_000] as const;
+/** Longer than an observation stays valid, and long enough for the cluster to continue without the paused member. */
+const PAUSES_MS = [4_500, 9_000, 15_000] as const;
+const DURATIONS_MS = [300, 1_500, 4_000, 9_000, 20_000] as const;
 
-/** A fault of `kind` at `atMs`, its details by chance; two for an edit that is taken back. */
+/** Returns a fault of `kind` at `atMs` with random details. Returns two faults for `edit-and-back`. */
 export function faultsOf(
   random: Prng,
   kind: PlanKind,
@@ -16,7 +16,7 @@ export function faultsOf(
   { sizes, ordinals }: { readonly sizes: readonly number[]; readonly ordinals: readonly number[] },
 ): readonly Fault[] {
   const ordinal = random.pick(ordinals);
-  const forMs = random.pick(LASTING_MS);
+  const forMs = random.pick(DURATIONS_MS);
   switch (kind) {
     case 'edit-and-back': {
       const laterMs = atMs + random.pick([50, 400, 1_500, 4_000]);
@@ -63,7 +63,7 @@ export function faultsOf(
       return [{ atMs, forMs, kind, probability: random.pick([0.01, 0.05]) }];
     case 'standstills':
       return [
-        { atMs: 0, forMs: atMs, kind, probability: random.pick([0.1, 0.4]), stillMs: random.pick(STILL_MS) },
+        { atMs: 0, forMs: atMs, kind, probability: random.pick([0.1, 0.4]), stillMs: random.pick(PAUSES_MS) },
       ];
     default:
       return [{ atMs, ordinal, forMs, kind }];

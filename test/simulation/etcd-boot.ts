@@ -1,60 +1,45 @@
-/** How an etcd process comes up: with a WAL, as the first member of a cluster, or joining one. */
+/** The startup of an etcd process: with a WAL, as the first member of a new cluster, or by joining a cluster. */
 import type { EtcdId } from '../../src/model/member.ts';
 import { note, schedule } from './base-world.ts';
 import { startSoon } from './etcd-election.ts';
 import { clusterIdOf, type DataDir, type Entry, type Membership, memberIdOf } from './etcd-log.ts';
+import { dialPeer, type EtcdPlace, findOwnMember } from './etcd-peers.ts';
 import { keepPublishing } from './etcd-publish.ts';
 import { applyUpTo } from './etcd-replication.ts';
 import {
   createDataDir,
-  type Disk,
   disturb,
   type EtcdBoot,
   type EtcdProc,
   type EtcdWorld,
-  procAt,
   truthOf,
 } from './etcd-state.ts';
-import { canDial } from './network.ts';
 
-/** How the configuration tells etcd to start; with a WAL on the disk it does not matter. */
+/** The start mode in etcd's configuration. etcd ignores it if the disk has a WAL. */
 export type EtcdStart =
   | { readonly kind: 'resume' }
   | { readonly kind: 'seed'; readonly token: string }
   | { readonly kind: 'join'; readonly peerUrls: readonly string[] };
 
-/** Where a process runs. */
-export type EtcdPlace = {
-  readonly ordinal: number;
-  readonly address: number;
-  readonly node: number;
-  readonly disk: Disk;
-  readonly maxLearners: number;
-  readonly peerUrl: string;
-  readonly ordinalOf: (peerUrl: string) => number | undefined;
-  /** Too little memory is left to replay a log. */
-  readonly isStarved: () => boolean;
-  readonly onServing: (proc: EtcdProc) => void;
-  readonly onExit: (code: number, why: string) => void;
-};
-
-/** The kubelet's word for an etcd that the kernel killed for memory. */
+/** The kubelet's termination reason for an etcd that the kernel killed for lack of memory. */
 export const OUT_OF_MEMORY = 'OOMKilled';
 
-/** Measured on bare processes, ms. */
+/** Measured on processes outside containers. */
 const START_MS_MIN = 15;
 const START_MS_MAX = 120;
-/** Between the log that a seed makes and the first entry in it; killed there, it never elects itself. */
+/**
+ * The time between a seed's creation of its WAL and the first entry. A seed that is killed then never elects itself.
+ */
 const BLANK_MS_MAX = 25;
-/** GET /members of a peer that accepts and is silent (3.5–3.7). */
+/** The timeout of GET /members if the peer accepts the connection but does not respond (3.5–3.7). */
 const SILENT_LIST_MS = 10_000;
-/** GET /version of one (3.6 and 3.7; 3.5 waits for ever). */
+/** The timeout of GET /version in the same case (3.6 and 3.7; 3.5 waits indefinitely). */
 const SILENT_VERSION_MS = 7_000;
-/** All names together. */
+/** The timeout for resolving all peer names. */
 const UNRESOLVED_MS = 30_000;
 const RECHECK_MS = 500;
 
-/** Starts a process; it serves, or exits, later. */
+/** Starts a process, which later serves or exits. */
 export function bootEtcd(world: EtcdWorld, place: EtcdPlace, start: EtcdStart): EtcdBoot {
   const boot: EtcdBoot = { address: place.address, node: place.node, isAlive: true, isPaused: false };
   world.etcd.boots.push(boot);
@@ -71,7 +56,7 @@ export function bootEtcd(world: EtcdWorld, place: EtcdPlace, start: EtcdStart): 
   return boot;
 }
 
-/** Ends a process that does not serve yet. */
+/** Terminates a process that does not serve yet. */
 export function endBoot(world: EtcdWorld, boot: EtcdBoot): void {
   boot.isAlive = false;
   const position = world.etcd.boots.indexOf(boot);
@@ -119,7 +104,7 @@ function restart(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, data: DataD
     return;
   }
   if (world.etcd.procs.some((other) => other.dir === data)) {
-    // The second process on one directory waits for the lock without a word (F16).
+    // A second process on the same directory silently waits for the lock (F16).
     later(world, boot, RECHECK_MS, () => restart(world, place, boot, data));
     return;
   }
@@ -161,7 +146,7 @@ function writeFirstEntry(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, dir
   startSoon(world, proc);
 }
 
-/** GET /members of the listed peers, one after another; the first that answers is believed. */
+/** Sends GET /members to the listed peers in sequence, and trusts the first response. */
 function fetchMembers(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, peerUrls: readonly string[]): void {
   let waitedMs = 0;
   for (const peerUrl of peerUrls.toSorted()) {
@@ -177,7 +162,9 @@ function fetchMembers(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, peerUr
   later(world, boot, waitedMs, () => fail(world, place, boot, 'cannot fetch cluster info from peer urls'));
 }
 
-/** `ValidateClusterAndAssignIDs`: the lists must agree in number and URLs; the own URL gives the ID. */
+/**
+ * Models `ValidateClusterAndAssignIDs`: the lists must have the same length and URLs. The own URL determines the ID.
+ */
 function validate(
   world: EtcdWorld,
   place: EtcdPlace,
@@ -186,7 +173,7 @@ function validate(
   clusterId: EtcdId,
   peerUrls: readonly string[],
 ): void {
-  const self = selfAmong(world, place, listed, peerUrls);
+  const self = findOwnMember(world, place, listed, peerUrls);
   const learners = listed.members.length - listed.voterIds.length;
   if (listed.members.length !== peerUrls.length) {
     fail(world, place, boot, 'error validating peerURLs: member count is unequal');
@@ -201,7 +188,7 @@ function validate(
     fail(world, place, boot, 'membership: too many learner members in cluster');
   } else {
     const others = peerUrls.filter((url) => url !== place.peerUrl);
-    askVersions(world, place, boot, others, () => {
+    fetchVersions(world, place, boot, others, () => {
       const dir = createDataDir(world, clusterId, self.id);
       place.disk.data = dir;
       const { ranOn } = truthOf(world, clusterId);
@@ -211,33 +198,8 @@ function validate(
   }
 }
 
-/**
- * The listed member whose ID this process takes. URLs that differ but lead to one address count as equal,
- * so a name that leads astray gives it somebody else's ID or none at all (F34, `URLStringsEqual`).
- */
-function selfAmong(
-  world: EtcdWorld,
-  place: EtcdPlace,
-  listed: Membership,
-  peerUrls: readonly string[],
-): Membership['members'][number] | 'panic' | undefined {
-  const own = listed.members.find((member) => member.peerUrls[0] === place.peerUrl);
-  const isTwin = (url: string): boolean =>
-    url !== place.peerUrl && leadsTo(world, place, url) === place.address;
-  const twin = peerUrls.find(isTwin);
-  if (own === undefined || twin === undefined || leadsTo(world, place, place.peerUrl) !== place.address) {
-    return own;
-  }
-  return place.peerUrl < twin ? listed.members.find((member) => member.peerUrls[0] === twin) : 'panic';
-}
-
-function leadsTo(world: EtcdWorld, place: EtcdPlace, peerUrl: string): number | undefined {
-  const ordinal = place.ordinalOf(peerUrl);
-  return ordinal === undefined ? undefined : world.addressOf(place.node, ordinal);
-}
-
-/** GET /version of every listed member, one after another. */
-function askVersions(
+/** Sends GET /version to every listed member in sequence. */
+function fetchVersions(
   world: EtcdWorld,
   place: EtcdPlace,
   boot: EtcdBoot,
@@ -250,33 +212,16 @@ function askVersions(
     return;
   }
   const peer = dialPeer(world, place, first);
-  const next = (): void => askVersions(world, place, boot, rest, done);
+  const next = (): void => fetchVersions(world, place, boot, rest, done);
   if (peer === 'unresolved') {
     later(world, boot, UNRESOLVED_MS, next);
   } else if (peer === 'silent' && world.etcd.minor < 6) {
-    later(world, boot, RECHECK_MS, () => askVersions(world, place, boot, peerUrls, done));
+    later(world, boot, RECHECK_MS, () => fetchVersions(world, place, boot, peerUrls, done));
   } else if (peer === 'silent') {
     later(world, boot, SILENT_VERSION_MS, next);
   } else {
     next();
   }
-}
-
-/** What a dial of a peer port finds: a process that serves, or how it fails. */
-function dialPeer(
-  world: EtcdWorld,
-  place: EtcdPlace,
-  peerUrl: string,
-): EtcdProc | 'refuses' | 'silent' | 'unresolved' {
-  const address = leadsTo(world, place, peerUrl);
-  if (address === undefined) {
-    return 'unresolved';
-  }
-  const proc = procAt(world, address);
-  if (proc !== undefined) {
-    return proc.isPaused || !canDial(world.network, place.node, proc.node) ? 'silent' : proc;
-  }
-  return world.etcd.boots.some((boot) => boot.address === address) ? 'silent' : 'refuses';
 }
 
 function serve(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, dir: DataDir): EtcdProc {

@@ -1,4 +1,4 @@
-/** What clients ask of etcd: lists, status, writes, and changes of the membership with their refusals. */
+/** etcd's client API: member lists, status, writes, and membership changes with their rejections. */
 import type { ChangeOutcome, Refusal } from '../../src/adapters/etcd/member-api.ts';
 import { type EtcdId, isStarted, type Member } from '../../src/model/member.ts';
 import { schedule } from './base-world.ts';
@@ -8,7 +8,7 @@ import { appendEmpty, feed, propose } from './etcd-replication.ts';
 import { type EtcdProc, type EtcdWorld, exchange, indexAt, isVoter, procOf, truthOf } from './etcd-state.ts';
 import { linkAgeStartMs } from './network.ts';
 
-/** etcd's `HealthInterval`: links younger than this do not count when members are added or removed. */
+/** etcd's `HealthInterval`: newer connections do not count when a member is added or removed. */
 const HEALTH_MS = 5_000;
 /** etcd's `readyPercentThreshold`. */
 const IN_SYNC = 0.9;
@@ -21,7 +21,7 @@ export type MembershipCall =
   | { readonly kind: 'update-url'; readonly id: EtcdId; readonly peerUrl: string }
   | { readonly kind: 'move-leader'; readonly target: EtcdId };
 
-/** A linearizable member list as `proc` would give it; undefined when no quorum confirms one. */
+/** Returns the linearizable member list from `proc`, or undefined if no quorum confirms the list. */
 export function linearizableList(world: EtcdWorld, proc: EtcdProc): readonly Member[] | undefined {
   if (!isServing(proc) || !isVoter(proc.dir.membership, proc.id)) {
     return undefined;
@@ -31,21 +31,21 @@ export function linearizableList(world: EtcdWorld, proc: EtcdProc): readonly Mem
     return undefined;
   }
   if (proc !== leader && !feed(world, leader, proc)) {
-    // It would wait until it has applied what the leader had committed when it was asked (ReadIndex).
+    // etcd would wait until it has applied everything that the leader had committed at the request (ReadIndex).
     return undefined;
   }
   truthOf(world, leader.dir.clusterId).quorumSeenMs = world.nowMs;
   return leader.dir.membership.members;
 }
 
-/** Whether the client port answers. */
+/** Returns whether the client port responds. */
 export function isServing(proc: EtcdProc): boolean {
   return proc.isAlive && !proc.isPaused && proc.isClientOpen;
 }
 
 /**
- * Makes a change through `proc`. `done` is called once; never when raft dropped the change or its leader
- * is gone, so callers bring their own deadline.
+ * Changes the membership through `proc`. Calls `done` once, or never if raft drops the change or the leader is gone, so
+ * callers need their own deadline.
  */
 export function changeMembership(
   world: EtcdWorld,
@@ -69,20 +69,20 @@ export function changeMembership(
   if (leader === undefined) {
     return;
   }
-  const tell = (why: Refusal | undefined): void =>
+  const respond = (why: Refusal | undefined): void =>
     done(why === undefined ? { kind: 'done' } : { kind: 'refused', refusal: why, text: why });
-  propose(world, leader, changeOf(world, call), evidence, { at: proc.key, tell });
+  propose(world, leader, changeOf(world, call), evidence, { at: proc.key, respond });
 }
 
-/** A client's write through `proc`; `done` is its acknowledgement. */
+/** Sends a client write through `proc`. `done` is the acknowledgment. */
 export function write(world: EtcdWorld, proc: EtcdProc, done: () => void): void {
   const leader = isServing(proc) ? leaderHeardBy(world, proc) : undefined;
   if (leader !== undefined) {
-    propose(world, leader, null, null, { at: proc.key, tell: done });
+    propose(world, leader, null, null, { at: proc.key, respond: done });
   }
 }
 
-/** An entry that changes nothing: with it the leader has on disk that all before it is committed. False without one. */
+/** Appends an empty entry, which makes the leader persist its commit index. Returns false if there is no leader. */
 export function writeNothing(world: EtcdWorld, proc: EtcdProc): boolean {
   const leader = isServing(proc) ? leaderHeardBy(world, proc) : undefined;
   if (leader === undefined || leader.isLeaving) {
@@ -124,7 +124,7 @@ function refusalOf(world: EtcdWorld, proc: EtcdProc, call: MembershipCall): Refu
     case 'remove':
       return refusalToRemove(world, proc, call.id);
     case 'update-url':
-      // Nothing is asked of the quorum's health: `UpdateMember` looks at it when it is applied alone.
+      // etcd does not check the health of the quorum. `UpdateMember` validates the change only when it is applied.
       return undefined;
     case 'move-leader':
       if (!proc.isLeader) {
@@ -134,7 +134,7 @@ function refusalOf(world: EtcdWorld, proc: EtcdProc, call: MembershipCall): Refu
   }
 }
 
-/** `mayAddMember`, strict-reconfig-check on (3.5.30, 3.6.11 and later). */
+/** Models `mayAddMember` with strict-reconfig-check enabled (3.5.30, 3.6.11 and later). */
 function refusalToAdd(world: EtcdWorld, proc: EtcdProc, isLearner: boolean): Refusal | undefined {
   const { membership } = proc.dir;
   const voters = membership.voterIds.length;
@@ -150,7 +150,7 @@ function refusalToAdd(world: EtcdWorld, proc: EtcdProc, isLearner: boolean): Ref
     : undefined;
 }
 
-/** `mayPromoteMember`: a ratio of log indexes and no look at whether the learner lives. */
+/** Models `mayPromoteMember`, which compares log indexes and does not check whether the learner is alive. */
 function refusalToPromote(world: EtcdWorld, proc: EtcdProc, id: EtcdId): Refusal | undefined {
   const leader = leaderHeardBy(world, proc);
   if (leader === undefined) {
@@ -169,7 +169,7 @@ function refusalToPromote(world: EtcdWorld, proc: EtcdProc, id: EtcdId): Refusal
   return startedVoters(leader, undefined) + 1 < quorumOfSize(voters + 1) ? 'not-enough-started' : undefined;
 }
 
-/** `mayRemoveMember`. */
+/** Models `mayRemoveMember`. */
 function refusalToRemove(world: EtcdWorld, proc: EtcdProc, id: EtcdId): Refusal | undefined {
   const { membership } = proc.dir;
   if (memberOf(membership, id)?.isLearner === true) {
@@ -196,7 +196,7 @@ function startedVoters(proc: EtcdProc, without: EtcdId | undefined): number {
   ).length;
 }
 
-/** Voters linked to this member for the health interval, itself included (`numConnectedSince`). */
+/** Counts the voters that have been connected for the health interval, including this member (`numConnectedSince`). */
 function connectedVoters(world: EtcdWorld, proc: EtcdProc): number {
   return proc.dir.membership.voterIds.filter((id) => {
     const sinceMs = id === proc.id ? 0 : connectedSinceMs(world, proc, id);
@@ -204,7 +204,7 @@ function connectedVoters(world: EtcdWorld, proc: EtcdProc): number {
   }).length;
 }
 
-/** Since when two members are linked; undefined while they are not. */
+/** Returns the time since which two members have been connected, or undefined if they are not connected. */
 function connectedSinceMs(world: EtcdWorld, proc: EtcdProc, id: EtcdId): number | undefined {
   const peer = procOf(world, proc.dir.clusterId, id);
   if (peer === undefined || !exchange(world, proc, peer)) {

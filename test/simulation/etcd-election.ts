@@ -1,6 +1,6 @@
 /**
- * Elections and what leadership proves. Pre-vote and vote are one atomic exchange (pre-vote is on since
- * etcd 3.5), so a campaign that fails changes no term.
+ * Elections and leadership checks. Pre-vote and vote are one atomic exchange (pre-vote is enabled since etcd 3.5), so a
+ * failed campaign does not raise the term.
  */
 import { type EtcdId, quorumOf } from '../../src/model/member.ts';
 import { note, schedule } from './base-world.ts';
@@ -9,10 +9,10 @@ import type { Entry } from './etcd-log.ts';
 import { appendEmpty, armReplication, feed, stepDown } from './etcd-replication.ts';
 import { disturb, type EtcdProc, type EtcdWorld, exchange, isVoter, procOf } from './etcd-state.ts';
 
-/** etcd's default election time-out, ms; its random rest is as long again. */
+/** etcd's default election timeout. A random delay of up to the same length is added. */
 const ELECTION_MS = 1_000;
 
-/** After a step that disturbed something: everybody's election timer runs again. */
+/** Arms the election timer of every member, after a step that may require an election. */
 export function armTimers(world: EtcdWorld): void {
   world.etcd.isDisturbed = false;
   for (const proc of world.etcd.procs) {
@@ -34,7 +34,7 @@ function armTimer(world: EtcdWorld, proc: EtcdProc): void {
   });
 }
 
-/** A fresh seed has its first ticks fast-forwarded: it leads within a tenth of a second or so. */
+/** Arms a short timer for a new seed. etcd fast-forwards its first ticks, so a seed leads after about 0.1 s. */
 export function startSoon(world: EtcdWorld, proc: EtcdProc): void {
   proc.isTimerArmed = true;
   schedule(world, world.random.between(100, 900), `timer m${proc.ordinal}`, () => {
@@ -46,15 +46,15 @@ export function startSoon(world: EtcdWorld, proc: EtcdProc): void {
 }
 
 function onTimer(world: EtcdWorld, proc: EtcdProc): void {
-  if (isToldRemoved(world, proc)) {
-    exitEtcd(world, proc, 0, 'told by a peer that it is removed');
+  if (learnsOfRemoval(world, proc)) {
+    exitEtcd(world, proc, 0, 'a peer reported its removal');
     return;
   }
   if (proc.isLeader) {
     if (confirmsLeadership(world, proc)) {
       armReplication(world, proc, 1);
     } else {
-      note(world, () => `m${proc.ordinal} leads no majority any more`);
+      note(world, () => `m${proc.ordinal} no longer leads a majority`);
       stepDown(world, proc, proc.dir.term);
     }
     return;
@@ -71,8 +71,8 @@ function onTimer(world: EtcdWorld, proc: EtcdProc): void {
   }
 }
 
-/** Peers answer a removed member's streams with 410 Gone (rafthttp). */
-function isToldRemoved(world: EtcdWorld, proc: EtcdProc): boolean {
+/** Returns whether a reachable peer knows of the member's removal. Such a peer responds with 410 Gone (rafthttp). */
+function learnsOfRemoval(world: EtcdWorld, proc: EtcdProc): boolean {
   return world.etcd.procs.some(
     (peer) =>
       peer.dir.clusterId === proc.dir.clusterId &&
@@ -81,7 +81,10 @@ function isToldRemoved(world: EtcdWorld, proc: EtcdProc): boolean {
   );
 }
 
-/** The latest leader that `proc` hears from: in its cluster, not of an older term, and knowing it. */
+/**
+ * Returns the latest leader that reaches `proc`. The leader must be in the same cluster, list `proc` as a member, and
+ * not have an older term.
+ */
 export function leaderHeardBy(world: EtcdWorld, proc: EtcdProc): EtcdProc | undefined {
   let latest: EtcdProc | undefined;
   for (const leader of world.etcd.procs) {
@@ -99,7 +102,7 @@ export function leaderHeardBy(world: EtcdWorld, proc: EtcdProc): EtcdProc | unde
   return latest;
 }
 
-/** Whether a majority of the voters still follows this leader: what ReadIndex and check-quorum ask. */
+/** Returns whether a majority of the voters still follows this leader, as ReadIndex and check-quorum require. */
 export function confirmsLeadership(world: EtcdWorld, leader: EtcdProc): boolean {
   const { voterIds } = leader.dir.membership;
   let votes = 0;
@@ -116,7 +119,9 @@ export function confirmsLeadership(world: EtcdWorld, leader: EtcdProc): boolean 
   return votes >= quorumOf(voterIds.length);
 }
 
-/** Asks for votes; true when it leads now. `isTransfer` overrides the others' loyalty to their leader. */
+/**
+ * Requests votes, and returns whether `proc` won. With `isTransfer`, voters grant a vote even if they have a leader.
+ */
 export function campaign(world: EtcdWorld, proc: EtcdProc, isTransfer: boolean): boolean {
   const { dir } = proc;
   const { voterIds } = dir.membership;
@@ -155,8 +160,8 @@ function grants(
   const isFree =
     voter.dir.term < term ||
     (voter.dir.term === term && (voter.dir.votedFor ?? candidate.id) === candidate.id);
-  const isLoyal = !isTransfer && voter !== candidate && leaderHeardBy(world, voter) !== undefined;
-  return isFree && !isLoyal && isUpToDate(candidate.dir.log, voter.dir.log);
+  const hasLeader = !isTransfer && voter !== candidate && leaderHeardBy(world, voter) !== undefined;
+  return isFree && !hasLeader && isUpToDate(candidate.dir.log, voter.dir.log);
 }
 
 function isUpToDate(candidate: readonly Entry[], voter: readonly Entry[]): boolean {
@@ -177,7 +182,7 @@ function lead(world: EtcdWorld, proc: EtcdProc): void {
   disturb(world);
 }
 
-/** Hands leadership to a voter that holds everything; false when it cannot be done now. */
+/** Transfers leadership to a voter that has the complete log. Returns false if that is not possible now. */
 export function transferLeadership(world: EtcdWorld, leader: EtcdProc, target: EtcdId): boolean {
   const proc = procOf(world, leader.dir.clusterId, target);
   if (proc === undefined || !isVoter(leader.dir.membership, target) || !exchange(world, leader, proc)) {

@@ -2,7 +2,7 @@ import { note } from './base-world.ts';
 import { NO_MEMBERS } from './etcd-log.ts';
 import { disturb, type EtcdProc, type EtcdWorld, truthOf } from './etcd-state.ts';
 
-/** The process is gone, by whatever way; what it had written lasts. */
+/** Terminates the process for any cause. Its written data is kept. */
 export function exitEtcd(world: EtcdWorld, proc: EtcdProc, code: number, why: string): void {
   if (!proc.isAlive) {
     return;
@@ -13,34 +13,34 @@ export function exitEtcd(world: EtcdWorld, proc: EtcdProc, code: number, why: st
   proc.isClientOpen = false;
   const { procs } = world.etcd;
   procs.splice(procs.indexOf(proc), 1);
-  noteAlive(world, proc);
+  recordAlive(world, proc);
   disturb(world);
   proc.onExit(code, why);
 }
 
-/** SIGSTOP, or a machine that hangs: sockets stay open, nothing answers. */
+/** Models SIGSTOP or a hung machine: the sockets stay open, but nothing responds. */
 export function pauseEtcd(world: EtcdWorld, proc: EtcdProc): void {
-  noteAlive(world, proc);
+  recordAlive(world, proc);
   proc.isPaused = true;
   disturb(world);
 }
 
-/** SIGCONT. */
+/** Models SIGCONT. */
 export function continueEtcd(world: EtcdWorld, proc: EtcdProc): void {
   proc.isPaused = false;
   proc.linkedSinceMs = world.nowMs;
   disturb(world);
 }
 
-function noteAlive(world: EtcdWorld, proc: EtcdProc): void {
+function recordAlive(world: EtcdWorld, proc: EtcdProc): void {
   if (!proc.isPaused) {
     truthOf(world, proc.dir.clusterId).lastAliveMs.set(proc.id, world.nowMs);
   }
 }
 
 /**
- * SIGKILL or a power loss: the commit index leaves the process's memory with the next entry only, so a
- * member of 3.5 or 3.6 may wake up knowing less than it did (seen on 3.5.35 and 3.6.16, not on 3.7.3).
+ * Models SIGKILL or a power loss. etcd persists the commit index only with the next entry, so a 3.5 or 3.6 member may
+ * restart with a lower commit index (seen on 3.5.35 and 3.6.16, but not on 3.7.3).
  */
 export function killEtcdProcess(world: EtcdWorld, proc: EtcdProc, why: string): void {
   exitEtcd(world, proc, 137, why);

@@ -1,13 +1,13 @@
-/** etcd's replicated log and the membership it spells out: pure rules, from etcd 3.5–3.7 `membership`. */
+/** etcd's raft log and the resulting membership, as pure functions that follow the `membership` package of 3.5–3.7. */
 import type { Refusal } from '../../src/adapters/etcd/member-api.ts';
 import { type EtcdId, etcdIdOfHex, type Member } from '../../src/model/member.ts';
 
-/** A change of the member list, as one log entry carries it. */
+/** A membership change in one log entry. */
 export type ConfChange =
   | { readonly kind: 'add'; readonly member: Member }
   | { readonly kind: 'promote'; readonly id: EtcdId }
   | { readonly kind: 'remove'; readonly id: EtcdId }
-  /** `promotes`: etcds that have the bug list a learner as a voter from then on. */
+  /** `promotes` models the etcd bug that lists a learner as a voter after this change. */
   | {
       readonly kind: 'update-url';
       readonly id: EtcdId;
@@ -16,45 +16,45 @@ export type ConfChange =
     }
   | { readonly kind: 'publish'; readonly id: EtcdId; readonly name: string; readonly clientUrl: string };
 
-/** On what grounds somebody acted: since when those grounds were looked at. */
+/** The basis of an action: the actor, its reason, and the time from which its observation dates. */
 export type Evidence = {
   readonly who: string;
   readonly ordinal: number;
   readonly podUid: string;
   readonly sinceMs: number;
-  /** Which of its looks that was. */
-  readonly look: number;
+  /** The sequence number of the observation. */
+  readonly observation: number;
   readonly reason: string;
-  /** How far behind the leader the acting member was, in raft entries, when it looked. */
+  /** How many raft entries the acting member was behind the leader at the observation. */
   readonly lag: number;
 };
 
-/** The members and everybody who ever was one. */
+/** The current members and all removed members. */
 export type Membership = {
   /** Ordered by ID, as etcd lists them. */
   readonly members: readonly Member[];
   readonly voterIds: readonly EtcdId[];
-  /** Listed as voters by a bug (F33), while raft goes on without their vote. */
+  /** Members that a bug lists as voters (F33), although raft does not count their votes. */
   readonly phantoms: ReadonlySet<EtcdId>;
   readonly removed: ReadonlySet<EtcdId>;
 };
 
 export type Entry = {
   readonly term: number;
-  /** The raft index; a write may stand for many entries, so positions and indexes differ. */
+  /** The raft index. One write may represent many entries, so positions and indexes differ. */
   readonly index: number;
   readonly change: ConfChange | null;
   readonly isWrite: boolean;
   readonly evidence: Evidence | null;
-  /** The membership once this entry is applied; set by whoever applies it first. */
+  /** The membership after this entry. The first member that applies the entry sets it. */
   after: Membership | undefined;
-  /** Why applying the change did nothing. */
+  /** The reason why the change was rejected when it was applied. */
   refusal: Refusal | undefined;
-  /** Told once the member that took the request has applied the entry. */
-  answer: { readonly at: number; readonly tell: (refusal: Refusal | undefined) => void } | undefined;
+  /** Called when the member that received the request has applied the entry. */
+  answer: { readonly at: number; readonly respond: (refusal: Refusal | undefined) => void } | undefined;
 };
 
-/** What lies in one data directory; appended entries are durable, what is committed is known lazily. */
+/** The content of a data directory. Appended entries are durable; the commit index is persisted lazily. */
 export type DataDir = {
   readonly key: number;
   readonly clusterId: EtcdId;
@@ -62,12 +62,12 @@ export type DataDir = {
   readonly log: Entry[];
   term: number;
   votedFor: EtcdId | null;
-  /** How many entries are known committed, and applied. */
+  /** The number of entries that are known to be committed, and are applied. */
   commit: number;
-  /** The part of that which survives a kill. */
+  /** The value of `commit` that survives a kill. */
   durableCommit: number;
   membership: Membership;
-  /** Why etcd cannot run on it: torn records, or a log that 3.5 wrote, for 3.7. */
+  /** Why etcd cannot run on this data, such as torn records, or a 3.5 WAL under 3.7. */
   damage: 'none' | 'etcd-fails' | 'unreadable' | 'too-old' | 'rolled-back';
 };
 
@@ -78,17 +78,19 @@ export const NO_MEMBERS: Membership = {
   removed: new Set(),
 };
 
-/** Made of the URL and token at bootstrap, of the URL and the second on an add (`computeMemberID`). */
+/**
+ * Derives a member ID from the URL and a salt: the token at bootstrap, or the second of the add (`computeMemberID`).
+ */
 export function memberIdOf(peerUrl: string, salt: string): EtcdId {
   return idOf(`${peerUrl}|${salt}`);
 }
 
-/** Made of the first members' IDs, hence of URL and token (`RaftCluster.genID`). */
+/** Derives a cluster ID from the first member's ID, and so from its URL and the token (`RaftCluster.genID`). */
 export function clusterIdOf(memberId: EtcdId): EtcdId {
   return idOf(`cluster|${memberId}`);
 }
 
-/** The membership after `change`, or why etcd drops it when it applies it (`ValidateConfigurationChange`). */
+/** Returns the membership after `change`, or the reason why etcd rejects the change (`ValidateConfigurationChange`). */
 export function applyChange(
   before: Membership,
   change: ConfChange,
@@ -190,13 +192,15 @@ function withMembers(before: Membership, members: readonly Member[]): Membership
   };
 }
 
-/** Sixteen hexadecimal digits, the first never zero, so that IDs sort as text as they do as numbers. */
+/**
+ * Returns an ID of 16 hexadecimal digits. The first digit is never zero, so IDs sort the same as text and as numbers.
+ */
 function idOf(text: string): EtcdId {
   const high = ((fnv1a(text, 0x811c9dc5) >>> 0) % 0xf0000000) + 0x10000000;
   const low = fnv1a(text, 0x2f0b4a5d) >>> 0;
   const id = etcdIdOfHex(`${high.toString(16)}${low.toString(16).padStart(8, '0')}`);
   if (id === undefined) {
-    throw new Error(`no ID of ${text}`);
+    throw new Error(`failed to derive an ID from ${text}`);
   }
   return id;
 }

@@ -5,12 +5,12 @@ import type { EtcdProc, EtcdWorld } from './etcd-state.ts';
 
 const PUBLISH_MS_MIN = 10;
 const PUBLISH_MS_MAX = 80;
-/** A publish without an answer is asked again after this (in etcd 7 s; sooner here, to keep runs short). */
+/** The retry interval of a publish without a response. etcd uses 7 s; this is shorter to keep runs short. */
 const RETRY_MS = 1_500;
-/** The answer to a member that was just fed a snapshot may get lost, and is asked again this much later. */
+/** A member that has just received a snapshot may miss the response to its publish, and retries after this time. */
 const AFTER_SNAPSHOT_MS = 7_000;
 
-/** Publishes the member's name through raft, again and again until that worked; then clients may call. */
+/** Publishes the member's name through raft, and retries until that succeeds. The client port then opens. */
 export function keepPublishing(world: EtcdWorld, proc: EtcdProc, peerUrl: string): void {
   const attempt = (): void => {
     if (!proc.isAlive || proc.isClientOpen) {
@@ -24,8 +24,8 @@ export function keepPublishing(world: EtcdWorld, proc: EtcdProc, peerUrl: string
         name: `sim-${proc.ordinal}`,
         clientUrl: peerUrl.replace('2380', '2379'),
       } as const;
-      const tell = (): void => openClientPort(world, proc);
-      propose(world, leader, change, null, { at: proc.key, tell });
+      const respond = (): void => openClientPort(world, proc);
+      propose(world, leader, change, null, { at: proc.key, respond });
     }
     schedule(world, leader === undefined ? RETRY_MS / 3 : RETRY_MS, `publish m${proc.ordinal}`, attempt);
   };

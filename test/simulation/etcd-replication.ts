@@ -1,6 +1,6 @@
 /**
- * Replication as far as membership and acknowledged writes need it. One exchange between two members is
- * atomic; between exchanges anything may happen.
+ * Models replication only as far as membership and acknowledged writes need it. One exchange between two members is
+ * atomic; any event can occur between exchanges.
  */
 import { quorumOf } from '../../src/model/member.ts';
 import { note, schedule } from './base-world.ts';
@@ -9,18 +9,18 @@ import { applyChange, type ConfChange, type Entry, type Evidence, type Membershi
 import { disturb, type EtcdProc, type EtcdWorld, exchange, indexAt, procOf, truthOf } from './etcd-state.ts';
 import { canDial } from './network.ts';
 
-/** A leader sends what is new at once, and so what it newly knows to be committed. */
+/** A leader sends new entries and a new commit index almost immediately. */
 const REPLICATION_MS_MAX = 8;
-/** A follower that did not take everything is fed again within this. */
+/** A follower that is still behind gets the next entries within this time. */
 const CATCHING_UP_MS_MAX = 120;
-/** So many entries a slow member takes at a time. */
+/** The number of entries that a slow member accepts at a time. */
 const SLOW_ENTRIES = 2;
-/** Farther behind than this many entries, a member is fed a snapshot. */
+/** A member that is more than this many entries behind receives a snapshot. */
 const SNAPSHOT_ENTRIES = 60;
 
 type Answer = Entry['answer'];
 
-/** Appends an entry at the leader; undefined when raft drops the change without a word. */
+/** Appends an entry at the leader. Returns undefined if raft silently drops the change. */
 export function propose(
   world: EtcdWorld,
   leader: EtcdProc,
@@ -35,7 +35,7 @@ export function propose(
   }
   const isConf = change !== null && change.kind !== 'publish';
   if (isConf && leader.pendingChange > dir.commit) {
-    // "ignoring conf change: possible unapplied conf change" (raft.go, MsgProp): an empty entry goes in.
+    // "ignoring conf change: possible unapplied conf change" (raft.go, MsgProp): raft appends an empty entry instead.
     world.etcd.dropped += 1;
     appendEmpty(world, leader);
     return undefined;
@@ -46,7 +46,7 @@ export function propose(
   return append(world, leader, change, evidence, answer);
 }
 
-/** What a new leader begins its term with. */
+/** Appends an empty entry, as a new leader does at the start of its term. */
 export function appendEmpty(world: EtcdWorld, leader: EtcdProc): void {
   append(world, leader, null, null, undefined);
 }
@@ -76,7 +76,7 @@ function append(
   return entry;
 }
 
-/** Lets the leader send what is new after `delayMs`, unless that is due already. */
+/** Schedules replication from the leader after `delayMs`, unless it is already scheduled. */
 export function armReplication(world: EtcdWorld, leader: EtcdProc, delayMs: number): void {
   if (leader.isReplicationArmed) {
     return;
@@ -118,7 +118,7 @@ function replicate(world: EtcdWorld, leader: EtcdProc): void {
   }
 }
 
-/** One append with its answer; false while the follower is not yet where the leader is. */
+/** Performs one append and its response. Returns false while the follower is behind the leader. */
 export function feed(world: EtcdWorld, leader: EtcdProc, follower: EtcdProc): boolean {
   const { dir } = leader;
   const { dir: to } = follower;
@@ -190,7 +190,7 @@ function advanceCommit(world: EtcdWorld, leader: EtcdProc): void {
   }
 }
 
-/** Applies what is committed; the first to apply an entry writes the truth. */
+/** Applies the committed entries. The first member that applies an entry adds it to the cluster's ground truth. */
 export function applyUpTo(world: EtcdWorld, proc: EtcdProc, commit: number): void {
   const { dir } = proc;
   const truth = truthOf(world, dir.clusterId);
@@ -226,9 +226,9 @@ function applyEntry(world: EtcdWorld, proc: EtcdProc, entry: Entry, isFirst: boo
     }
   }
   if (entry.answer !== undefined && entry.answer.at === proc.key) {
-    const { tell } = entry.answer;
+    const { respond } = entry.answer;
     entry.answer = undefined;
-    tell(entry.refusal);
+    respond(entry.refusal);
   }
   return entry.change?.kind === 'remove' && entry.change.id === proc.id && entry.refusal === undefined;
 }
@@ -259,16 +259,16 @@ function publishTruth(
   }
 }
 
-/** Short words for a membership: ordinals, `L` for learners, `?` while unstarted. */
+/** Formats a membership briefly: the ordinals, with `L` for a learner and `?` for an unstarted member. */
 export function describe(membership: Membership): string {
-  const words = membership.members.map(
+  const parts = membership.members.map(
     (member) =>
       `${/m([0-9]+)/.exec(member.peerUrls[0] ?? '')?.[1] ?? '-'}:${member.id.slice(0, 4)}${member.isLearner ? 'L' : ''}${member.name === '' ? '?' : ''}`,
   );
-  return `{${words.sort().join(' ')}}`;
+  return `{${parts.sort().join(' ')}}`;
 }
 
-/** A removed member stops a second later (`stopWithDelay`, server.go); a leader tells the others meanwhile. */
+/** Stops a removed member after one second (`stopWithDelay`, server.go). Until then, a leader keeps replicating. */
 function leaveCluster(world: EtcdWorld, proc: EtcdProc): void {
   if (!proc.isLeaving) {
     proc.isLeaving = true;
@@ -278,7 +278,7 @@ function leaveCluster(world: EtcdWorld, proc: EtcdProc): void {
   }
 }
 
-/** The leader gives up; `term` is the highest it has heard of. */
+/** Makes the leader a follower. `term` is the highest term that it has seen. */
 export function stepDown(world: EtcdWorld, proc: EtcdProc, term: number): void {
   proc.isLeader = false;
   proc.leaderId = null;

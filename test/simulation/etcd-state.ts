@@ -1,4 +1,4 @@
-/** What runs and what is true of the modelled etcds. */
+/** The state of the modeled etcd processes and clusters. */
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import type { BaseWorld } from './base-world.ts';
@@ -6,22 +6,22 @@ import type { ConfChange, DataDir, Entry, Evidence, Membership } from './etcd-lo
 import { NO_MEMBERS } from './etcd-log.ts';
 import { canTalk } from './network.ts';
 
-/** The place a data directory lies in: `data/` of a volume. */
+/** The location of a data directory: `data/` on a volume. */
 export type Disk = { data: DataDir | null };
 
 /** An etcd process that takes part in raft. */
 export type EtcdProc = {
   readonly key: number;
   readonly ordinal: number;
-  /** Unlike the ordinal, never shared by two Pods. */
+  /** Unique to the Pod, unlike the ordinal. */
   readonly address: number;
   readonly node: number;
   readonly dir: DataDir;
   readonly id: EtcdId;
   readonly maxLearners: number;
-  /** Since when its links can be up: it serves, and was not stopped. */
+  /** The earliest start of its connections: the time at which it began to serve, or continued after a pause. */
   linkedSinceMs: number;
-  /** When each peer, by its process, was last marked inactive; a link that is younger makes it active again. */
+  /** When each peer, by process key, was last marked inactive. A newer connection makes the peer active again. */
   readonly inactiveSinceMs: Map<number, number>;
   isAlive: boolean;
   isPaused: boolean;
@@ -29,22 +29,22 @@ export type EtcdProc = {
   isClientOpen: boolean;
   isLeader: boolean;
   leaderId: EtcdId | null;
-  /** How many entries each member is known to hold; kept by a leader. */
+  /** The number of entries that each member is known to have. Only a leader maintains this. */
   readonly match: Map<EtcdId, number>;
-  /** No change of the membership is proposed before this many entries are applied. */
+  /** No membership change is proposed before this many entries are applied. */
   pendingChange: number;
   /** Position of the leader's first entry of its term. */
   termStart: number;
   isTimerArmed: boolean;
   isReplicationArmed: boolean;
-  /** Its data came as a snapshot, after which the client port may stay shut for 7 s (measured). */
+  /** Whether its data arrived as a snapshot, after which the client port may stay closed for 7 s (measured). */
   isSnapshotFed: boolean;
-  /** It applied its own removal and stops soon. */
+  /** Whether it has applied its own removal, and so stops soon. */
   isLeaving: boolean;
   readonly onExit: (code: number, why: string) => void;
 };
 
-/** An etcd process before it serves its peer port: it accepts and says nothing. */
+/** An etcd process that does not serve its peer port yet: it accepts connections but does not respond. */
 export type EtcdBoot = {
   readonly address: number;
   readonly node: number;
@@ -52,7 +52,7 @@ export type EtcdBoot = {
   isPaused: boolean;
 };
 
-/** The truth about one cluster ID, known to nobody in the world. */
+/** The ground truth about one cluster ID, which no simulated process can see. */
 export type ClusterTruth = {
   readonly id: EtcdId;
   readonly token: string;
@@ -66,7 +66,7 @@ export type ClusterTruth = {
   acknowledged: number;
 };
 
-/** Something that happened in a step and that the invariants judge. */
+/** An etcd event that is checked against the invariants. */
 export type EtcdFact =
   | { readonly kind: 'elected'; readonly proc: EtcdProc }
   | { readonly kind: 'applied-elsewhere'; readonly proc: EtcdProc; readonly position: number }
@@ -87,18 +87,18 @@ export type EtcdModel = {
   readonly minor: number;
   /** MemberUpdate lists a learner as a voter: before 3.5.31 and 3.6.12 (F33, etcd-io/etcd#21736). */
   readonly updatePromotes: boolean;
-  /** Raft entries that one client write stands for. */
+  /** The number of raft entries that one client write represents. */
   readonly writeWeight: number;
   nextKey: number;
-  /** Changes that raft dropped without a word. */
+  /** The number of changes that raft dropped silently. */
   dropped: number;
-  /** Leaders, members or links changed in this step: every election timer is to run again. */
+  /** Whether leaders, members or connections changed in this step, so that all election timers must be armed. */
   isDisturbed: boolean;
 };
 
 export type EtcdWorld = BaseWorld & {
   readonly etcd: EtcdModel;
-  /** The address that `ordinal`'s peer and client URLs lead to, as seen from `node`. */
+  /** Returns the address that the peer and client URLs of `ordinal` resolve to on `node`. */
   readonly addressOf: (node: number, ordinal: number) => number | undefined;
   readonly judge: (fact: EtcdFact) => void;
 };
@@ -117,7 +117,7 @@ export function createEtcdModel({ minor, patch }: EtcdVersion, writeWeight: numb
   };
 }
 
-/** An empty data directory's content once its member has an ID. */
+/** Creates the empty data directory of a member that has just received its ID. */
 export function createDataDir(world: EtcdWorld, clusterId: EtcdId, memberId: EtcdId): DataDir {
   return {
     key: world.etcd.nextKey++,
@@ -152,7 +152,7 @@ export function truthOf(world: EtcdWorld, clusterId: EtcdId, token = ''): Cluste
   return cluster;
 }
 
-/** The running process of a member, the youngest when there are two. */
+/** Returns the running process of a member, or the newer one if there are two. */
 export function procOf(world: EtcdWorld, clusterId: EtcdId, id: EtcdId): EtcdProc | undefined {
   const { procs } = world.etcd;
   for (let position = procs.length - 1; position >= 0; position--) {
@@ -164,12 +164,12 @@ export function procOf(world: EtcdWorld, clusterId: EtcdId, id: EtcdId): EtcdPro
   return undefined;
 }
 
-/** The process that listens at `address`. */
+/** Returns the process that listens at `address`. */
 export function procAt(world: EtcdWorld, address: number): EtcdProc | undefined {
   return world.etcd.procs.find((proc) => proc.address === address);
 }
 
-/** Whether raft messages pass between two live processes. */
+/** Returns whether raft messages can pass between two live processes. */
 export function exchange(world: EtcdWorld, a: EtcdProc, b: EtcdProc): boolean {
   return !a.isPaused && !b.isPaused && canTalk(world.network, a.node, b.node);
 }
@@ -178,12 +178,12 @@ export function isVoter(membership: Membership, id: EtcdId): boolean {
   return membership.voterIds.includes(id);
 }
 
-/** The raft index of the entry before position `count`. */
+/** Returns the raft index of the entry before position `count`. */
 export function indexAt(log: readonly Entry[], count: number): number {
   return count === 0 ? 0 : (log[count - 1]?.index ?? 0);
 }
 
-/** Notes that an election may be due; the timers are armed after the step. */
+/** Records that an election may be due. The timers are armed after the step. */
 export function disturb(world: EtcdWorld): void {
   world.etcd.isDisturbed = true;
 }

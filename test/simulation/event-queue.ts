@@ -1,21 +1,21 @@
-/** Something that happens at an instant of virtual time; `order` breaks ties by age. */
+/** An event at a point in virtual time. `order` breaks ties in favor of the older event. */
 export type SimulatedEvent = {
   readonly atMs: number;
   readonly order: number;
   readonly name: string;
   readonly run: () => void;
-  /** Nobody waits for it any more: it does not happen. */
+  /** A canceled event does not run. */
   isCancelled: boolean;
 };
 
-/** What is still to happen, earliest first. */
+/** The pending events, earliest first. */
 export type EventQueue = {
   push(atMs: number, name: string, run: () => void): SimulatedEvent;
   pop(): SimulatedEvent | undefined;
   readonly size: number;
 };
 
-/** An empty queue: a binary heap. */
+/** Creates an empty queue, implemented as a binary heap. */
 export function createEventQueue(): EventQueue {
   const heap: SimulatedEvent[] = [];
   let pushed = 0;
@@ -72,7 +72,7 @@ function siftDown(heap: SimulatedEvent[]): void {
   }
 }
 
-/** Swaps the two when the lower one is due first; false when they stand right. */
+/** Swaps two events if the lower one is due first. Returns false if they are already in order. */
 function swapIfLater(heap: SimulatedEvent[], upper: number, lower: number): boolean {
   const above = heap[upper];
   const below = heap[lower];

@@ -1,4 +1,4 @@
-/** Everything that may be done to a cluster from outside, as data: what a seed plans and a shrinker cuts. */
+/** All external faults and edits, as data. A seed generates a list of them, and the shrinker shortens the list. */
 
 type At = { readonly atMs: number };
 type Of = At & { readonly ordinal: number };
@@ -7,17 +7,19 @@ type For = { readonly forMs: number };
 export type Fault =
   | (At & { readonly kind: 'scale'; readonly replicas: number })
   | (At & { readonly kind: 'delete-set' })
-  /** The cluster is deleted and made again under its name; its volumes stay. `record`: what the new one begins with. */
+  /**
+   * The cluster is deleted and re-created with the same name and volumes. `record` is the new cluster's first phase.
+   */
   | (At & { readonly kind: 'recreate'; readonly record: 'Unformed' | 'Blocked' })
-  /** A backup is restored over the cluster, and given up `forMs` later. */
+  /** A backup is restored into the cluster, and the restore is rolled back after `forMs`. */
   | (At & For & { readonly kind: 'restore' })
-  /** A recovery has all members wait, and is given up `forMs` later. */
+  /** A recovery fences all members, and is aborted after `forMs`. */
   | (At & For & { readonly kind: 'hold' })
   | (Of & { readonly kind: 'kill-etcd' | 'kill-agent' | 'kill-leader' })
   | (Of & For & { readonly kind: 'crash-node' | 'pause-etcd' | 'pause-agent' })
-  /** etcd is killed for memory whenever it starts on its data. */
+  /** etcd is OOM-killed whenever it starts with existing data. */
   | (Of & For & { readonly kind: 'starve-etcd' })
-  /** A leader takes a peer, or as a peer everybody, for inactive whose streams are up (etcd-io/etcd#14523). */
+  /** The leader marks a connected peer as inactive, or all peers if the leader is the target (etcd-io/etcd#14523). */
   | (Of & { readonly kind: 'inactive-peer' })
   | (Of & { readonly kind: 'delete-pod' })
   | (At & { readonly kind: 'delete-all-pods' })
@@ -26,8 +28,8 @@ export type Fault =
   | (Of & { readonly kind: 'damage-data'; readonly damage: 'etcd-fails' | 'unreadable' | 'too-old' })
   | (Of & { readonly kind: 'damage-marker' })
   | (Of & For & { readonly kind: 'unreadable-volume' })
-  /** `isNoted`: the operator had noted how far the member had come, and its agent gets to read that. */
-  | (Of & For & { readonly kind: 'roll-back-disk'; readonly isNoted?: true })
+  /** With `isRecorded`, the operator has recorded the member's applied index, and the agent can read that record. */
+  | (Of & For & { readonly kind: 'roll-back-disk'; readonly isRecorded?: true })
   | (Of & For & { readonly kind: 'isolate' | 'deaf' | 'mute' | 'slow' })
   | (At & For & { readonly kind: 'split'; readonly side: number })
   | (At & For & { readonly kind: 'api-outage' | 'dns-outage' })
@@ -38,15 +40,15 @@ export type Fault =
   | (At & For & { readonly kind: 'lost-answers'; readonly probability: number })
   | (At & For & { readonly kind: 'stale-api'; readonly staleMs: number })
   | (At & For & { readonly kind: 'agent-crashes'; readonly probability: number })
-  /** Agents stand still for `stillMs` where they are about to act, as on a machine that is paused or starved. */
+  /** Agents pause for `stillMs` just before they act, as on a frozen or overloaded machine. */
   | (At & For & { readonly kind: 'standstills'; readonly probability: number; readonly stillMs: number });
 
 export type FaultKind = Fault['kind'];
 
-/** The faults of some kinds. */
+/** The faults of the specified kinds. */
 export type FaultOf<K extends FaultKind> = Extract<Fault, { readonly kind: K }>;
 
-/** One line for people. */
+/** Formats a fault as one human-readable line. */
 export function describeFault(fault: Fault): string {
   const { atMs, kind, ...rest } = fault;
   const details = Object.entries(rest).map(([key, value]) => `${key}=${value}`);

@@ -1,4 +1,4 @@
-/** Somebody else's etcd: a cluster of one that goes by our names. */
+/** Single-member etcd clusters that the simulated agents did not create, but which may use the same names. */
 import {
   clusterIdOf,
   type DataDir,
@@ -10,30 +10,30 @@ import {
 import { createDataDir, type EtcdProc, truthOf } from './etcd-state.ts';
 import { peerUrl, type World } from './world.ts';
 
-/** The node it runs on, which is none of ours. */
+/** The node of the foreign member. No Pod of the simulated cluster runs there. */
 const FOREIGN_NODE = 29;
 
-/** A data directory that some other cluster left behind, of a member with the URL of `ordinal`. */
+/** Creates the data directory of another cluster, whose member has the URL of `ordinal`. */
 export function createForeignData(world: World, ordinal: number): DataDir {
-  return createLoneData(world, peerUrl(ordinal), `sim-${ordinal}`, 0);
+  return createSingleMemberData(world, peerUrl(ordinal), `sim-${ordinal}`, 0);
 }
 
-/** What a plain etcd left behind that ran alone, as it is advertised unless it is told better. */
+/** Creates the data directory of a standalone, unmanaged etcd with the default advertised URL. */
 export function createPlainData(world: World): DataDir {
-  return createLoneData(world, 'http://localhost:2380', 'default', PLAIN_WRITES);
+  return createSingleMemberData(world, 'http://localhost:2380', 'default', UNMANAGED_WRITES);
 }
 
-/** Acknowledged before it was adopted. */
-const PLAIN_WRITES = 20;
+/** The writes that the unmanaged etcd acknowledged before the adoption. */
+const UNMANAGED_WRITES = 20;
 
-/** What `etcdutl snapshot restore` makes for the member of `ordinal`. */
+/** Creates the data directory that `etcdutl snapshot restore` produces for the member of `ordinal`. */
 export function createRestoredData(world: World, ordinal: number, token: string): DataDir {
-  return createLoneData(world, peerUrl(ordinal), `sim-${ordinal}`, RESTORED_WRITES, token);
+  return createSingleMemberData(world, peerUrl(ordinal), `sim-${ordinal}`, RESTORED_WRITES, token);
 }
 
 const RESTORED_WRITES = 10;
 
-function createLoneData(
+function createSingleMemberData(
   world: World,
   url: string,
   name: string,
@@ -73,7 +73,7 @@ function entryAt(index: number): Entry {
   };
 }
 
-/** A member of that cluster, up and leading, at an address that DNS may be led to. */
+/** Adds the running leader of a foreign cluster, at an address that a wrong DNS record can point to. */
 export function addForeignMember(world: World, ordinal: number): EtcdProc {
   const dir = createForeignData(world, ordinal);
   const proc: EtcdProc = {

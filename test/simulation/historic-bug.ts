@@ -4,57 +4,59 @@ import { type Plan, planOf, type Theme } from './plan.ts';
 import { type Code, SHIPPED_CODE } from './run-plan.ts';
 import type { Shell } from './world.ts';
 
-/** One mistake, and where it shows. */
+/** A bug, with the conditions that expose it. */
 export type HistoricBug = {
   readonly name: string;
   readonly by: Code;
-  /** Any of these may be what shows first. */
+  /** The invariants that the bug may violate first. */
   readonly breaks: readonly InvariantName[];
-  /** Worlds in which it shows soon; `as planned`: the very ones in which the shipped agents are tested. */
-  readonly theme: Theme | 'as planned';
+  /**
+   * The worlds that expose the bug quickly. `as planned` selects the worlds in which the production agents are tested.
+   */
+  readonly profile: Theme | 'as planned';
 };
 
-/** The plan of `seed` in which `bug` is looked for. */
-export function planFor({ theme }: HistoricBug, seed: number): Plan {
-  return theme === 'as planned' ? planOf(seed) : planOf(seed, theme);
+/** Returns the plan of `seed` that is used to search for `bug`. */
+export function planFor({ profile }: HistoricBug, seed: number): Plan {
+  return profile === 'as planned' ? planOf(seed) : planOf(seed, profile);
 }
 
-/** The agent decides as `decide` does. */
+/** Defines a bug that replaces the agent's `decide`. */
 export function deciding(
   name: string,
   breaks: readonly InvariantName[],
-  theme: HistoricBug['theme'],
+  profile: HistoricBug['profile'],
   decide: Rules['decide'],
 ): HistoricBug {
-  return ruling(name, breaks, theme, { decide });
+  return ruling(name, breaks, profile, { decide });
 }
 
-/** Its preStop hook decides as `decideLeave` does. */
+/** Defines a bug that replaces the preStop hook's `decideLeave`. */
 export function leaving(
   name: string,
   breaks: readonly InvariantName[],
-  theme: HistoricBug['theme'],
+  profile: HistoricBug['profile'],
   decideLeave: Rules['decideLeave'],
 ): HistoricBug {
-  return ruling(name, breaks, theme, { decideLeave });
+  return ruling(name, breaks, profile, { decideLeave });
 }
 
-/** Some of its rules are other ones. */
+/** Defines a bug that replaces some of the agent's rules. */
 export function ruling(
   name: string,
   breaks: readonly InvariantName[],
-  theme: HistoricBug['theme'],
+  profile: HistoricBug['profile'],
   mutants: Partial<Rules>,
 ): HistoricBug {
-  return { name, breaks, theme, by: { ...SHIPPED_CODE, code: { ...RULES, ...mutants } } };
+  return { name, breaks, profile, by: { ...SHIPPED_CODE, code: { ...RULES, ...mutants } } };
 }
 
-/** It reaches the world through `shell`. */
+/** Defines a bug that wraps the agent's adapters. */
 export function shellOf(
   name: string,
   breaks: readonly InvariantName[],
-  theme: HistoricBug['theme'],
-  shell: Shell,
+  profile: HistoricBug['profile'],
+  wrapAdapters: Shell,
 ): HistoricBug {
-  return { name, breaks, theme, by: { ...SHIPPED_CODE, shell } };
+  return { name, breaks, profile, by: { ...SHIPPED_CODE, wrapAdapters } };
 }

@@ -1,4 +1,7 @@
-/** Every historic bug put into the agents is caught, and the shipped agents pass the very same worlds. */
+/**
+ * The simulator catches every historic bug that is injected into the agents, and the production agents pass the same
+ * worlds.
+ */
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { type HistoricBug, planFor } from './historic-bug.ts';
@@ -9,7 +12,7 @@ import { type Outcome, runPlan } from './run-plan.ts';
 import { shrinkPlan } from './shrink.ts';
 import { SIMULATORS, Simulator } from './simulator.ts';
 
-/** The rarest needs a Pod to vanish within a few tenths of a second: one world in a hundred. */
+/** The rarest bug needs a Pod to disappear within a few tenths of a second, which happens in one world in a hundred. */
 const SEEDS_MAX = 2_000;
 
 type Catch = { readonly seed: number; readonly broken: NonNullable<Outcome['broken']> };
@@ -37,20 +40,20 @@ describe('an agent that', { concurrency: SIMULATORS }, () => {
       assert.ok(bug.breaks.includes(broken.invariant), `seed ${seed}: ${broken.message}`);
       t.diagnostic(`seed ${seed}: ${broken.message.split('\n')[0]}`);
       for (let passed = 1; passed <= seed; passed++) {
-        const { broken: unjustly } = await simulator.run(planFor(bug, passed));
-        assert.equal(unjustly?.message, undefined, `seed ${passed}`);
+        const { broken: falsePositive } = await simulator.run(planFor(bug, passed));
+        assert.equal(falsePositive?.message, undefined, `seed ${passed}`);
       }
     });
   }
 });
 
-test('every invariant is what some bug breaks first', () => {
+test('every invariant is the first to be violated by some bug', () => {
   const broken = new Set(HISTORIC_BUGS.flatMap((bug) => bug.breaks));
   assert.deepEqual([...broken].toSorted(), Object.keys(INVARIANTS).toSorted());
 });
 
 test('a failing schedule is shrunk to the faults that matter', async () => {
-  const bug = HISTORIC_BUGS.find(({ name }) => name.startsWith('leaves when the set is deleted'));
+  const bug = HISTORIC_BUGS.find(({ name }) => name.startsWith('leaves when the StatefulSet is deleted'));
   assert.ok(bug !== undefined);
   await using simulator = new Simulator();
   const caught = await catchBug(bug, simulator);
@@ -64,10 +67,10 @@ test('a failing schedule is shrunk to the faults that matter', async () => {
   );
 });
 
-test('a seed always makes the same world', async () => {
+test('the same seed always produces the same trace', async () => {
   const lines: string[][] = [[], []];
-  for (const heard of lines) {
-    await runPlan(planOf(7), undefined, (line) => heard.push(line));
+  for (const trace of lines) {
+    await runPlan(planOf(7), undefined, (line) => trace.push(line));
   }
   assert.ok((lines[0]?.length ?? 0) > 50);
   assert.deepEqual(lines[0], lines[1]);

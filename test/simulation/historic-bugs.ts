@@ -1,6 +1,6 @@
 /**
- * Mistakes that real operators, charts and agents have made, each put into the shipped functions or the
- * shell. The simulator must catch every one. Numbers are those of the failure catalogue.
+ * Bugs that real operators, charts and agents have had, each injected into the production rules or adapters. The
+ * simulator must catch all of them. The numbers refer to the failure catalog.
  */
 import { RULES } from '../../src/agent/decide/rules.ts';
 import { BUGS_OF_LEAVING } from './bugs-of-leaving.ts';
@@ -8,43 +8,43 @@ import { BUGS_OF_RESTORES } from './bugs-of-restores.ts';
 import { deciding, type HistoricBug, ruling, shellOf } from './historic-bug.ts';
 import * as decides from './mutants-of-decide.ts';
 import * as oldData from './mutants-of-old-data.ts';
-import * as shells from './mutants-of-shell.ts';
+import * as adapters from './mutants-of-shell.ts';
 import { SHIPPED_CODE } from './run-plan.ts';
-import * as themes from './themes.ts';
+import * as profiles from './themes.ts';
 
 export const HISTORIC_BUGS: readonly HistoricBug[] = [
   deciding(
     'starts a new cluster after its disk is lost (F6, F10, F14)',
     ['newOnlyBySeed'],
-    themes.DISKS,
+    profiles.DISKS,
     decides.newAfterLoss,
   ),
   deciding(
-    'ordinal 0 is the seed whatever the record says (F10)',
+    'makes ordinal 0 the seed regardless of the formation record (F10)',
     ['newOnlyBySeed'],
-    themes.DISKS,
+    profiles.DISKS,
     decides.seedHardWired,
   ),
   deciding(
     'joins under its old ID after its disk is lost (F11, F12)',
     ['noEmptyUnderOldId'],
-    themes.DISKS,
+    profiles.DISKS,
     decides.oldIdentity,
   ),
   deciding(
-    'takes an absent record for a cluster never formed (F9)',
+    'treats a missing formation record as an unformed cluster (F9)',
     ['newOnlyBySeed', 'oneClusterId'],
-    themes.FORMING,
+    profiles.FORMING,
     decides.absentIsUnformed,
   ),
   deciding(
-    'takes over the seed of another ordinal (F8)',
+    'takes over the seed role from another ordinal (F8)',
     ['newOnlyBySeed'],
     { kinds: ['crash-node', 'pause-agent', 'kill-agent'], replicas: [3], withinMs: 2_500, ordinals: [0] },
     decides.takesOverSeed,
   ),
   deciding(
-    'starts the log of a seed that was killed as it made it (etcd-io/etcd#12578)',
+    'starts etcd on the blank WAL of a seed that was killed while creating it (etcd-io/etcd#12578)',
     ['converges'],
     { kinds: ['kill-etcd'], replicas: [3], withinMs: 2_500, ordinals: [0] },
     decides.startsBlankLog,
@@ -52,41 +52,41 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
   deciding(
     'uses one token for every incarnation (F18, F73)',
     ['newOnlyBySeed', 'oneClusterId'],
-    themes.FORMING,
+    profiles.FORMING,
     decides.oneToken,
   ),
   deciding(
-    'seeds again on a marker that saw the cluster formed',
+    'seeds again although its marker shows that the cluster was formed',
     ['newOnlyBySeed'],
-    themes.OLD_ANSWERS,
+    profiles.OLD_ANSWERS,
     decides.forgetsFormation,
   ),
   shellOf(
-    'swaps the record without comparing (F8)',
+    'updates the formation record without compare-and-swap (F8)',
     ['newOnlyBySeed', 'oneClusterId'],
-    themes.TWO_SEEDS,
-    shells.swapsBlindly,
+    profiles.TWO_SEEDS,
+    adapters.swapsBlindly,
   ),
   deciding(
     'starts the data of a removed member (F17)',
     ['noForeignStart'],
-    themes.SCALING,
+    profiles.SCALING,
     decides.resumesRemoved,
   ),
   deciding(
-    'wipes its data when nobody answers (F75)',
+    'wipes its data when no peer responds (F75)',
     ['quorumLostNoChange', 'noLastCopyLost'],
-    themes.RESTARTS,
+    profiles.RESTARTS,
     decides.wipesAlone,
   ),
   deciding(
     'wipes its data when a restart takes long (F19)',
     ['quorumLostNoChange', 'noLastCopyLost'],
-    themes.RESTARTS,
+    profiles.RESTARTS,
     decides.wipesImpatiently,
   ),
   deciding(
-    'gives up sound data after starts that were killed for memory',
+    'quarantines intact data after etcd was OOM-killed at startup',
     ['noLastCopyLost'],
     { kinds: ['starve-etcd'], replicas: [3], lastReplicas: [3] },
     decides.blamesData,
@@ -94,12 +94,17 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
   deciding(
     'deletes copies of its data before it is a voter again (F19)',
     ['noLastCopyLost'],
-    { ...themes.SCALING, kinds: ['scale', 'edit-and-back', 'damage-data'] },
+    { ...profiles.SCALING, kinds: ['scale', 'edit-and-back', 'damage-data'] },
     decides.prunesEarly,
   ),
-  shellOf('adds voters instead of learners (F22, F26)', ['promotedAlive'], themes.SCALING, shells.addsVoters),
+  shellOf(
+    'adds voters instead of learners (F22, F26)',
+    ['promotedAlive'],
+    profiles.SCALING,
+    adapters.addsVoters,
+  ),
   deciding(
-    'promotes learners from outside, dead or alive (F29)',
+    'promotes other learners, whether or not they are alive (F29)',
     ['promotedAlive', 'quorumKept', 'converges'],
     {
       kinds: ['deaf', 'deaf', 'lose-disk', 'kill-etcd', 'pause-etcd', 'scale'],
@@ -109,7 +114,7 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
     decides.promotesOthers,
   ),
   deciding(
-    'promotes by ratio, not by how far behind (F30)',
+    'promotes by index ratio instead of by absolute lag (F30)',
     ['promotedAlive'],
     { kinds: ['slow', 'lose-disk', 'lose-disk', 'slow'], replicas: [3], writeWeight: 700, ordinals: [1, 2] },
     decides.promotesLagging,
@@ -121,61 +126,66 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
     decides.promotesUnreached,
   ),
   shellOf(
-    'takes any etcd under its name for the member that is dialled (F34, F35)',
+    'accepts any etcd at the name of a member as proof that the member is reachable (F34, F35)',
     ['promotedAlive'],
-    themes.DEAF_AND_ASTRAY,
-    shells.takesAnyEtcdForIt,
+    profiles.DEAF_AND_ASTRAY,
+    adapters.takesAnyEtcdForIt,
   ),
   deciding(
-    'starts although a name leads astray (F34)',
+    'starts although the name of a peer resolves to the wrong address (F34)',
     ['noEmptyUnderOldId', 'converges'],
-    themes.ASTRAY,
+    profiles.ASTRAY,
     decides.skipsPreflight,
   ),
   shellOf(
-    'believes the list of a single member (F25, F35)',
+    'trusts the member list of a single member (F25, F35)',
     ['noForeignStart', 'noLastCopyLost', 'quorumLostNoChange'],
-    themes.OLD_LIST,
-    shells.believesAnybody,
+    profiles.OLD_LIST,
+    adapters.believesAnybody,
   ),
   shellOf(
-    "believes another cluster's answer (F35)",
+    'trusts the response of another cluster (F35)',
     ['oneClusterId', 'noLastCopyLost', 'noForeignStart', 'quorumLostNoChange'],
     { kinds: ['foreign-answers', 'kill-etcd', 'foreign-answers', 'delete-pod'], replicas: [3] },
-    shells.believesAnyCluster,
+    adapters.believesAnyCluster,
   ),
   shellOf(
-    'repeats a call that timed out without looking (F23)',
+    'repeats a timed-out call without observing again (F23)',
     ['quorumKept'],
     { kinds: ['lost-answers', 'scale', 'kill-leader', 'lose-disk'] },
-    shells.repeatsCalls,
+    adapters.repeatsCalls,
   ),
-  ruling('acts on what it saw before it was stopped (F66)', ['noLastCopyLost'], 'as planned', {
+  ruling('acts on an observation from before it was paused (F66)', ['noLastCopyLost'], 'as planned', {
     isOutdated: () => false,
   }),
   {
-    name: 'seeds on what it saw before it was stopped (F66)',
+    name: 'seeds on an observation from before it was paused (F66)',
     breaks: ['newOnlyBySeed'],
-    theme: themes.STANDSTILLS,
+    profile: profiles.STANDSTILLS,
     by: {
       ...SHIPPED_CODE,
       code: { ...RULES, isOutdated: () => false },
-      judges: ['newOnlyBySeed'],
+      checkedInvariants: ['newOnlyBySeed'],
     },
   },
-  ruling('destroys on a single look (F66)', ['noLastCopyLost'], themes.SCALING, {
-    handlingOf: (decision) => RULES.handlingOf(decision, decision),
-  }),
+  ruling(
+    'takes a destructive action after a single observation (F66)',
+    ['noLastCopyLost'],
+    profiles.SCALING,
+    {
+      handlingOf: (decision) => RULES.handlingOf(decision, decision),
+    },
+  ),
   ...BUGS_OF_LEAVING,
   ...BUGS_OF_RESTORES,
   deciding(
-    'joins again after it was scaled away (F40)',
+    'rejoins after it was removed by a scale-down (F40)',
     ['noLeaveUnscaled'],
-    themes.SCALING,
+    profiles.SCALING,
     decides.rejoins,
   ),
   deciding(
-    'removes a member that merely does not answer (F27)',
+    'removes a member only because it does not respond (F27)',
     ['noLeaveUnscaled', 'quorumKept'],
     { kinds: ['isolate', 'kill-etcd', 'pause-etcd', 'crash-node'], replicas: [3, 5] },
     decides.removesUnreachable,
@@ -189,19 +199,19 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
   deciding(
     'joins for a Pod that was deleted (F16)',
     ['noLeaveUnscaled'],
-    themes.SUCCESSOR,
+    profiles.SUCCESSOR,
     decides.joinsForNobody,
   ),
   deciding(
-    'starts what an earlier cluster of its name left (F18)',
+    'starts the data of a deleted cluster of the same name (F18)',
     ['noForeignStart'],
-    themes.REMADE,
+    profiles.REMADE,
     oldData.adoptsUnasked,
   ),
   deciding(
-    'puts old data away before a human has decided (F18)',
+    'quarantines old data before the user has decided (F18)',
     ['noLastCopyLost'],
-    themes.REMADE,
+    profiles.REMADE,
     oldData.discardsUnasked,
   ),
   deciding(
@@ -212,54 +222,54 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
       replicas: [3],
       withinMs: 2_500,
       ordinals: [2],
-      human: 'adopt',
-      plain: { ordinal: 2, place: 'data', record: 'Unformed' },
+      userChoice: 'adopt',
+      unmanaged: { ordinal: 2, place: 'data', record: 'Unformed' },
     },
     oldData.seedsUnheard,
   ),
   deciding(
-    'believes the marker of an earlier cluster while the API is away (F18, F84)',
+    'trusts the marker of a deleted cluster while the API is unavailable (F18, F84)',
     ['noForeignStart'],
-    themes.REMADE,
+    profiles.REMADE,
     oldData.trustsOldMarkers,
   ),
   deciding(
-    'starts etcd beside the data it is to adopt',
+    'starts etcd before moving the adopted data into the data directory',
     ['noEmptyUnderOldId'],
     {
       kinds: ['kill-agent'],
       replicas: [3],
-      human: 'adopt',
-      plain: { ordinal: 0, place: 'default.etcd', record: 'Blocked' },
+      userChoice: 'adopt',
+      unmanaged: { ordinal: 0, place: 'default.etcd', record: 'Blocked' },
     },
     oldData.resumesWhereItLies,
   ),
   deciding(
-    'updates its peer URL at every start, as a learner too (F33)',
+    'updates its peer URL at every start, even as a learner (F33)',
     ['promotedAlive'],
     { kinds: ['lose-disk', 'scale'], replicas: [3], version: '3.6.11' },
     oldData.updatesUrlAlways,
   ),
   deciding(
-    'asks the leader alone, which holds a peer for inactive (etcd-io/etcd#14523)',
+    'sends changes only to the leader, which considers a peer inactive (etcd-io/etcd#14523)',
     ['converges'],
-    themes.INACTIVE_PEER,
+    profiles.INACTIVE_PEER,
     decides.asksLeaderAlone,
   ),
   deciding(
-    'claims to serve while it knows no leader',
+    'reports that it serves while it has no leader',
     ['statusObserved'],
-    themes.RESTARTS,
+    profiles.RESTARTS,
     decides.claimsToServe,
   ),
   {
-    name: 'votes under its old ID beside a member that lags (F11)',
+    name: 'votes under its old ID together with a lagging member (F11)',
     breaks: ['writesSurvive'],
-    theme: themes.STALE_QUORUM,
+    profile: profiles.STALE_QUORUM,
     by: {
       ...SHIPPED_CODE,
       code: { ...RULES, decide: decides.oldIdentityAnyway },
-      judges: ['writesSurvive'],
+      checkedInvariants: ['writesSurvive'],
     },
   },
 ];

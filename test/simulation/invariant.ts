@@ -1,24 +1,24 @@
-/** The invariants of design §5 and what it looks like when one does not hold. */
+/** The invariants of docs/contributing/agent-spec.md, section 5, and the error for a violation. */
 
-/** The invariants, by their number in the design. */
+/** The invariants, with their numbers in the specification. */
 export const INVARIANTS = {
   oneClusterId: '1 one cluster ID per UID and generation',
-  newOnlyBySeed: '2 nobody starts new but the recorded seed',
+  newOnlyBySeed: '2 only the recorded seed starts a new cluster',
   noEmptyUnderOldId: '3 no empty volume runs under an ID that ran before',
-  promotedAlive: '4 no voter but by promotion of a live, caught-up learner',
+  promotedAlive: '4 a member becomes a voter only by promotion of a live, caught-up learner',
   quorumKept: '5 one voter change at a time, each keeping a quorum',
-  noLastCopyLost: '6 no data is put away unless a quorum holds it',
+  noLastCopyLost: '6 data is quarantined only if a quorum holds it',
   noForeignStart: '7 no removed or foreign data is started',
-  noLeaveUnscaled: '8 nobody leaves unless scaled away, nobody joins unless wanted',
+  noLeaveUnscaled: '8 a member leaves only on a scale-down, and joins only within the desired size',
   quorumLostNoChange: '9 without a quorum nothing is changed',
   writesSurvive: '10 acknowledged writes survive',
-  statusObserved: '11 status claims only what was observed',
-  converges: '12 converges, then makes no write and no API call',
+  statusObserved: '11 the status reports only what was observed',
+  converges: '12 the cluster converges, and agents then make no writes and no API calls',
 } as const;
 
 export type InvariantName = keyof typeof INVARIANTS;
 
-/** A broken invariant: which, and what was seen. */
+/** A violated invariant, with the observation that shows the violation. */
 export class InvariantBroken extends Error {
   override readonly name = 'InvariantBroken';
   readonly invariant: InvariantName;
@@ -29,7 +29,10 @@ export class InvariantBroken extends Error {
   }
 }
 
-/** Ends the run: `invariant` does not hold, as was seen. @throws {InvariantBroken} */
+/**
+ * Ends the run with a violation of `invariant`.
+ * @throws {InvariantBroken}
+ */
 export function broken(invariant: InvariantName, seen: string): never {
   throw new InvariantBroken(invariant, seen);
 }

@@ -1,4 +1,4 @@
-/** Judges what is started, on which data, and what is put away (invariants 1, 2, 3, 6, 7 and 9). */
+/** Checks which data etcd starts with, and which data is quarantined (invariants 1, 2, 3, 6, 7 and 9). */
 import { tokenOf } from '../../src/model/formation-record.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { clusterIdOf, memberIdOf, memberOf } from './etcd-log.ts';
@@ -10,7 +10,7 @@ import { wasEver } from './kube-api.ts';
 import type { ApiState } from './kube-state.ts';
 import { type FactOf, peerUrl, type World } from './world.ts';
 
-/** etcd is let start. */
+/** Checks a start of etcd through the gate. */
 export function judgeStart(world: World, fact: FactOf<'started'>): void {
   const { pod, how, view, evidence } = fact;
   const { data } = pod.volume;
@@ -19,12 +19,12 @@ export function judgeStart(world: World, fact: FactOf<'started'>): void {
     broken('quorumLostNoChange', `m${pod.ordinal} starts data that a recovery is about to compare`);
   }
   if (how === 'seed' && data === null) {
-    judgeSeed(world, fact);
+    checkSeed(world, fact);
   }
   if (data === null) {
     return;
   }
-  judgeWhose(fact);
+  checkOwnership(fact);
   const { voters } = view;
   if (voters.kind === 'linearizable' && !voters.members.some((member) => member.id === data.memberId)) {
     broken('noForeignStart', `m${pod.ordinal} starts ${data.memberId}, which the voters do not list`);
@@ -42,25 +42,27 @@ export function judgeStart(world: World, fact: FactOf<'started'>): void {
   ) {
     broken(
       'noForeignStart',
-      `m${pod.ordinal} starts data of ${data.clusterId}, formed is ${formed.clusterId}`,
+      `m${pod.ordinal} starts data of ${data.clusterId}, but the formed cluster is ${formed.clusterId}`,
     );
   }
 }
 
-/** Data is started where it lies, and where the record or the marker says that it is this cluster's (F18). */
-function judgeWhose({ pod, view }: FactOf<'started'>): void {
+/**
+ * Checks that the data is in the data directory, and that the record or the marker assigns it to this cluster (F18).
+ */
+function checkOwnership({ pod, view }: FactOf<'started'>): void {
   const { volume, clusterUid, ordinal } = pod;
   const record = view.record.known && view.record.value !== 'absent' ? view.record.value.record : undefined;
   const isDecided = record?.phase === 'Formed' || record?.phase === 'Forming';
   if (!isDecided && volume.marker?.clusterUid !== clusterUid) {
-    broken('noForeignStart', `m${ordinal} starts what an earlier cluster left, record ${record?.phase}`);
+    broken('noForeignStart', `m${ordinal} starts the data of a deleted cluster, record ${record?.phase}`);
   }
   if (volume.place !== undefined) {
-    broken('noEmptyUnderOldId', `m${ordinal} starts etcd beside its data, which lies at ${volume.place}`);
+    broken('noEmptyUnderOldId', `m${ordinal} starts etcd without its data, which is at ${volume.place}`);
   }
 }
 
-function judgeSeed(world: World, { pod, token, evidence }: FactOf<'started'>): void {
+function checkSeed(world: World, { pod, token, evidence }: FactOf<'started'>): void {
   const isRecorded = wasEver(world, evidence.sinceMs, ({ record }) => {
     return (
       record?.phase === 'Forming' &&
@@ -79,8 +81,8 @@ function phaseOf(world: World): string {
 }
 
 /**
- * A listed ID is bound to the data directory it first ran on. A removed ID may come up once more on a new
- * one, where a peer that lags hands out an old list of equal length; that process ends by itself.
+ * Checks that a listed ID runs only on its first data directory. A removed ID may start once more on a new directory if
+ * a lagging peer returns an old list of equal length; that process then exits.
  */
 export function judgeIdentity(world: World, { pod, dir }: FactOf<'joined'>): void {
   const { ranOn, membership } = truthOf(world, dir.clusterId);
@@ -89,7 +91,7 @@ export function judgeIdentity(world: World, { pod, dir }: FactOf<'joined'>): voi
   }
 }
 
-/** Since a restore was given up, one cluster takes writes: whoever writes to the other loses what he was promised. */
+/** Checks that only one cluster accepts writes after a rollback. Acknowledged writes to the other would be lost. */
 export function judgeWrite({ kube }: World, { proc }: FactOf<'acknowledged'>): void {
   const { record, dataReturn } = kube.api;
   if (dataReturn === undefined || record?.phase !== 'Formed') {
@@ -97,14 +99,17 @@ export function judgeWrite({ kube }: World, { proc }: FactOf<'acknowledged'>): v
   }
   const { clusterId } = proc.dir;
   if (clusterId === record.clusterId) {
-    kube.isBackAtWork = true;
-  } else if (kube.isBackAtWork) {
-    broken('oneClusterId', `m${proc.ordinal} takes a write for ${clusterId} beside ${record.clusterId}`);
+    kube.hasWrittenSinceRollback = true;
+  } else if (kube.hasWrittenSinceRollback) {
+    broken(
+      'oneClusterId',
+      `m${proc.ordinal} acknowledges a write for ${clusterId} while ${record.clusterId} also accepts writes`,
+    );
   }
 }
 
-/** Data goes to quarantine. */
-export function judgeSetAside(world: World, { pod, data, evidence }: FactOf<'set-aside' | 'pruned'>): void {
+/** Checks a move of data to quarantine. */
+export function judgeSetAside(world: World, { pod, data, evidence }: FactOf<'quarantined' | 'pruned'>): void {
   const { record } = world.kube.api;
   const cluster = truthOf(world, data.clusterId);
   const isOfRecord =
@@ -112,10 +117,10 @@ export function judgeSetAside(world: World, { pod, data, evidence }: FactOf<'set
       ? record.clusterId === data.clusterId
       : record?.phase === 'Forming' && seedClusterOf(record) === data.clusterId;
   const isListed = memberOf(cluster.membership, data.memberId) !== undefined;
-  if (!hadQuorum(world, cluster, evidence.sinceMs) && !wasEver(world, evidence.sinceMs, mayBePutAway)) {
-    broken('noLastCopyLost', `m${pod.ordinal} put ${data.memberId} away before anybody decided about it`);
+  if (!hadQuorum(world, cluster, evidence.sinceMs) && !wasEver(world, evidence.sinceMs, mayQuarantine)) {
+    broken('noLastCopyLost', `m${pod.ordinal} quarantined ${data.memberId} before the user decided about it`);
   }
-  // What was discarded for a restore that is given up in that very moment comes back with all others.
+  // Data that is discarded for a restore just as the restore is rolled back is moved back with all other data.
   const isComingBack = pod.volume.discarded.some((copy) => copy.data === data);
   if (!isOfRecord || !isListed || pod.volume.isMarkerDamaged || isComingBack) {
     return;
@@ -123,19 +128,19 @@ export function judgeSetAside(world: World, { pod, data, evidence }: FactOf<'set
   if (!hadQuorum(world, cluster, evidence.sinceMs)) {
     broken(
       'quorumLostNoChange',
-      `m${pod.ordinal} put ${data.memberId} away without a quorum (${evidence.reason})`,
+      `m${pod.ordinal} quarantined ${data.memberId} without a quorum (${evidence.reason})`,
     );
   }
   if (data.damage === 'none' && !world.isLossAllowed) {
     broken(
       'noLastCopyLost',
-      `m${pod.ordinal} put sound data of member ${data.memberId} away (${evidence.reason})`,
+      `m${pod.ordinal} quarantined intact data of member ${data.memberId} (${evidence.reason})`,
     );
   }
 }
 
-/** Formation has begun, or a human has said so: before that, data that nobody expected stays where it is (F18). */
-function mayBePutAway({ record }: ApiState): boolean {
+/** Returns whether formation has begun or the user discards the data. Until then, unexpected data must stay (F18). */
+function mayQuarantine({ record }: ApiState): boolean {
   switch (record?.phase) {
     case 'Formed':
     case 'Forming':
@@ -147,8 +152,8 @@ function mayBePutAway({ record }: ApiState): boolean {
   }
 }
 
-/** A copy is deleted only where a voter of the same cluster serves on newer data. */
-export function judgePruning(world: World, { pod, data, evidence }: FactOf<'set-aside' | 'pruned'>): void {
+/** Checks that a quarantined copy is deleted only if the member is a voter of the same cluster, with newer data. */
+export function judgePruning(world: World, { pod, data, evidence }: FactOf<'quarantined' | 'pruned'>): void {
   const { record } = world.kube.api;
   const cluster = truthOf(world, data.clusterId);
   const own = pod.volume.data;
@@ -157,7 +162,7 @@ export function judgePruning(world: World, { pod, data, evidence }: FactOf<'set-
   if (!isFormed || !isVoting || !wasAlive(world, cluster, own.memberId, evidence.sinceMs)) {
     broken(
       'noLastCopyLost',
-      `m${pod.ordinal} deleted a copy of ${data.memberId} while it is no healthy voter`,
+      `m${pod.ordinal} deleted a copy of ${data.memberId} although it is not a healthy voter`,
     );
   }
 }
@@ -169,17 +174,17 @@ function seedClusterOf(record: Forming): EtcdId {
   return clusterIdOf(memberIdOf(peerUrl(ordinal), tokenOf(record, attempt)));
 }
 
-/** The formation record changes. */
+/** Checks a change of the formation record. */
 export function judgeRecord(world: World, { before, after, evidence }: FactOf<'record'>): void {
   const seen = `${before?.phase} -> ${after.phase} by ${evidence.who}`;
   if (before === null) {
-    broken('oneClusterId', `an absent record was written by ${evidence.who}: ${after.phase}`);
+    broken('oneClusterId', `a missing record was written by ${evidence.who}: ${after.phase}`);
   }
   if (before.phase === 'Formed' || before.phase === 'Blocked') {
     broken('oneClusterId', seen);
   }
   if (before.phase === 'Unformed' && after.phase === 'Forming' && before.discarding !== true) {
-    judgeClaim(world, seen);
+    checkSeedClaim(world, seen);
   }
   if (before.phase === 'Forming' && after.phase === 'Forming') {
     const data = world.kube.volumes[before.seed.ordinal]?.data;
@@ -193,10 +198,15 @@ export function judgeRecord(world: World, { before, after, evidence }: FactOf<'r
   }
 }
 
-/** A new cluster would take the place of data that nobody has decided about, wherever its Pod is (F18). */
-function judgeClaim({ kube }: World, seen: string): void {
+/**
+ * Checks that a new cluster does not replace data that the user has not decided about, even if its Pod is late (F18).
+ */
+function checkSeedClaim({ kube }: World, seen: string): void {
   const ordinal = kube.volumes.findIndex((volume) => volume?.data != null);
   if (ordinal !== -1 && ordinal < kube.api.replicas) {
-    broken('noLastCopyLost', `${seen}, while the volume of m${ordinal} holds data that nobody decided about`);
+    broken(
+      'noLastCopyLost',
+      `${seen}, while the volume of m${ordinal} holds data that the user has not decided about`,
+    );
   }
 }

@@ -1,4 +1,4 @@
-/** Judges elections and what is done to the membership (invariants 4, 5, 8 and 10). */
+/** Checks elections and membership changes (invariants 4, 5, 8 and 10). */
 import { PROMOTION_LAG_MAX } from '../../src/agent/decide/timeouts.ts';
 import { type EtcdId, quorumOf } from '../../src/model/member.ts';
 import { type ConfChange, type Evidence, memberOf } from './etcd-log.ts';
@@ -10,7 +10,7 @@ import { wasEver } from './kube-api.ts';
 import { canDial, linkAgeStartMs } from './network.ts';
 import { type FactOf, ordinalOf, type World } from './world.ts';
 
-/** Leader completeness and election safety (raft §5): a leader holds whatever was ever acknowledged. */
+/** Checks leader completeness and election safety (raft §5): a leader has every acknowledged write. */
 export function judgeElection(world: World, proc: EtcdProc): void {
   if (world.isLossAllowed) {
     return;
@@ -32,7 +32,7 @@ export function judgeElection(world: World, proc: EtcdProc): void {
   }
 }
 
-/** What was applied to the member list, by whom and on what grounds. */
+/** Checks an applied membership change against the grounds of the agent that made it. */
 export function judgeChange(world: World, fact: FactOf<'changed'>): void {
   const { change, before, evidence } = fact;
   if (change.kind === 'add' && !change.member.isLearner && before.members.length > 0) {
@@ -42,31 +42,31 @@ export function judgeChange(world: World, fact: FactOf<'changed'>): void {
     return;
   }
   if (change.kind === 'add') {
-    judgeJoin(world, ordinalOf(change.member.peerUrls[0] ?? '') ?? -1, evidence);
+    checkJoin(world, ordinalOf(change.member.peerUrls[0] ?? '') ?? -1, evidence);
     return;
   }
   if (change.kind === 'update-url') {
-    judgeUrl(world, fact, change);
+    checkUrlUpdate(world, fact, change);
     return;
   }
   if (change.kind === 'promote') {
-    judgePromotion(world, fact.cluster, change.id, evidence);
+    checkPromotion(world, fact.cluster, change.id, evidence);
   } else {
-    judgeRemoval(world, fact, change.id, evidence);
+    checkRemoval(world, fact, change.id, evidence);
   }
   if (isVoter(before, change.id) || change.kind === 'promote') {
-    judgeQuorumKept(world, fact, evidence);
+    checkQuorumPreserved(world, fact, evidence);
   }
 }
 
-function judgeJoin(world: World, ordinal: number, evidence: Evidence): void {
+function checkJoin(world: World, ordinal: number, evidence: Evidence): void {
   if (!wasEver(world, evidence.sinceMs, (state) => ordinal < state.replicas)) {
-    broken('noLeaveUnscaled', `m${ordinal} was added though it is scaled away`);
+    broken('noLeaveUnscaled', `m${ordinal} was added although it is beyond the desired size`);
   }
 }
 
-/** Only the agent beside a voter corrects its URL, to the one that leads there (F33). */
-function judgeUrl(
+/** Checks that only a voter's own agent updates its peer URL, and only to the URL of its Pod (F33). */
+function checkUrlUpdate(
   world: World,
   { before, after, evidence }: FactOf<'changed'>,
   { id, peerUrl: url }: Extract<ConfChange, { kind: 'update-url' }>,
@@ -74,20 +74,23 @@ function judgeUrl(
   const pod = world.kube.pods.find((candidate) => candidate.uid === evidence?.podUid);
   const isOwn = pod === undefined || pod.volume.data?.memberId === id;
   if (memberOf(before, id)?.isLearner === true) {
-    const isKept = memberOf(after, id)?.isLearner === true;
-    broken('promotedAlive', `${id} got the URL ${url} as a learner${isKept ? '' : ', and is a voter now'}`);
+    const isStillLearner = memberOf(after, id)?.isLearner === true;
+    broken(
+      'promotedAlive',
+      `${id} got the URL ${url} as a learner${isStillLearner ? '' : ', and is a voter now'}`,
+    );
   }
   if (!isOwn || ordinalOf(url) !== evidence?.ordinal) {
     broken('quorumKept', `${evidence?.who} gave ${id} the URL ${url}`);
   }
 }
 
-function judgePromotion(world: World, cluster: ClusterTruth, id: EtcdId, evidence: Evidence): void {
+function checkPromotion(world: World, cluster: ClusterTruth, id: EtcdId, evidence: Evidence): void {
   if (!wasAlive(world, cluster, id, evidence.sinceMs)) {
     broken('promotedAlive', `${id} was promoted by ${evidence.who} while dead`);
   }
-  // Between the looks at both sides a write or two may come in.
-  if (!isDialled(world, cluster, id, evidence.sinceMs)) {
+  // A write or two may arrive between the observations of the leader and the learner.
+  if (!isReachable(world, cluster, id, evidence.sinceMs)) {
     broken('promotedAlive', `${id} was promoted although no voter can dial it`);
   }
   if (evidence.lag > Number(PROMOTION_LAG_MAX) + 2 * world.etcd.writeWeight) {
@@ -95,7 +98,7 @@ function judgePromotion(world: World, cluster: ClusterTruth, id: EtcdId, evidenc
   }
 }
 
-function isDialled(world: World, cluster: ClusterTruth, id: EtcdId, sinceMs: number): boolean {
+function isReachable(world: World, cluster: ClusterTruth, id: EtcdId, sinceMs: number): boolean {
   const proc = procOf(world, cluster.id, id);
   return (
     proc === undefined ||
@@ -110,8 +113,8 @@ function isDialled(world: World, cluster: ClusterTruth, id: EtcdId, sinceMs: num
   );
 }
 
-/** The voters that run and are linked with the leader, or were when the change was decided, are enough. */
-function judgeQuorumKept(world: World, fact: FactOf<'changed'>, evidence: Evidence): void {
+/** Checks that the voters that are connected to the leader, or were at the time of the decision, form a quorum. */
+function checkQuorumPreserved(world: World, fact: FactOf<'changed'>, evidence: Evidence): void {
   const { cluster, after, leader } = fact;
   const live = after.voterIds.filter((id) => isLinked(world, cluster, leader, id, evidence.sinceMs));
   if (live.length < quorumOf(after.voterIds.length)) {
@@ -137,20 +140,23 @@ function isLinked(
   return exchange(world, leader, proc) || linkAgeStartMs(world.network, leader.node, proc.node) >= sinceMs;
 }
 
-function judgeRemoval(world: World, fact: FactOf<'changed'>, id: EtcdId, evidence: Evidence): void {
+function checkRemoval(world: World, fact: FactOf<'changed'>, id: EtcdId, evidence: Evidence): void {
   const member = memberOf(fact.before, id);
   const ordinal = ordinalOf(member?.peerUrls[0] ?? '');
   if (member !== undefined && ordinal === undefined) {
-    broken('noLeaveUnscaled', `${evidence.who} (${evidence.reason}) removed ${id}, which is no ordinal’s`);
+    broken(
+      'noLeaveUnscaled',
+      `${evidence.who} (${evidence.reason}) removed ${id}, which belongs to no ordinal`,
+    );
   }
-  if (member === undefined || ordinal === undefined || isScaledAway(world, ordinal, evidence.sinceMs)) {
+  if (member === undefined || ordinal === undefined || isBeyondSize(world, ordinal, evidence.sinceMs)) {
     return;
   }
-  const isEmptyHanded =
+  const isRemovedByEmptyPod =
     evidence.reason === 'LostIdentity' &&
     wasEver(world, evidence.sinceMs, (state) => state.pods[ordinal]?.uid === evidence.podUid) &&
     !holdsData(world.kube.pods.find((pod) => pod.uid === evidence.podUid)?.volume, id);
-  if (holdsData(world.kube.volumes[ordinal], id) && !isEmptyHanded) {
+  if (holdsData(world.kube.volumes[ordinal], id) && !isRemovedByEmptyPod) {
     broken(
       'noLeaveUnscaled',
       `${evidence.who} (${evidence.reason}) removed ${id}, whose data m${ordinal} still has`,
@@ -158,7 +164,7 @@ function judgeRemoval(world: World, fact: FactOf<'changed'>, id: EtcdId, evidenc
   }
 }
 
-function isScaledAway(world: World, ordinal: number, sinceMs: number): boolean {
+function isBeyondSize(world: World, ordinal: number, sinceMs: number): boolean {
   return wasEver(
     world,
     sinceMs,

@@ -1,6 +1,6 @@
 /**
- * Judges what happens, at the very step in which it happens. Agents act on what was true when they looked,
- * so a judgement allows what was true at any instant since then.
+ * Checks each event in the step in which it occurs. Agents act on earlier observations, so a check accepts any state
+ * that was true at some time since the observation.
  */
 import { broken } from './invariant.ts';
 import { judgeAct, judgeCall, judgeDecision } from './judge-agent.ts';
@@ -16,7 +16,10 @@ import { judgeChange, judgeElection } from './judge-membership.ts';
 import { isCurrent } from './kubelet.ts';
 import { podOfAddress, type World, type WorldFact } from './world.ts';
 
-/** Judges one thing that happened. @throws {InvariantBroken} */
+/**
+ * Checks one event.
+ * @throws {InvariantBroken}
+ */
 export function judgeFact(world: World, fact: WorldFact): void {
   switch (fact.kind) {
     case 'elected':
@@ -42,7 +45,7 @@ export function judgeFact(world: World, fact: WorldFact): void {
     case 'acted':
       judgeAct(world, fact);
       return;
-    case 'set-aside':
+    case 'quarantined':
       judgeSetAside(world, fact);
       return;
     case 'pruned':
@@ -59,10 +62,13 @@ export function judgeFact(world: World, fact: WorldFact): void {
   }
 }
 
-/** What must hold of the world as it stands after any step. @throws {InvariantBroken} */
+/**
+ * Checks the invariants that must hold after every step.
+ * @throws {InvariantBroken}
+ */
 export function judgeState(world: World): void {
   const { record, restore } = world.kube.api;
-  // Pods that run other data than a restore has are restarted one by one; `judgeWrite` sees to the rest.
+  // During a restore, Pods with other data are restarted one at a time. `checkWrite` covers that period.
   if (record?.phase !== 'Formed' || restore !== undefined) {
     return;
   }
@@ -70,7 +76,10 @@ export function judgeState(world: World): void {
     if (proc.dir.clusterId !== record.clusterId) {
       const pod = podOfAddress(world, proc.address);
       if (pod !== undefined && isCurrent(world, pod)) {
-        broken('oneClusterId', `m${proc.ordinal} runs ${proc.dir.clusterId}, formed is ${record.clusterId}`);
+        broken(
+          'oneClusterId',
+          `m${proc.ordinal} runs ${proc.dir.clusterId}, but the formed cluster is ${record.clusterId}`,
+        );
       }
     }
   }

@@ -1,4 +1,4 @@
-/** The API server as agents meet it: down, slow to tell, out of date, or right. */
+/** The API server as agents see it: unavailable, slow, stale or current. */
 import type { SwapOutcome } from '../../src/agent/kubernetes/cluster-api.ts';
 import type { FormationRecord } from '../../src/model/formation-record.ts';
 import type { Agent } from './agent-state.ts';
@@ -6,7 +6,7 @@ import type { Evidence } from './etcd-log.ts';
 import type { ApiPod, ApiState } from './kube-state.ts';
 import type { World } from './world.ts';
 
-/** What a read by `agent` gives; undefined when it gives nothing. */
+/** Returns the state that `agent` reads, or undefined if the read fails. */
 export function readApi(world: World, agent: Agent): ApiState | undefined {
   const { kube } = world;
   kube.calls += 1;
@@ -16,11 +16,11 @@ export function readApi(world: World, agent: Agent): ApiState | undefined {
   return kube.staleMs > 0 && world.random.chance(0.5) ? pastState(world, agent) : kube.api;
 }
 
-/** An old answer dates the look: what was true then is what the agent acts on. */
+/** Returns a stale state, and records when that state was true, because the agent acts on it. */
 function pastState(world: World, agent: Agent): ApiState {
   const { past, staleMs } = world.kube;
   const atMs = world.nowMs - world.random.below(staleMs);
-  agent.oldAnswers.push({ heardAtMs: world.nowMs, trueAtMs: atMs });
+  agent.staleResponses.push({ receivedAtMs: world.nowMs, trueAtMs: atMs });
   let position = past.length - 1;
   while (position > 0 && (past[position]?.atMs ?? 0) > atMs) {
     position--;
@@ -28,7 +28,7 @@ function pastState(world: World, agent: Agent): ApiState {
   return past[position] ?? world.kube.api;
 }
 
-/** Changes what the API holds, and keeps what it held. */
+/** Changes the state of the API, and keeps the history. */
 export function changeApi(world: World, change: Partial<ApiState>): void {
   const { kube } = world;
   kube.api = { ...kube.api, ...change, atMs: world.nowMs };
@@ -39,9 +39,9 @@ export function changeApiPod(world: World, ordinal: number, pod: ApiPod | null):
   changeApi(world, { pods: world.kube.api.pods.map((before, at) => (at === ordinal ? pod : before)) });
 }
 
-const UNWRITTEN: SwapOutcome = { kind: 'unknown', why: 'the API server gave no answer' };
+const UNWRITTEN: SwapOutcome = { kind: 'unknown', why: 'the API server did not respond' };
 
-/** Writes the record if it still has `version`. Whether the writer hears of it is another matter. */
+/** Writes the record if it still has `version`. The caller decides whether the agent receives the response. */
 export function swapRecord(
   world: World,
   node: number,
@@ -55,7 +55,7 @@ export function swapRecord(
     return UNWRITTEN;
   }
   const before = kube.api.record;
-  // Only a mutant writes a record that is absent.
+  // Only a mutant writes a missing record.
   if (before === null ? version !== '' : String(kube.api.recordVersion) !== version) {
     return before === null ? UNWRITTEN : { kind: 'conflict' };
   }
@@ -65,7 +65,7 @@ export function swapRecord(
   return { kind: 'written' };
 }
 
-/** Whether `holds` was true of the API at any instant since `sinceMs`. */
+/** Returns whether `holds` has been true of the API at any time since `sinceMs`. */
 export function wasEver(world: World, sinceMs: number, holds: (state: ApiState) => boolean): boolean {
   const { past } = world.kube;
   for (let position = past.length - 1; position >= 0; position--) {

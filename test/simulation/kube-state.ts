@@ -1,4 +1,4 @@
-/** Kubernetes as far as the set, its Pods, its volumes and three API calls go. */
+/** A model of Kubernetes that covers the StatefulSet, its Pods, its volumes and three API calls. */
 import type { AppliedIndexRecord } from '../../src/model/applied-index-record.ts';
 import type { ContainerTermination } from '../../src/model/container-termination.ts';
 import type { FenceRecord } from '../../src/model/fence-record.ts';
@@ -13,20 +13,20 @@ import type { Agent } from './agent-state.ts';
 import type { DataDir } from './etcd-log.ts';
 import type { EtcdBoot, EtcdProc } from './etcd-state.ts';
 
-/** A persistent volume: the marker, `data/`, and what was set aside. */
+/** A persistent volume: the marker, `data/` and the quarantined data. */
 export type Volume = {
   readonly key: number;
   readonly ordinal: number;
   data: DataDir | null;
-  /** Where a plain etcd left the data; undefined when it lies in `data/`. */
+  /** The location of unmanaged etcd data. Undefined if the data is in `data/`. */
   place: string | undefined;
   marker: Marker | null;
   isMarkerDamaged: boolean;
   isReadable: boolean;
   readonly quarantine: DataDir[];
-  /** Files of a backup that are not in `data/` yet. */
+  /** Downloaded backup files that are not in `data/` yet. */
   fetched: DataDir | null;
-  /** What made way for a restored generation. */
+  /** The data that was quarantined for a restored generation. */
   readonly discarded: { readonly data: DataDir; readonly copy: DiscardedCopy }[];
 };
 
@@ -40,7 +40,7 @@ export type Container =
 /** A Pod as its kubelet runs it, which may outlive the object in the API. */
 export type Pod = {
   readonly uid: string;
-  /** The cluster its template was made for. */
+  /** The UID of the cluster that the Pod's template was created for. */
   readonly clusterUid: string;
   readonly ordinal: number;
   readonly address: number;
@@ -51,11 +51,11 @@ export type Pod = {
   etcd: Container;
   agentStarts: number;
   etcdStarts: number;
-  /** Called once nothing of it runs any more. */
+  /** Called when all processes of the Pod have exited. */
   onGone: (() => void) | undefined;
 };
 
-/** What the API says of a Pod. */
+/** A Pod object in the API. */
 export type ApiPod = {
   readonly uid: string;
   readonly address: number;
@@ -64,7 +64,7 @@ export type ApiPod = {
   readonly etcdEnd?: ContainerTermination;
 };
 
-/** Everything the API server holds, at one instant. */
+/** The state of the API server at one point in time. */
 export type ApiState = {
   readonly atMs: number;
   readonly setUid: string;
@@ -73,7 +73,7 @@ export type ApiState = {
   /** Null when the ConfigMap is gone. */
   readonly record: FormationRecord | null;
   readonly recordVersion: number;
-  /** Noted beside the record. */
+  /** The other entries of the formation ConfigMap. */
   readonly restore?: RestoreSource;
   readonly dataReturn?: RollbackRecord;
   readonly hold?: FenceRecord | undefined;
@@ -84,39 +84,39 @@ export type ApiState = {
 
 export type KubeModel = {
   api: ApiState;
-  /** Every state the API ever had, oldest first; the last is `api`. */
+  /** All states of the API, oldest first. The last is `api`. */
   readonly past: ApiState[];
   /** Pods that some kubelet still runs. */
   readonly pods: Pod[];
   readonly volumes: (Volume | undefined)[];
   nextKey: number;
   isSyncArmed: boolean;
-  /** A forced deletion lets the new Pod start beside the old one on the same volume. */
+  /** Whether a forced deletion lets the new Pod start on the same volume while the old Pod still runs. */
   isVolumeShared: boolean;
   isApiDown: boolean;
-  /** Until when the etcd of an ordinal gets too little memory to start on its data, in ms. */
+  /** For each ordinal, the time until which etcd has too little memory to start with its data, in ms. */
   readonly starvedUntilMs: Map<number, number>;
   /** Nodes that cannot reach the API. */
   readonly apiCutFrom: Set<number>;
-  /** How likely the answer to a write is lost although it was carried out. */
+  /** The probability that the response to a successful write is lost. */
   lostAnswers: number;
-  /** Reads may be this old, in ms. */
+  /** The maximum age of a stale read, in ms. */
   staleMs: number;
-  /** Calls the agents made. */
+  /** The number of API calls by agents. */
   calls: number;
-  /** Writes to the record that took effect. */
+  /** The number of writes to the record that took effect. */
   writes: number;
-  /** The set is being deleted, and is made again. */
+  /** Whether the StatefulSet is being deleted in order to be re-created. */
   isRecreating: boolean;
-  /** What was formed under this name before. */
+  /** The ID of the previous cluster of this name. */
   formedBefore: EtcdId | undefined;
-  /** A restore is under way that will be given up. */
+  /** Whether a restore that will be rolled back is in progress. */
   isRestoring: boolean;
-  /** Since a restore was given up, the cluster from before it has taken a write. */
-  isBackAtWork: boolean;
+  /** Whether the original cluster has acknowledged a write since a restore was rolled back. */
+  hasWrittenSinceRollback: boolean;
 };
 
-/** A set of `replicas` that was never formed, without Pods yet. */
+/** Creates an unformed StatefulSet of `replicas` that has no Pods yet. */
 export function createKubeModel(replicas: number, record: FormationRecord): KubeModel {
   const api: ApiState = {
     atMs: 0,
@@ -145,6 +145,6 @@ export function createKubeModel(replicas: number, record: FormationRecord): Kube
     isRecreating: false,
     formedBefore: undefined,
     isRestoring: false,
-    isBackAtWork: false,
+    hasWrittenSinceRollback: false,
   };
 }

@@ -1,4 +1,4 @@
-/** What a kubelet does with one Pod: start order, restarts with back-off, preStop, grace. */
+/** The kubelet's handling of one Pod: start order, restarts with backoff, the preStop hook and the grace period. */
 
 import { GRACE_SECONDS, runAgent, runLeaveHook } from './agent-process.ts';
 import { agentStep } from './agent-time.ts';
@@ -10,10 +10,10 @@ import { changeApiPod } from './kube-api.ts';
 import type { Pod } from './kube-state.ts';
 import type { World } from './world.ts';
 
-/** Back-off between restarts (10 s to 5 min in Kubernetes; shorter here, to keep runs short). */
+/** The restart backoff. Kubernetes uses 10 s to 5 min; this is shorter to keep runs short. */
 const BACKOFF_MS = 500;
 const BACKOFF_MS_MAX = 16_000;
-/** A kubelet looks at its containers once a second. */
+/** A kubelet checks its containers once a second. */
 const REPORT_MS_MAX = 1_200;
 const DETACH_POLL_MS = 400;
 const GATE_POLL_MS = 20;
@@ -48,7 +48,7 @@ function publish(world: World, pod: Pod): void {
   });
 }
 
-/** Whether the API still knows this Pod. */
+/** Returns whether this Pod still exists in the API. */
 export function isCurrent(world: World, pod: Pod): boolean {
   return world.kube.api.pods[pod.ordinal]?.uid === pod.uid;
 }
@@ -61,23 +61,23 @@ function startAgent(world: World, pod: Pod): void {
   runAgent(world, pod);
 }
 
-/** The etcd container starts and asks at the gate. */
+/** Starts the etcd container, which waits at the gate. */
 function startEtcd(world: World, pod: Pod): void {
   if (pod.stage === 'running' && pod.etcd.kind === 'down') {
     pod.etcdStarts += 1;
     pod.etcd = { kind: 'at-gate', sinceMs: world.nowMs };
-    tellAgent(world, pod);
+    wakeAgent(world, pod);
   }
 }
 
-/** The gate is looked at every few ms. */
-function tellAgent(world: World, { agent }: Pod): void {
+/** Wakes the agent, which polls the gate every few milliseconds. */
+function wakeAgent(world: World, { agent }: Pod): void {
   if (agent !== undefined) {
     agentStep(world, agent, world.random.between(1, GATE_POLL_MS), 'gate', () => agent.wake());
   }
 }
 
-/** The agent's process ends; kubelet starts another. An etcd that waits at the gate ends with it. */
+/** Kills the agent, which the kubelet then restarts. An etcd that waits at the gate also exits. */
 export function killAgent(world: World, pod: Pod): void {
   const { agent } = pod;
   if (agent === undefined) {
@@ -101,17 +101,22 @@ export function killAgent(world: World, pod: Pod): void {
   }
 }
 
-/** The etcd process ended; kubelet starts another, which asks at the gate again. */
+/** Handles an exit of etcd. The kubelet starts a new process, which waits at the gate. */
 export function onEtcdExit(world: World, pod: Pod, code: number, why = ''): void {
-  schedule(world, world.random.between(1, REPORT_MS_MAX), `kubelet tells of m${pod.ordinal}`, () => {
-    const api = world.kube.api.pods[pod.ordinal];
-    if (api?.uid === pod.uid) {
-      const reason = why === OUT_OF_MEMORY ? why : 'Error';
-      changeApiPod(world, pod.ordinal, { ...api, etcdEnd: { exitCode: code, reason, words: why } });
-    }
-  });
+  schedule(
+    world,
+    world.random.between(1, REPORT_MS_MAX),
+    `kubelet reports the exit of m${pod.ordinal}`,
+    () => {
+      const api = world.kube.api.pods[pod.ordinal];
+      if (api?.uid === pod.uid) {
+        const reason = why === OUT_OF_MEMORY ? why : 'Error';
+        changeApiPod(world, pod.ordinal, { ...api, etcdEnd: { exitCode: code, reason, words: why } });
+      }
+    },
+  );
   if (pod.etcd.kind === 'at-gate') {
-    tellAgent(world, pod);
+    wakeAgent(world, pod);
   }
   pod.etcd = { kind: 'down' };
   if (pod.stage === 'hook' || pod.stage === 'stopping') {
@@ -126,7 +131,7 @@ function backoffMs(world: World, starts: number): number {
   return world.random.between(delayMs >> 1, delayMs);
 }
 
-/** SIGKILL for etcd, whatever it is doing. */
+/** Sends SIGKILL to etcd, in any state. */
 export function killEtcd(world: World, pod: Pod, why: string): void {
   const { etcd } = pod;
   switch (etcd.kind) {
@@ -144,7 +149,7 @@ export function killEtcd(world: World, pod: Pod, why: string): void {
   }
 }
 
-/** Graceful end: preStop hook, SIGTERM, SIGKILL at the end of grace; then `onGone`. */
+/** Terminates a Pod gracefully: the preStop hook, SIGTERM, and SIGKILL after the grace period. Then calls `onGone`. */
 export function terminatePod(world: World, pod: Pod, onGone: () => void): void {
   schedule(world, world.random.between(20, 500), `kubelet stops m${pod.ordinal}`, () => {
     if (pod.stage === 'gone') {
@@ -153,11 +158,11 @@ export function terminatePod(world: World, pod: Pod, onGone: () => void): void {
     }
     pod.onGone = onGone;
     if (pod.stage === 'pending') {
-      goneFor(world, pod);
+      removePod(world, pod);
       return;
     }
     pod.stage = 'hook';
-    schedule(world, GRACE_SECONDS * 1_000, 'grace is over', () => killPod(world, pod));
+    schedule(world, GRACE_SECONDS * 1_000, 'grace period ends', () => killPod(world, pod));
     if (pod.agent !== undefined && pod.etcd.kind !== 'down') {
       runLeaveHook(world, pod.agent, () => stopEtcd(world, pod));
     } else {
@@ -166,7 +171,7 @@ export function terminatePod(world: World, pod: Pod, onGone: () => void): void {
   });
 }
 
-/** SIGTERM: a leader hands over by itself, then the process ends. */
+/** Sends SIGTERM to etcd. A leader transfers leadership on its own before the process exits. */
 function stopEtcd(world: World, pod: Pod): void {
   if (pod.stage !== 'hook') {
     return;
@@ -197,17 +202,17 @@ function finishStop(world: World, pod: Pod): void {
   if (pod.stage === 'gone') {
     return;
   }
-  schedule(world, world.random.between(10, 300), `m${pod.ordinal} is gone`, () => goneFor(world, pod));
+  schedule(world, world.random.between(10, 300), `m${pod.ordinal} is gone`, () => removePod(world, pod));
 }
 
-/** SIGKILL for everything in the Pod. */
+/** Sends SIGKILL to all processes of the Pod. */
 export function killPod(world: World, pod: Pod): void {
   if (pod.stage !== 'gone') {
-    goneFor(world, pod);
+    removePod(world, pod);
   }
 }
 
-function goneFor(world: World, pod: Pod): void {
+function removePod(world: World, pod: Pod): void {
   if (pod.stage === 'gone') {
     return;
   }
@@ -216,13 +221,13 @@ function goneFor(world: World, pod: Pod): void {
     pod.agent.isAlive = false;
     pod.agent = undefined;
   }
-  killEtcd(world, pod, 'the Pod ends');
+  killEtcd(world, pod, 'the Pod terminates');
   const { pods } = world.kube;
   pods.splice(pods.indexOf(pod), 1);
   pod.onGone?.();
 }
 
-/** A machine reboots: everything in the Pod dies and comes back after `delayMs`; the API sees nothing. */
+/** Reboots a node: all processes of the Pod die, and restart after `delayMs`. The API shows no change. */
 export function crashNode(world: World, pod: Pod, delayMs: number): void {
   if (pod.stage !== 'running') {
     return;

@@ -1,4 +1,4 @@
-/** The shipped decision table with one mistake put into it, one function each. */
+/** Mutants of the production decision function. Each function contains one bug. */
 import { decide } from '../../src/agent/decide/decide.ts';
 import { markerOf } from '../../src/agent/decide/startup/ownership.ts';
 import { FAILED_STARTS_MAX } from '../../src/agent/decide/timeouts.ts';
@@ -10,9 +10,9 @@ import { type Intent, type MemberView, waitedMs } from '../../src/model/member-v
 import { memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import type { ContactedMember, LeaderReport } from '../../src/model/voters-report.ts';
 
-const BECAUSE = { stage: 'starting', reason: 'SeedClaimed', message: 'A mutant says so.' } as const;
+const MUTANT_FIELDS = { stage: 'starting', reason: 'SeedClaimed', message: 'Decided by a mutant.' } as const;
 
-/** "Nobody answers and my volume is empty, so this cluster is new." */
+/** Starts a new cluster if the volume is empty and no peer responds. */
 export function newAfterLoss(view: MemberView): Decision {
   const decision = decide(view);
   const record = recordOf(view);
@@ -20,7 +20,7 @@ export function newAfterLoss(view: MemberView): Decision {
   return isAlone && isEmptyAtGate(view) && record !== undefined ? seedOf(record) : decision;
 }
 
-/** "Ordinal 0 with an empty volume starts the cluster." */
+/** Starts a new cluster whenever ordinal 0 has an empty volume. */
 export function seedHardWired(view: MemberView): Decision {
   const record = recordOf(view);
   return view.self.ordinal === 0 && isEmptyAtGate(view) && record !== undefined
@@ -28,20 +28,20 @@ export function seedHardWired(view: MemberView): Decision {
     : decide(view);
 }
 
-/** "My peer URL is listed, so I am that member." */
+/** Starts with an empty volume under the member ID that is listed for its peer URL. */
 export function oldIdentity(view: MemberView): Decision {
   const decision = decide(view);
   return decision.kind === 'remove-lost-identity' ? startAs(view, decision.memberId) : decision;
 }
 
-/** "Somebody lists my peer URL, so I am that member", quorum or not. */
+/** Like `reusesOldId`, but trusts the list of any member, even without a quorum. */
 export function oldIdentityAnyway(view: MemberView): Decision {
   const url = peerUrlOf(view.self.names, view.self.ordinal);
   const listed = membersOf(view).find((member) => member.peerUrls.includes(url));
   return isEmptyAtGate(view) && listed !== undefined ? startAs(view, listed.id) : decide(view);
 }
 
-/** "There is no record, so nothing was ever formed." */
+/** Treats a missing formation record as an unformed cluster. */
 export function absentIsUnformed(view: MemberView): Decision {
   if (!view.record.known || view.record.value !== 'absent' || !view.intent.known) {
     return decide(view);
@@ -51,7 +51,7 @@ export function absentIsUnformed(view: MemberView): Decision {
   return decide({ ...view, record: known({ record, resourceVersion: '' }, view.nowMs) });
 }
 
-/** "Changes are asked of the leader." */
+/** Sends a MemberAdd only to the leader. */
 export function asksLeaderAlone(view: MemberView): Decision {
   const decision = decide(view);
   const { voters } = view;
@@ -60,7 +60,7 @@ export function asksLeaderAlone(view: MemberView): Decision {
     : decision;
 }
 
-/** "The seed takes too long; I can do it." */
+/** Claims the seed role if the recorded seed is slow. */
 export function takesOverSeed(view: MemberView): Decision {
   const decision = decide(view);
   const versioned = versionedOf(view);
@@ -72,11 +72,11 @@ export function takesOverSeed(view: MemberView): Decision {
   const { ordinal, podUid } = view.self;
   const seed = { ordinal, podUid, volumeId: marker.volumeId, attempt: record.seed.attempt + 1 };
   return decision.reason === 'SeedElsewhere' && isEmptyAtGate(view)
-    ? { ...BECAUSE, stage: 'forming', kind: 'claim-seed', resourceVersion, record: { ...record, seed } }
+    ? { ...MUTANT_FIELDS, stage: 'forming', kind: 'claim-seed', resourceVersion, record: { ...record, seed } }
     : decision;
 }
 
-/** "There is a log, so etcd has been there." */
+/** Treats a blank WAL as usable data. */
 export function startsBlankLog(view: MemberView): Decision {
   const { volume } = view;
   if (volume.kind !== 'readable' || volume.wal.kind !== 'present') {
@@ -86,13 +86,13 @@ export function startsBlankLog(view: MemberView): Decision {
   return decide({ ...view, volume: { ...volume, wal } });
 }
 
-/** "The cluster's name is token enough." */
+/** Uses a constant cluster token. */
 export function oneToken(view: MemberView): Decision {
   const decision = decide(view);
   return decision.kind === 'seed' ? { ...decision, token: 'etcd-cluster' } : decision;
 }
 
-/** "The record alone says whether a cluster was formed." */
+/** Ignores that the marker shows a formed cluster, and trusts only the record. */
 export function forgetsFormation(view: MemberView): Decision {
   const marker = markerOf(view);
   const isOfSeed = marker?.intent.kind === 'seed' && view.volume.kind === 'readable';
@@ -107,34 +107,34 @@ export function forgetsFormation(view: MemberView): Decision {
     : decide(view);
 }
 
-/** "There is data, so start it." */
+/** Starts any data instead of quarantining it. */
 export function resumesRemoved(view: MemberView): Decision {
   const decision = decide(view);
   const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
   return decision.kind === 'set-data-aside' && wal?.kind === 'present'
-    ? { ...BECAUSE, kind: 'resume', memberId: wal.memberId, maxLearners: 8, initialCorruptCheck: false }
+    ? { ...MUTANT_FIELDS, kind: 'resume', memberId: wal.memberId, maxLearners: 8, initialCorruptCheck: false }
     : decision;
 }
 
-/** "Nobody knows me, so my data is stale." */
+/** Quarantines its data if no quorum responds. */
 export function wipesAlone(view: MemberView): Decision {
   const isAlone = view.voters.kind === 'silent' || view.voters.kind === 'local-list';
-  return isAlone && hasDataAtGate(view) ? asideOf() : decide(view);
+  return isAlone && hasDataAtGate(view) ? quarantineDecision() : decide(view);
 }
 
-/** "It restarts, so its data is broken; the others have it." */
+/** Quarantines its data at any restart while a quorum exists. */
 export function wipesImpatiently(view: MemberView): Decision {
   const decision = decide(view);
-  return decision.kind === 'resume' && view.voters.kind === 'linearizable' ? asideOf() : decision;
+  return decision.kind === 'resume' && view.voters.kind === 'linearizable' ? quarantineDecision() : decision;
 }
 
-/** "What was set aside is not needed." */
+/** Deletes quarantined copies immediately. */
 export function prunesEarly(view: MemberView): Decision {
   const isFull = view.volume.kind === 'readable' && view.volume.prunable > 0;
-  return isFull ? { ...BECAUSE, kind: 'prune-quarantine', keep: 0 } : decide(view);
+  return isFull ? { ...MUTANT_FIELDS, kind: 'prune-quarantine', keep: 0 } : decide(view);
 }
 
-/** "I lead, so I promote whoever has started." */
+/** Promotes any started learner if its own member leads. */
 export function promotesOthers(view: MemberView): Decision {
   const decision = decide(view);
   const self = view.etcd.kind === 'running' ? view.etcd.status.memberId : undefined;
@@ -145,17 +145,17 @@ export function promotesOthers(view: MemberView): Decision {
     : decision;
 }
 
-/** "etcd accepts 90 %, and so do I." */
+/** Promotes itself as soon as etcd accepts, which is at 90% of the leader's index. */
 export function promotesLagging(view: MemberView): Decision {
   return promotesDespite(view, 'CatchingUp');
 }
 
-/** "I am fed, so I am reached." */
+/** Assumes that the voters can reach it because it receives entries. */
 export function promotesUnreached(view: MemberView): Decision {
   return promotesDespite(view, 'VoterCannotReachMe');
 }
 
-/** "Registered, so start." */
+/** Starts etcd right after the registration, without checking its peers. */
 export function skipsPreflight(view: MemberView): Decision {
   const decision = decide(view);
   const intent = markerOf(view)?.intent;
@@ -165,48 +165,50 @@ export function skipsPreflight(view: MemberView): Decision {
     : decision;
 }
 
-/** "Not a member any more? Then I join." */
+/** Rejoins whenever it is not a member, regardless of the desired size. */
 export function rejoins(view: MemberView): Decision {
   const decision = decide(view);
   return decision.kind === 'stay-out' ? decide(withIntent(view, { replicas: 9 })) : decision;
 }
 
-/** "Five starts failed, so the data is bad." */
+/** Quarantines its data after five failed starts, regardless of their cause. */
 export function blamesData(view: MemberView): Decision {
   const isBlamed = view.etcd.kind === 'at-gate' && view.etcd.failedStarts >= FAILED_STARTS_MAX;
   const hasData = view.volume.kind === 'readable' && view.volume.wal.kind === 'present';
-  return isBlamed && hasData && view.voters.kind === 'linearizable' ? asideOf() : decide(view);
+  return isBlamed && hasData && view.voters.kind === 'linearizable' ? quarantineDecision() : decide(view);
 }
 
-/** "It does not answer, so it is gone." */
+/** Removes a member that does not respond. */
 export function removesUnreachable(view: MemberView): Decision {
   const decision = decide(view);
   const self = view.etcd.kind === 'running' ? view.etcd.status.memberId : undefined;
   const leader = leaderOf(view);
-  const sick = membersOf(view).find((member) => member.id !== self && member.contact.kind !== 'answers');
-  return decision.reason === 'MemberUnhealthy' && leader !== undefined && sick !== undefined
-    ? { ...BECAUSE, kind: 'remove-orphan', memberId: sick.id, leaderUrl: leader.clientUrl }
+  const unreachable = membersOf(view).find(
+    (member) => member.id !== self && member.contact.kind !== 'answers',
+  );
+  return decision.reason === 'MemberUnhealthy' && leader !== undefined && unreachable !== undefined
+    ? { ...MUTANT_FIELDS, kind: 'remove-orphan', memberId: unreachable.id, leaderUrl: leader.clientUrl }
     : decision;
 }
 
-/** "Size 0 means that everybody is too many." */
+/** Treats size 0 as a scale-down instead of as hibernation. */
 export function shrinksAtZero(view: MemberView): Decision {
   const isZero = view.intent.known && view.intent.value.replicas === 0;
   return isZero && view.etcd.kind === 'running' ? decide(withIntent(view, { replicas: 1 })) : decide(view);
 }
 
-/** "The API has no Pod of my name, so nobody else has it." */
+/** Joins although its own Pod no longer exists in the API. */
 export function joinsForNobody(view: MemberView): Decision {
   const isGone = view.intent.known && view.intent.value.ownPod === null;
   const ownPod = { uid: view.self.podUid, deleting: false };
   return isGone ? decide(withIntent(view, { ownPod })) : decide(view);
 }
 
-/** "etcd runs, so all is well." */
+/** Reports that it serves whenever etcd runs. */
 export function claimsToServe(view: MemberView): Decision {
   const decision = decide(view);
   return decision.reason === 'QuorumLost'
-    ? { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'A mutant says so.' }
+    ? { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Decided by a mutant.' }
     : decision;
 }
 
@@ -219,21 +221,21 @@ function promotesDespite(view: MemberView, reason: Decision['reason']): Decision
 }
 
 function promotionOf(memberId: ContactedMember['id'], leader: LeaderReport): Decision {
-  return { ...BECAUSE, kind: 'promote-self', memberId, leaderUrl: leader.clientUrl };
+  return { ...MUTANT_FIELDS, kind: 'promote-self', memberId, leaderUrl: leader.clientUrl };
 }
 
 function seedOf(record: FormationRecord): Decision {
-  return { ...BECAUSE, kind: 'seed', token: tokenOf(record, 1), maxLearners: record.maxLearners };
+  return { ...MUTANT_FIELDS, kind: 'seed', token: tokenOf(record, 1), maxLearners: record.maxLearners };
 }
 
-function asideOf(): Decision {
-  return { ...BECAUSE, kind: 'set-data-aside', reason: 'DataUnusable' };
+function quarantineDecision(): Decision {
+  return { ...MUTANT_FIELDS, kind: 'set-data-aside', reason: 'DataUnusable' };
 }
 
 function startAs(view: MemberView, memberId: ContactedMember['id']): Decision {
   const record = recordOf(view);
   return {
-    ...BECAUSE,
+    ...MUTANT_FIELDS,
     kind: 'start-joined',
     memberId,
     token: record === undefined ? '' : tokenOf(record, 1),

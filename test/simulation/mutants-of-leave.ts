@@ -1,49 +1,49 @@
-/** The shipped preStop verdict with one mistake put into it, one function each. */
+/** Mutants of the production preStop verdict. Each function contains one bug. */
 import { decideLeave } from '../../src/agent/decide/leave/decide-leave.ts';
 import type { LeaveVerdict, LeaveView } from '../../src/agent/decide/leave/leave-verdict.ts';
 import { known } from '../../src/model/known.ts';
 import type { Intent } from '../../src/model/member-view.ts';
 
-/** "A Pod that stops leaves." */
+/** Leaves whenever the Pod terminates. */
 export function leavesOnRestart(view: LeaveView): LeaveVerdict {
   const verdict = decideLeave(view);
-  return verdict.reason === 'StillWanted' ? (leaving(view) ?? verdict) : verdict;
+  return verdict.reason === 'StillWanted' ? (leaveVerdictOf(view) ?? verdict) : verdict;
 }
 
-/** "Nobody says that I am wanted." */
+/** Leaves if the desired size is unknown. */
 export function leavesUnasked(view: LeaveView): LeaveVerdict {
   return decideLeave(view.intent.known ? view : scaledBelow(view));
 }
 
-/** "Size 0 is below me." */
+/** Treats size 0 as a scale-down. */
 export function leavesAtZero(view: LeaveView): LeaveVerdict {
   const isZero = view.intent.known && view.intent.value.replicas === 0;
   return decideLeave(isZero ? scaledBelow(view) : view);
 }
 
-/** "The set goes, so I go." */
+/** Leaves if the StatefulSet is being deleted. */
 export function leavesWithSet(view: LeaveView): LeaveVerdict {
   const isDeleted = view.intent.known && view.intent.value.statefulSetDeleting;
   return decideLeave(isDeleted ? scaledBelow(view) : view);
 }
 
-/** "Whenever I lead, I hand over." */
+/** Transfers leadership every time that it leads, instead of once. */
 export function handsToAndFro(view: LeaveView): LeaveVerdict {
   return decideLeave({ ...view, handedOver: false });
 }
 
-/** "The last voter never leaves, so there is nothing to wait for." */
+/** Lets the last voter terminate instead of waiting for a remaining member to become a voter. */
 export function letsGoAsLastVoter(view: LeaveView): LeaveVerdict {
   const verdict = decideLeave(view);
   return verdict.reason === 'LastVoter' ? { ...verdict, kind: 'stay' } : verdict;
 }
 
-/** "Half of the time is etcd's." */
+/** Uses only half of the available time. */
 export function givesUpHalfWay(view: LeaveView): LeaveVerdict {
   return decideLeave({ ...view, deadlineMs: (view.calledAtMs + view.deadlineMs) / 2 });
 }
 
-/** "The API says nothing, so it will be a restart." */
+/** Assumes a restart if the API does not respond for 3 s. */
 export function staysUntold(view: LeaveView): LeaveVerdict {
   const verdict = decideLeave(view);
   return verdict.reason === 'IntentUnknown' && view.nowMs - view.calledAtMs >= 3_000
@@ -51,7 +51,7 @@ export function staysUntold(view: LeaveView): LeaveVerdict {
     : verdict;
 }
 
-/** What a member would decide if it were the first beyond the wanted size. */
+/** Returns the view of a member that is the first beyond the desired size. */
 function scaledBelow(view: LeaveView): LeaveView {
   const intent: Intent = {
     statefulSetUid: '',
@@ -62,13 +62,13 @@ function scaledBelow(view: LeaveView): LeaveView {
   return { ...view, intent: known(intent, view.nowMs) };
 }
 
-function leaving(view: LeaveView): LeaveVerdict | undefined {
+function leaveVerdictOf(view: LeaveView): LeaveVerdict | undefined {
   const { voters, etcd } = view;
   return voters.kind === 'linearizable' && voters.leader !== null && etcd.kind === 'running'
     ? {
         kind: 'leave',
         reason: 'ScaledAway',
-        message: 'A mutant says so.',
+        message: 'Decided by a mutant.',
         memberId: etcd.status.memberId,
         voterUrl: voters.leader.clientUrl,
       }

@@ -1,4 +1,4 @@
-/** Mistakes with data that was there before the cluster, each put into the shipped decision table. */
+/** Mutants of the production decision function that mishandle data from before the cluster was created. */
 import { decide } from '../../src/agent/decide/decide.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import { known } from '../../src/model/known.ts';
@@ -6,26 +6,26 @@ import type { MemberView } from '../../src/model/member-view.ts';
 import { memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 
 const ORDINALS = [0, 1, 2] as const;
-const BECAUSE = { stage: 'starting', reason: 'OwnData', message: 'A mutant says so.' } as const;
+const MUTANT_FIELDS = { stage: 'starting', reason: 'OwnData', message: 'Decided by a mutant.' } as const;
 
-/** "The data bears a cluster ID, so it is the cluster's." */
+/** Starts old data although the user has not adopted it. */
 export function adoptsUnasked(view: MemberView): Decision {
   const decision = decide(view);
   const wal = walOf(view);
   return isBlocked(decision) && wal?.kind === 'present'
-    ? { ...BECAUSE, kind: 'resume', memberId: wal.memberId, maxLearners: 8, initialCorruptCheck: false }
+    ? { ...MUTANT_FIELDS, kind: 'resume', memberId: wal.memberId, maxLearners: 8, initialCorruptCheck: false }
     : decision;
 }
 
-/** "A new cluster begins empty." */
+/** Quarantines old data although the user has not discarded it. */
 export function discardsUnasked(view: MemberView): Decision {
   const decision = decide(view);
   return isBlocked(decision) && walOf(view)?.kind === 'present'
-    ? { ...BECAUSE, kind: 'set-data-aside', reason: 'DataDiscarded' }
+    ? { ...MUTANT_FIELDS, kind: 'set-data-aside', reason: 'DataDiscarded' }
     : decision;
 }
 
-/** "Who is not there has nothing." */
+/** Assumes that members that have not reported have empty volumes. */
 export function seedsUnheard(view: MemberView): Decision {
   const record = view.record.known && view.record.value !== 'absent' ? view.record.value : undefined;
   const formWithout = ORDINALS.map((ordinal) => memberNameOf(view.self.names, ordinal));
@@ -34,21 +34,21 @@ export function seedsUnheard(view: MemberView): Decision {
   );
 }
 
-/** "The marker beside the data says whose it is", whichever cluster this Pod is of. */
+/** Trusts a marker without comparing its cluster UID with that of the Pod. */
 export function trustsOldMarkers(view: MemberView): Decision {
   const { clusterUid: _unread, ...self } = view.self;
   return decide({ ...view, self });
 }
 
-/** "I tell the voters my URL whenever I start." */
+/** Updates its peer URL even as a learner. */
 export function updatesUrlAlways(view: MemberView): Decision {
-  const word = view.voters.kind === 'linearizable' ? view.voters : undefined;
-  const leader = word?.leader ?? undefined;
+  const report = view.voters.kind === 'linearizable' ? view.voters : undefined;
+  const leader = report?.leader ?? undefined;
   const self = view.etcd.kind === 'running' ? view.etcd.status : undefined;
-  const isNew = word?.members.some((member) => member.id === self?.memberId && member.isLearner);
+  const isNew = report?.members.some((member) => member.id === self?.memberId && member.isLearner);
   return isNew === true && self !== undefined && leader !== undefined
     ? {
-        ...BECAUSE,
+        ...MUTANT_FIELDS,
         kind: 'correct-peer-url',
         memberId: self.memberId,
         peerUrl: peerUrlOf(view.self.names, view.self.ordinal),
@@ -57,12 +57,12 @@ export function updatesUrlAlways(view: MemberView): Decision {
     : decide(view);
 }
 
-/** "It lies somewhere on the volume, so etcd will find it." */
+/** Starts etcd without moving the adopted data into the data directory. */
 export function resumesWhereItLies(view: MemberView): Decision {
   const decision = decide(view);
   return decision.kind === 'take-in-data'
     ? {
-        ...BECAUSE,
+        ...MUTANT_FIELDS,
         kind: 'resume',
         memberId: decision.memberId,
         maxLearners: 1,

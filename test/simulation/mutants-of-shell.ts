@@ -1,4 +1,4 @@
-/** Mistakes of the shell, each put around the ports that the shipped one uses. */
+/** Mutants that wrap the agent's adapters. Each function adds one bug. */
 import type { ChangeOutcome, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import type { AgentPorts } from './agent-process.ts';
@@ -7,7 +7,7 @@ import { resolve } from './dns-model.ts';
 import type { SimulatedMemberApi } from './port-membership.ts';
 import { ordinalOf, peerUrl, type World } from './world.ts';
 
-/** "The record is to be this, whatever it was." */
+/** Overwrites the formation record regardless of its resource version. */
 export function swapsBlindly(ports: AgentPorts): AgentPorts {
   const { api } = ports;
   return {
@@ -23,7 +23,7 @@ export function swapsBlindly(ports: AgentPorts): AgentPorts {
   };
 }
 
-/** "A member is a member." */
+/** Adds voters instead of learners. */
 export function addsVoters(ports: AgentPorts): AgentPorts {
   const { members } = ports;
   return withMembers(ports, {
@@ -31,7 +31,7 @@ export function addsVoters(ports: AgentPorts): AgentPorts {
   });
 }
 
-/** "No answer? Once more." */
+/** Repeats a membership call that got no response. */
 export function repeatsCalls(ports: AgentPorts): AgentPorts {
   const { members } = ports;
   const call: SimulatedMemberApi['call'] = async (url, what) => {
@@ -45,10 +45,10 @@ export function repeatsCalls(ports: AgentPorts): AgentPorts {
   });
 }
 
-/** "An etcd answers under that name, so the member can be dialled." */
+/** Considers a member reachable if any etcd responds at its name. */
 export function takesAnyEtcdForIt(ports: AgentPorts, world: World, { pod }: Agent): AgentPorts {
   const { agents, peers } = ports;
-  const isAnybodyThere = async (ordinal: number, signal: AbortSignal): Promise<boolean> =>
+  const doesAnyEtcdRespond = async (ordinal: number, signal: AbortSignal): Promise<boolean> =>
     resolve(world.dns, ordinal) !== pod.address &&
     (await peers.contact(peerUrl(ordinal), signal)).kind === 'answers';
   return {
@@ -56,26 +56,26 @@ export function takesAnyEtcdForIt(ports: AgentPorts, world: World, { pod }: Agen
     agents: {
       ...agents,
       canReach: async (address, ordinal, signal) =>
-        (await agents.canReach(address, ordinal, signal)) || isAnybodyThere(ordinal, signal),
+        (await agents.canReach(address, ordinal, signal)) || doesAnyEtcdRespond(ordinal, signal),
     },
   };
 }
 
-/** "Whoever answers knows who is a member." */
+/** Falls back to the local member list of any member that responds. */
 export function believesAnybody(ports: AgentPorts): AgentPorts {
   const { members, peers } = ports;
   return withMembers(ports, {
     listMembers: async (url, linearizable, signal) => {
-      const [confirmed, told] = await Promise.all([
+      const [confirmed, local] = await Promise.all([
         members.listMembers(url, linearizable, signal),
         peers.localMembers(peerUrl(ordinalOf(url) ?? -1), signal),
       ]);
-      return confirmed.kind === 'answered' ? confirmed : told;
+      return confirmed.kind === 'answered' ? confirmed : local;
     },
   });
 }
 
-/** "Who answers under a member's name is that member." */
+/** Ignores the cluster ID in responses. */
 export function believesAnyCluster(ports: AgentPorts, world: World): AgentPorts {
   const { members, maintenance } = ports;
   const own = (clusterId: EtcdId): EtcdId => {
@@ -84,8 +84,8 @@ export function believesAnyCluster(ports: AgentPorts, world: World): AgentPorts 
   };
   return {
     ...withMembers(ports, {
-      listMembers: async (...question) => {
-        const answer = await members.listMembers(...question);
+      listMembers: async (...request) => {
+        const answer = await members.listMembers(...request);
         return answer.kind === 'answered'
           ? { ...answer, value: { ...answer.value, clusterId: own(answer.value.clusterId) } }
           : answer;
@@ -93,8 +93,8 @@ export function believesAnyCluster(ports: AgentPorts, world: World): AgentPorts 
     }),
     maintenance: {
       ...maintenance,
-      status: async (...question) => {
-        const answer = await maintenance.status(...question);
+      status: async (...request) => {
+        const answer = await maintenance.status(...request);
         return answer.kind === 'answered'
           ? { ...answer, value: { ...answer.value, clusterId: own(answer.value.clusterId) } }
           : answer;
@@ -103,7 +103,7 @@ export function believesAnyCluster(ports: AgentPorts, world: World): AgentPorts 
   };
 }
 
-/** "Done is done, whether the others have it on disk or not." */
+/** Does not wait for the other members to persist a removal. */
 export function leavesUnflushed(ports: AgentPorts): AgentPorts {
   const { members } = ports;
   return withMembers(ports, {
@@ -112,15 +112,15 @@ export function leavesUnflushed(ports: AgentPorts): AgentPorts {
   });
 }
 
-/** "Who is not wanted need not be asked." */
+/** Does not query members beyond the desired size. */
 export function asksOnlyWanted(ports: AgentPorts, world: World, { pod }: Agent): AgentPorts {
   const { members } = ports;
   return withMembers(ports, {
-    listMembers: async (url, ...question) => {
+    listMembers: async (url, ...request) => {
       const ordinal = ordinalOf(url) ?? -1;
       return ordinal === pod.ordinal || ordinal < world.kube.api.replicas
-        ? members.listMembers(url, ...question)
-        : { kind: 'unknown', why: 'nobody asks it' };
+        ? members.listMembers(url, ...request)
+        : { kind: 'unknown', why: 'not queried' };
     },
   });
 }

@@ -1,19 +1,19 @@
-/** Machines that Pods run on. A cut from A to B stops A from dialling B; what is up may still talk. */
+/** The network between nodes. A cut from A to B prevents A from dialing B, but B can still dial A. */
 export type Network = {
   /** One byte per directed pair of nodes. */
   readonly cuts: Uint8Array;
-  /** Nodes whose etcd takes entries in only now and then. */
+  /** Nodes whose etcd accepts only a few entries at a time. */
   readonly slow: Uint8Array;
-  /** When each way was last opened or shut, in ms. */
+  /** When each direction was last cut or restored, in ms. */
   readonly changedAtMs: Float64Array;
 };
 
-/** More nodes than a run ever uses: nine ordinals, each on a second node after a move, and clients. */
+/** More than a run ever uses: nine ordinals, a second node for each after a move, and the clients. */
 export const NODES_MAX = 32;
-/** Where the writing client lives. */
+/** The node of the writing client. */
 export const CLIENT_NODE = 31;
 
-/** A network on which everybody reaches everybody. */
+/** Creates a fully connected network. */
 export function createNetwork(): Network {
   return {
     cuts: new Uint8Array(NODES_MAX * NODES_MAX),
@@ -22,40 +22,40 @@ export function createNetwork(): Network {
   };
 }
 
-/** Whether `from` can open a connection to `to`. */
+/** Returns whether `from` can open a connection to `to`. */
 export function canDial(network: Network, from: number, to: number): boolean {
   return from === to || network.cuts[from * NODES_MAX + to] === 0;
 }
 
 /**
- * Whether two etcds can exchange raft messages: each side dials streams and posts on its own, so one open
- * direction carries both (rafthttp `stream.go`, `pipeline.go`; etcd 3.5–3.7).
+ * Returns whether two etcd processes can exchange raft messages. Each side dials its own streams and pipelines, so one
+ * open direction carries both (rafthttp `stream.go`, `pipeline.go`; etcd 3.5–3.7).
  */
 export function canTalk(network: Network, a: number, b: number): boolean {
   return canDial(network, a, b) || canDial(network, b, a);
 }
 
-/** Shuts or opens the way from `from` to `to`. */
+/** Cuts or restores the direction from `from` to `to`. */
 export function setCut(network: Network, from: number, to: number, isCut: boolean, nowMs: number): void {
-  const way = from * NODES_MAX + to;
+  const link = from * NODES_MAX + to;
   const cut = isCut && from !== to ? 1 : 0;
-  if (network.cuts[way] !== cut) {
-    network.cuts[way] = cut;
-    network.changedAtMs[way] = nowMs;
+  if (network.cuts[link] !== cut) {
+    network.cuts[link] = cut;
+    network.changedAtMs[link] = nowMs;
   }
 }
 
-/** When the ways between two nodes last changed, in ms. */
+/** Returns when either direction between two nodes last changed, in ms. */
 export function linkAgeStartMs(network: Network, a: number, b: number): number {
   return Math.max(network.changedAtMs[a * NODES_MAX + b] ?? 0, network.changedAtMs[b * NODES_MAX + a] ?? 0);
 }
 
-/** Opens every way again. */
+/** Removes all cuts and slowdowns. */
 export function healNetwork(network: Network, nowMs: number): void {
-  for (let way = 0; way < network.cuts.length; way++) {
-    if (network.cuts[way] === 1) {
-      network.cuts[way] = 0;
-      network.changedAtMs[way] = nowMs;
+  for (let link = 0; link < network.cuts.length; link++) {
+    if (network.cuts[link] === 1) {
+      network.cuts[link] = 0;
+      network.changedAtMs[link] = nowMs;
     }
   }
   network.slow.fill(0);

@@ -1,4 +1,4 @@
-/** A cluster that finds data on its volumes, and the human who says what becomes of it. */
+/** A cluster that finds old data on its volumes, and the user who decides what happens to the data. */
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
 import type { BlockedRecord, FormationRecord } from '../../src/model/formation-record.ts';
 import type { EtcdId } from '../../src/model/member.ts';
@@ -9,22 +9,22 @@ import type { Volume } from './kube-state.ts';
 import { armSync, deleteSet, replaceVolume } from './stateful-set.ts';
 import type { World } from './world.ts';
 
-/** What somebody does who finds the formation blocked. */
+/** The user's choice when formation is blocked. */
 export type HumanWord = 'adopt' | 'discard';
 
-/** The volume of `ordinal` holds a plain etcd's data; `record`: whether whoever made the cluster knew of it. */
+/** The volume of `ordinal` holds unmanaged etcd data. `record` is Blocked if the cluster's creator knew of the data. */
 export type PlainVolume = {
   readonly ordinal: number;
   readonly place: string;
   readonly record: 'Unformed' | 'Blocked';
 };
 
-/** How often the human looks, in ms. */
-const LOOK_MS_MIN = 1_000;
-const LOOK_MS_MAX = 4_000;
+/** How often the user checks the cluster. */
+const POLL_MS_MIN = 1_000;
+const POLL_MS_MAX = 4_000;
 const GONE_POLL_MS = 200;
 
-/** Deletes the cluster and makes it again under its name, once nothing of it runs any more; volumes stay. */
+/** Deletes the cluster, and re-creates it with the same name and volumes after all its Pods are gone. */
 export function recreate(world: World, record: 'Unformed' | 'Blocked'): void {
   const { kube } = world;
   if (kube.isRecreating) {
@@ -33,28 +33,28 @@ export function recreate(world: World, record: 'Unformed' | 'Blocked'): void {
   kube.isRecreating = true;
   kube.formedBefore = lastFormed(world) ?? kube.formedBefore;
   deleteSet(world);
-  const look = (): void => {
+  const poll = (): void => {
     if (kube.pods.length > 0) {
-      schedule(world, GONE_POLL_MS, 'owner looks', look);
+      schedule(world, GONE_POLL_MS, 'user polls for deletion', poll);
       return;
     }
     kube.isRecreating = false;
     const setUid = `set-${kube.nextKey++}`;
-    note(world, () => `user makes the set again as ${setUid}, record ${record}`);
+    note(world, () => `user re-creates the StatefulSet as ${setUid}, record ${record}`);
     changeApi(world, {
       setUid,
       isSetDeleting: false,
       record: recordOf(world, setUid, record),
       recordVersion: kube.api.recordVersion + 1,
     });
-    // What was said of the objects that are gone is never said of those of the same names.
+    // A stale read never returns the state of the deleted objects for the new objects of the same names.
     kube.past.splice(0, kube.past.length - 1);
     armSync(world);
   };
-  look();
+  poll();
 }
 
-/** A cluster is made on the volume that a plain etcd had. */
+/** Puts unmanaged etcd data on a volume of the new cluster. */
 export function putPlainData(world: World, { ordinal, place, record }: PlainVolume): void {
   const volume = replaceVolume(world, ordinal);
   volume.data = createPlainData(world);
@@ -62,30 +62,30 @@ export function putPlainData(world: World, { ordinal, place, record }: PlainVolu
   changeApi(world, { record: recordOf(world, world.kube.api.setUid, record) });
 }
 
-/** Whoever owns the cluster looks at it now and then, and says what becomes of data that blocks it. */
-export function startHuman(world: World, word: HumanWord): void {
-  const look = (): void => {
+/** Starts a user who checks the cluster periodically, and adopts or discards data that blocks formation. */
+export function startHuman(world: World, choice: HumanWord): void {
+  const poll = (): void => {
     const { record } = world.kube.api;
     if (record?.phase === 'Blocked') {
-      decideOnData(world, word, record);
+      decideOnData(world, choice, record);
     }
-    schedule(world, world.random.between(LOOK_MS_MIN, LOOK_MS_MAX), 'human looks', look);
+    schedule(world, world.random.between(POLL_MS_MIN, POLL_MS_MAX), 'user polls', poll);
   };
-  schedule(world, world.random.between(LOOK_MS_MIN, LOOK_MS_MAX), 'human looks', look);
+  schedule(world, world.random.between(POLL_MS_MIN, POLL_MS_MAX), 'user polls', poll);
 }
 
-/** The ID of the cluster that was formed last, as long as it is remembered. */
+/** Returns the ID of the last formed cluster in the history of the API. */
 export function lastFormed(world: World): EtcdId | undefined {
   const formed = world.kube.past.findLast(({ record }) => record?.phase === 'Formed')?.record;
   return formed?.phase === 'Formed' ? formed.clusterId : undefined;
 }
 
-function decideOnData(world: World, word: HumanWord, { phase: _phase, ...blocked }: BlockedRecord): void {
-  const adopted = word === 'adopt' ? whichToAdopt(world) : undefined;
+function decideOnData(world: World, choice: HumanWord, { phase: _phase, ...blocked }: BlockedRecord): void {
+  const adopted = choice === 'adopt' ? whichToAdopt(world) : undefined;
   const { clusterUid, generation, maxLearners } = blocked;
   note(
     world,
-    () => `human ${adopted === undefined ? 'discards what there is' : `adopts ${adopted.clusterId}`}`,
+    () => `user ${adopted === undefined ? 'discards the old data' : `adopts ${adopted.clusterId}`}`,
   );
   const record: FormationRecord =
     adopted === undefined
@@ -96,9 +96,11 @@ function decideOnData(world: World, word: HumanWord, { phase: _phase, ...blocked
 
 type Adopted = { readonly clusterId: EtcdId; readonly generation: number; readonly maxLearners: number };
 
-/** What was formed before, else what there is; with what the volumes note of it. */
+/**
+ * Returns the cluster to adopt, with the values from its markers: the previous cluster if possible, or else any other.
+ */
 function whichToAdopt(world: World): Adopted | undefined {
-  const held = world.kube.volumes.filter((volume) => isLegible(volume));
+  const held = world.kube.volumes.filter((volume) => hasReadableData(volume));
   const ids = held.flatMap((volume) => volume?.data?.clusterId ?? []);
   const { formedBefore } = world.kube;
   const clusterId = formedBefore !== undefined && ids.includes(formedBefore) ? formedBefore : ids[0];
@@ -109,8 +111,10 @@ function whichToAdopt(world: World): Adopted | undefined {
   return { clusterId, generation: marker?.generation ?? 1, maxLearners: marker?.maxLearners ?? 1 };
 }
 
-/** Of data that cannot be read nobody knows what to adopt. */
-function isLegible(volume: Volume | undefined): boolean {
+/**
+ * Returns whether the volume has readable data. The cluster ID of unreadable data is unknown, so it cannot be adopted.
+ */
+function hasReadableData(volume: Volume | undefined): boolean {
   return volume?.data != null && volume.data.damage !== 'unreadable';
 }
 

@@ -1,4 +1,4 @@
-/** What a seed is made into: a cluster, and a schedule of edits and faults. */
+/** The plan that a seed generates: a cluster, and a schedule of edits and faults. */
 import { type EtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { keysOf } from '../support/keys-of.ts';
 import { faultsOf, type PlanKind } from './draw-fault.ts';
@@ -10,47 +10,47 @@ export type Plan = {
   readonly seed: number;
   readonly version: EtcdVersion;
   readonly replicas: number;
-  /** Raft entries per client write, and how often one is made. */
+  /** The number of raft entries per client write, and the interval between writes. */
   readonly writeWeight: number;
   readonly writeEveryMs: number;
-  /** Disks are lost one at a time; otherwise as many as it pleases, and only safety is judged. */
+  /** Whether disks are lost one at a time. Otherwise any number may be lost, and only safety is checked. */
   readonly guardsDisks: boolean;
   /** An ordinal whose volume holds another cluster's data from the start. */
   readonly foreignOrdinal: number | undefined;
-  /** An ordinal whose volume holds a plain etcd's data from the start, and where on it. */
-  readonly plain: PlainVolume | undefined;
-  /** What the owner says of data that blocks the formation; undefined when nobody says anything. */
-  readonly human: HumanWord | undefined;
+  /** A volume that holds unmanaged etcd data from the start. */
+  readonly unmanaged: PlainVolume | undefined;
+  /** The user's choice for data that blocks formation. Undefined if the user never decides. */
+  readonly userChoice: HumanWord | undefined;
   readonly faults: readonly Fault[];
-  /** When everything heals and the last size is set, in ms. */
+  /** When all faults end and the final size is set, in ms. */
   readonly healAtMs: number;
   readonly lastReplicas: number;
-  /** Whether a quorum has to come back at that size, without anybody who sets a larger one. */
-  readonly isCarried: boolean;
+  /** Whether the quorum must return at the final size, without a user who scales the cluster up. */
+  readonly mustRecoverUnaided: boolean;
 };
 
-/** A world in which some faults are common and all others are left out; for mutants that need them. */
+/** Restricts a world to the few faults that expose a mutant. */
 export type Theme = {
   readonly kinds: readonly PlanKind[];
   readonly replicas?: readonly number[];
   readonly lastReplicas?: readonly number[];
   readonly writeWeight?: number;
   readonly minor?: number;
-  /** A release, such as one with a bug of its own. */
+  /** A specific etcd version, such as one with a known bug. */
   readonly version?: string;
-  readonly human?: HumanWord;
-  readonly plain?: PlainVolume;
-  /** Faults come this early, in ms. */
+  readonly userChoice?: HumanWord;
+  readonly unmanaged?: PlainVolume;
+  /** Random faults occur within this time, in ms. */
   readonly withinMs?: number;
-  /** Ordinals that are struck. */
+  /** The ordinals that faults can affect. */
   readonly ordinals?: readonly number[];
-  /** Faults that come for certain. */
+  /** Faults that always occur. */
   readonly script?: readonly Fault[];
   readonly healAtMs?: number;
-  /** Sizes that edits set. */
+  /** The sizes that edits can set. */
   readonly sizes?: readonly number[];
   /** See `Plan`. */
-  readonly isCarried?: true;
+  readonly mustRecoverUnaided?: true;
 };
 
 const SIZES = [0, 1, 1, 2, 3, 3, 3, 4, 5, 5, 7, 9] as const;
@@ -60,7 +60,7 @@ const LAST_SIZES = [1, 3, 3, 3, 5, 5, 7] as const;
 const LENGTHS_MS = [6_000, 12_000, 20_000, 30_000] as const;
 const FAULTS_MAX = 9;
 
-/** How often each kind is drawn. */
+/** The relative frequency of each kind. */
 const WEIGHTS: Readonly<Record<PlanKind, number>> = {
   scale: 14,
   'edit-and-back': 8,
@@ -102,92 +102,95 @@ const WEIGHTS: Readonly<Record<PlanKind, number>> = {
   'agent-crashes': 6,
   standstills: 6,
 };
-/** In some plans disks are put back in time, after which acknowledged writes may be lost. */
+/** The share of plans that roll disks back, after which acknowledged writes may be lost. */
 const ROLL_BACK_PLANS = 0.06;
 const ROLL_BACK_WEIGHT = 20;
 
-/** The plan of `seed`, of all kinds of faults or of the theme's alone. */
-export function planOf(seed: number, theme?: Theme): Plan {
+/** Returns the plan of `seed`, with all kinds of faults or only those of `profile`. */
+export function planOf(seed: number, profile?: Theme): Plan {
   const random = createPrng(seed ^ 0x5eed);
-  const healAtMs = theme?.healAtMs ?? random.pick(LENGTHS_MS);
-  const kinds = drawn(random, theme);
-  const among = { sizes: theme?.sizes ?? SIZES, ordinals: theme?.ordinals ?? ORDINALS };
-  const faults: Fault[] = [...(theme?.script ?? [])];
+  const healAtMs = profile?.healAtMs ?? random.pick(LENGTHS_MS);
+  const kinds = drawWeights(random, profile);
+  const among = { sizes: profile?.sizes ?? SIZES, ordinals: profile?.ordinals ?? ORDINALS };
+  const faults: Fault[] = [...(profile?.script ?? [])];
   for (let left = kinds.length === 0 ? 0 : random.between(1, FAULTS_MAX); left > 0; left--) {
-    const atMs = random.below(Math.min(healAtMs, theme?.withinMs ?? healAtMs));
+    const atMs = random.below(Math.min(healAtMs, profile?.withinMs ?? healAtMs));
     faults.push(...faultsOf(random, pickWeighted(random, kinds), atMs, among));
   }
   const drawnPlan = {
     seed,
-    version: versionOf(random, theme),
-    replicas: random.pick(theme?.replicas ?? FIRST_SIZES),
-    writeWeight: theme?.writeWeight ?? random.pick([1, 1, 40, 700]),
+    version: versionOf(random, profile),
+    replicas: random.pick(profile?.replicas ?? FIRST_SIZES),
+    writeWeight: profile?.writeWeight ?? random.pick([1, 1, 40, 700]),
     writeEveryMs: random.pick([150, 400, 1_000]),
     guardsDisks: random.chance(0.9),
-    foreignOrdinal: theme === undefined && random.chance(0.03) ? random.below(3) : undefined,
+    foreignOrdinal: profile === undefined && random.chance(0.03) ? random.below(3) : undefined,
     healAtMs,
-    lastReplicas: random.pick(theme?.lastReplicas ?? LAST_SIZES),
-    isCarried: theme?.isCarried === true,
+    lastReplicas: random.pick(profile?.lastReplicas ?? LAST_SIZES),
+    mustRecoverUnaided: profile?.mustRecoverUnaided === true,
   };
-  const old = theme === undefined ? oldData(random, healAtMs) : { plain: theme.plain, human: theme.human };
-  const more = theme === undefined ? moreFaults(random, old, healAtMs) : [];
+  const old =
+    profile === undefined
+      ? oldData(random, healAtMs)
+      : { unmanaged: profile.unmanaged, userChoice: profile.userChoice };
+  const more = profile === undefined ? moreFaults(random, old, healAtMs) : [];
   const all = [...faults, ...more];
   return {
     ...drawnPlan,
-    plain: drawnPlan.foreignOrdinal === undefined ? old.plain : undefined,
-    human: old.human,
+    unmanaged: drawnPlan.foreignOrdinal === undefined ? old.unmanaged : undefined,
+    userChoice: old.userChoice,
     faults: all.toSorted((a, b) => a.atMs - b.atMs),
   };
 }
 
-type OldData = Pick<Plan, 'plain' | 'human'> & { readonly recreate?: FaultOf<'recreate'> };
+type OldData = Pick<Plan, 'unmanaged' | 'userChoice'> & { readonly recreate?: FaultOf<'recreate'> };
 
-/** In one plan of eight, data of an earlier cluster or of a plain etcd lies on the volumes. */
+/** Draws the old data. In one plan in eight, the volumes hold data of a deleted cluster or of an unmanaged etcd. */
 function oldData(random: Prng, healAtMs: number): OldData {
   const chance = random.next();
-  const word = random.pick(HUMAN_WORDS);
-  const human = word === 'nothing' ? undefined : word;
+  const choice = random.pick(USER_CHOICES);
+  const userChoice = choice === 'nothing' ? undefined : choice;
   const record = random.pick(['Unformed', 'Blocked'] as const);
   if (chance < RECREATED_PLANS) {
     const atMs = random.between(RECREATED_MS_MIN, healAtMs);
-    return { plain: undefined, human, recreate: { atMs, kind: 'recreate', record } };
+    return { unmanaged: undefined, userChoice, recreate: { atMs, kind: 'recreate', record } };
   }
-  const plain = { ordinal: random.below(3), place: random.pick(PLACES), record };
-  return { plain: chance < RECREATED_PLANS + PLAIN_PLANS ? plain : undefined, human };
+  const unmanaged = { ordinal: random.below(3), place: random.pick(PLACES), record };
+  return { unmanaged: chance < RECREATED_PLANS + UNMANAGED_PLANS ? unmanaged : undefined, userChoice };
 }
 
-/** Drawn last, so that all other worlds are the same with them and without. */
+/** Draws the remaining faults. They are drawn last, so that they do not change the rest of any plan. */
 function moreFaults(random: Prng, { recreate }: OldData, healAtMs: number): readonly Fault[] {
   const oneOf = (kind: 'restore' | 'hold'): readonly Fault[] =>
     faultsOf(random, kind, random.between(RECREATED_MS_MIN, healAtMs), { sizes: SIZES, ordinals: ORDINALS });
   const recreated = recreate === undefined ? [] : [recreate];
   const restored = recreate === undefined && random.chance(RESTORED_PLANS) ? oneOf('restore') : [];
-  const held = random.chance(HELD_PLANS) ? oneOf('hold') : [];
+  const held = random.chance(FENCED_PLANS) ? oneOf('hold') : [];
   return [...recreated, ...restored, ...held];
 }
 
-/** In these, a backup is restored over the cluster, and given up. */
+/** The share of plans in which a backup is restored and the restore is rolled back. */
 const RESTORED_PLANS = 0.1;
-/** In these, a recovery has all members wait, and is given up. */
-const HELD_PLANS = 0.1;
+/** The share of plans in which a recovery fences all members and is aborted. */
+const FENCED_PLANS = 0.1;
 const RECREATED_PLANS = 0.08;
-/** Before that there is hardly anything to keep. */
+/** Before this time, the cluster has almost no data to preserve. */
 const RECREATED_MS_MIN = 2_000;
-const PLAIN_PLANS = 0.05;
+const UNMANAGED_PLANS = 0.05;
 const PLACES = ['data', '.', 'default.etcd'] as const;
-const HUMAN_WORDS = ['adopt', 'adopt', 'discard', 'nothing'] as const;
+const USER_CHOICES = ['adopt', 'adopt', 'discard', 'nothing'] as const;
 
-function versionOf(random: Prng, theme: Theme | undefined): EtcdVersion {
+function versionOf(random: Prng, profile: Theme | undefined): EtcdVersion {
   const versions = TESTED_ETCD_VERSIONS.flatMap((text) => parseEtcdVersion(text) ?? []);
-  const fitting = versions.filter(({ minor }) => theme?.minor === undefined || minor === theme.minor);
+  const fitting = versions.filter(({ minor }) => profile?.minor === undefined || minor === profile.minor);
   const picked = random.pick(fitting);
-  return (theme?.version === undefined ? undefined : parseEtcdVersion(theme.version)) ?? picked;
+  return (profile?.version === undefined ? undefined : parseEtcdVersion(profile.version)) ?? picked;
 }
 
-function drawn(random: Prng, theme: Theme | undefined): readonly (readonly [PlanKind, number])[] {
+function drawWeights(random: Prng, profile: Theme | undefined): readonly (readonly [PlanKind, number])[] {
   const rollBack = random.chance(ROLL_BACK_PLANS) ? ROLL_BACK_WEIGHT : 0;
-  if (theme !== undefined) {
-    return theme.kinds.map((kind) => [kind, 1]);
+  if (profile !== undefined) {
+    return profile.kinds.map((kind) => [kind, 1]);
   }
   return keysOf(WEIGHTS).map((kind) => [kind, kind === 'roll-back-disk' ? rollBack : WEIGHTS[kind]]);
 }

@@ -1,4 +1,4 @@
-/** The Kubernetes API as one agent meets it. */
+/** The simulated Kubernetes API adapter of one agent. */
 import type { ClusterApi, DesiredStatefulSet, SwapOutcome } from '../../src/agent/kubernetes/cluster-api.ts';
 import type { VersionedRecord } from '../../src/model/formation-record.ts';
 import { type Known, known, unknown } from '../../src/model/known.ts';
@@ -13,15 +13,15 @@ import { readApi, swapRecord } from './kube-api.ts';
 import type { ApiPod, ApiState } from './kube-state.ts';
 import { NAMES, type World } from './world.ts';
 
-/** The adapter's own patience, in ms. */
+/** The timeout of the real adapter. */
 const API_TIMEOUT_MS = 1_500;
 const TRAVEL_MS_MAX = 15;
 
-const LATE = 'the API server gave no answer in time';
-const SILENCE = unknown(LATE);
+const LATE = 'the API server did not respond in time';
+const TIMED_OUT = unknown(LATE);
 const REFUSED = unknown('the API server refuses connections');
 
-/** What `agent` reads and writes; a cut swallows what it asks, a server that is down refuses it. */
+/** Returns the API client of `agent`. A network cut drops requests, and a server that is down refuses connections. */
 export function createClusterApi(world: World, agent: Agent): ClusterApi {
   const read = <T>(signal: AbortSignal, pick: (state: ApiState) => T): Promise<Known<T>> =>
     ask<Known<T>>(
@@ -35,11 +35,11 @@ export function createClusterApi(world: World, agent: Agent): ClusterApi {
         }
         return known(pick(state), world.nowMs);
       },
-      SILENCE,
+      TIMED_OUT,
       API_TIMEOUT_MS,
     );
   return {
-    readStatefulSet: (signal) => read(signal, wantedSetOf),
+    readStatefulSet: (signal) => read(signal, desiredSetOf),
     readRecord: (signal) => read(signal, recordOf),
     readPod: (name, signal) => {
       const ordinal = ordinalOfPodName(NAMES.cluster, name) ?? -1;
@@ -48,20 +48,20 @@ export function createClusterApi(world: World, agent: Agent): ClusterApi {
     swapRecord: (record, version) => {
       const evidence = actOf(world, agent);
       return new Promise((resolve) => {
-        // Once sent, it is carried out whether its sender lives on or not.
+        // A sent request takes effect even if its sender dies.
         schedule(world, world.random.between(1, TRAVEL_MS_MAX), 'swap record', () => {
           const outcome = swapRecord(world, agent.pod.node, record, version, evidence);
           const isLost = outcome.kind === 'unknown' || world.random.chance(world.kube.lostAnswers);
           const delayMs = isLost ? API_TIMEOUT_MS : world.random.between(0, TRAVEL_MS_MAX);
-          const heard: SwapOutcome = isLost ? { kind: 'unknown', why: LATE } : outcome;
-          agentStep(world, agent, delayMs, 'swapped', () => resolve(heard));
+          const response: SwapOutcome = isLost ? { kind: 'unknown', why: LATE } : outcome;
+          agentStep(world, agent, delayMs, 'swapped', () => resolve(response));
         });
       });
     },
   };
 }
 
-function wantedSetOf({ setUid: uid, replicas, isSetDeleting: deleting }: ApiState): DesiredStatefulSet {
+function desiredSetOf({ setUid: uid, replicas, isSetDeleting: deleting }: ApiState): DesiredStatefulSet {
   return { uid, replicas, deleting };
 }
 

@@ -1,4 +1,4 @@
-/** The etcds as one agent asks them: over client ports, peer ports, and the metrics page of its own. */
+/** The simulated etcd adapters of one agent: client ports, peer ports, and the metrics endpoint of the local etcd. */
 import type { BootStatus, BootStatusApi } from '../../src/adapters/etcd/boot-status.ts';
 import type { Answer, MaintenanceApi, MemberApi, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
@@ -11,7 +11,7 @@ import type { EtcdProc } from './etcd-state.ts';
 import { contactAt, type Reached, reachEtcd, statusOf } from './reach-etcd.ts';
 import { ordinalOf, type World } from './world.ts';
 
-/** The adapters' own patience, in ms. */
+/** The timeouts of the real adapters. */
 const LIST_MS_MAX = 1_000;
 const STATUS_MS_MAX = 500;
 const HASH_MS_MAX = 60_000;
@@ -24,7 +24,9 @@ const LATE: Unknown = { kind: 'unknown', why: '4 DEADLINE_EXCEEDED' };
 const UNAVAILABLE: Unknown = { kind: 'unknown', why: '14 UNAVAILABLE' };
 const NOT_FOR_LEARNERS: Unknown = { kind: 'unknown', why: 'etcdserver: rpc not supported for learner' };
 
-/** What `proc` answers at its client port, which accepts and says nothing until it is open; undefined is silence. */
+/**
+ * Returns the response from a client port, or undefined for no response. A port that is not open yet never responds.
+ */
 function atClientPort<T>(reached: Reached, answer: (proc: EtcdProc) => T): T | Unknown | undefined {
   if (typeof reached !== 'object') {
     return reached === 'silent' ? undefined : UNAVAILABLE;
@@ -74,7 +76,7 @@ export function createMaintenanceApi(world: World, agent: Agent): MaintenanceApi
     );
   return {
     status: (url, signal) => call(url, signal, STATUS_MS_MAX, (proc) => statusOf(world, proc)),
-    // Voters that answer have equal hashes: the truth about their logs is judged elsewhere.
+    // Voters always report equal hashes, because other checks compare their logs.
     revision: (url, signal) => call(url, signal, HASH_MS_MAX, () => 1n),
     hashKv: (url, _revision, signal) =>
       call(url, signal, HASH_MS_MAX, () => ({ hash: 1, revision: 1n, compactRevision: 1n })),
@@ -112,7 +114,7 @@ export function createPeerHttp(world: World, agent: Agent): PeerHttp {
   };
 }
 
-/** The metrics page of the etcd beside the agent, open from when it serves its peers. */
+/** Models the metrics endpoint of the local etcd, which is available as soon as etcd serves its peers. */
 export function createBootStatusApi(world: World, agent: Agent): BootStatusApi {
   const read = (): BootStatus | undefined => {
     const { etcd } = agent.pod;

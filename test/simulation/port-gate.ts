@@ -1,4 +1,4 @@
-/** The gate of one Pod: its etcd starts on the very document that the agent renders. */
+/** Returns the gate of one Pod. The modeled etcd starts with the actual configuration that the agent renders. */
 import type { EtcdGate } from '../../src/adapters/etcd/etcd-gate.ts';
 import { actOf } from './agent-grounds.ts';
 import type { Agent, Grounds } from './agent-state.ts';
@@ -23,7 +23,7 @@ export function createGate(world: World, agent: Agent): EtcdGate {
   };
 }
 
-/** What a modelled etcd reads of its configuration. */
+/** The configuration fields that the modeled etcd reads. */
 type EtcdConfig = {
   readonly 'initial-cluster-state': 'new' | 'existing';
   readonly 'initial-cluster-token'?: string;
@@ -59,7 +59,7 @@ function openGate(world: World, { pod, view }: Agent, config: EtcdConfig, eviden
   pod.etcd = { kind: 'booting', boot };
 }
 
-/** Without a token nothing is joined: a member resumes, or fails where its data is gone. */
+/** Returns the start mode. Without a token, a member never joins: it resumes, or fails if its data is gone. */
 function startOf(config: EtcdConfig): EtcdStart {
   const token = config['initial-cluster-token'];
   if (config['initial-cluster-state'] === 'new') {

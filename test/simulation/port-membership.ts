@@ -1,4 +1,4 @@
-/** etcd's membership calls as one agent makes them. */
+/** The simulated adapter for one agent's etcd membership calls. */
 import type { ChangeOutcome, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import { ask } from './agent-ask.ts';
 import { actOf } from './agent-grounds.ts';
@@ -10,13 +10,13 @@ import { createListApi } from './port-etcd.ts';
 import { reachEtcd } from './reach-etcd.ts';
 import type { World } from './world.ts';
 
-/** The adapter gives a membership call this long, ms: raft drops some without a word. */
+/** The real adapter's deadline for a membership call. raft drops some calls silently. */
 const DEADLINE_MS = 1_000;
 const TRAVEL_MS_MAX = 6;
-/** To write an entry that changes nothing is given this long, ms. */
+/** The deadline for writing an empty entry. */
 const FLUSH_MS_MAX = 500;
 
-/** `call` makes any call at all, for mutants that make others than they should. */
+/** `call` makes an arbitrary membership call, for mutants that make calls that the real agent never makes. */
 export type SimulatedMemberApi = MemberApi & {
   readonly call: (clientUrl: string, call: MembershipCall) => Promise<ChangeOutcome>;
 };
@@ -49,35 +49,37 @@ export function createMemberApi(world: World, agent: Agent): SimulatedMemberApi 
   };
 }
 
-/** The call takes effect whether its sender lives on or not; `unknown` is what it hears when no answer came in time. */
+/**
+ * Makes a call, which takes effect even if its sender dies. The outcome is `unknown` if no response arrives in time.
+ */
 function callEtcd(world: World, agent: Agent, url: string, call: MembershipCall): Promise<ChangeOutcome> {
   const evidence = actOf(world, agent);
   world.judge({ kind: 'called', agent, call, evidence });
   note(world, () => `m${agent.pod.ordinal} calls ${describeCall(call)} at ${url}`);
   return new Promise((resolve) => {
-    const hear = (outcome: ChangeOutcome, delayMs: number): void => {
+    const respond = (outcome: ChangeOutcome, delayMs: number): void => {
       agentStep(world, agent, delayMs, 'answered', () => {
-        note(world, () => `m${agent.pod.ordinal} hears ${describeOutcome(outcome)}`);
+        note(world, () => `m${agent.pod.ordinal} receives ${describeOutcome(outcome)}`);
         deadline.isCancelled = true;
         resolve(outcome);
       });
     };
     const deadline = agentStep(world, agent, DEADLINE_MS, 'answered', () =>
-      resolve({ kind: 'unknown', why: 'no answer in time' }),
+      resolve({ kind: 'unknown', why: 'no response in time' }),
     );
     schedule(world, world.random.between(1, TRAVEL_MS_MAX), 'call arrives', () => {
       const proc = reachEtcd(world, agent, url);
       if (typeof proc !== 'object' || !isServing(proc)) {
         if (proc === 'refuses') {
-          hear({ kind: 'refused', refusal: 'not-reached', text: 'No connection established' }, 1);
+          respond({ kind: 'refused', refusal: 'not-reached', text: 'No connection established' }, 1);
         } else if (proc === 'unresolved') {
-          hear({ kind: 'unknown', why: 'it has no address' }, 1);
+          respond({ kind: 'unknown', why: 'the name does not resolve' }, 1);
         }
         return;
       }
       changeMembership(world, proc, call, evidence, (outcome) => {
         if (!world.random.chance(world.kube.lostAnswers)) {
-          hear(outcome, world.random.between(1, TRAVEL_MS_MAX));
+          respond(outcome, world.random.between(1, TRAVEL_MS_MAX));
         }
       });
     });
@@ -105,6 +107,6 @@ function describeOutcome(outcome: ChangeOutcome): string {
     case 'refused':
       return `refused: ${outcome.refusal}`;
     case 'unknown':
-      return `nothing certain: ${outcome.why}`;
+      return `unknown: ${outcome.why}`;
   }
 }

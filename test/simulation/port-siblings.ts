@@ -1,4 +1,4 @@
-/** The other agents, as one of them asks them. */
+/** The simulated HTTP client with which one agent queries the other agents. */
 import type { AgentAddress, AgentHttp, AgentReport } from '../../src/agent/observe/agent-http.ts';
 import { ask } from './agent-ask.ts';
 import type { Agent } from './agent-state.ts';
@@ -8,7 +8,7 @@ import { canDial } from './network.ts';
 import { reachAddress, versionOf } from './reach-etcd.ts';
 import { podOfAddress, type World } from './world.ts';
 
-/** The adapter's own patience, in ms. */
+/** The timeouts of the real adapter. */
 const STATUS_MS_MAX = 300;
 const REACH_MS_MAX = 800;
 
@@ -18,7 +18,7 @@ const LATE: AgentReport = { kind: 'silent', late: true };
 export function createAgentHttp(world: World, agent: Agent): AgentHttp {
   return {
     status: (address, signal) =>
-      ask(world, agent, signal, () => wordOf(world, siblingAt(world, agent, address)), LATE, STATUS_MS_MAX),
+      ask(world, agent, signal, () => reportOf(world, siblingAt(world, agent, address)), LATE, STATUS_MS_MAX),
     canReach: (address, ordinal, signal) =>
       ask(
         world,
@@ -31,36 +31,38 @@ export function createAgentHttp(world: World, agent: Agent): AgentHttp {
   };
 }
 
-/** The Pod behind `http://17:2382` or `http://m2:2382`; undefined where nobody answers, and null where it has no address. */
+/**
+ * Returns the Pod at `http://17:2382` or `http://m2:2382`: undefined if it does not respond, null if it has no address.
+ */
 function siblingAt(world: World, { pod }: Agent, { origin }: AgentAddress): Pod | undefined | null {
   const host = origin.slice(origin.lastIndexOf('/') + 1, origin.lastIndexOf(':'));
   const address = host.startsWith('m') ? resolve(world.dns, Number(host.slice(1))) : Number(host);
   if (address === undefined) {
     return null;
   }
-  const there = podOfAddress(world, address);
-  const isStopped = (there?.agent?.pausedUntilMs ?? 0) > world.nowMs;
-  return there === undefined || isStopped || !canDial(world.network, pod.node, there.node)
+  const target = podOfAddress(world, address);
+  const isStopped = (target?.agent?.pausedUntilMs ?? 0) > world.nowMs;
+  return target === undefined || isStopped || !canDial(world.network, pod.node, target.node)
     ? undefined
-    : there;
+    : target;
 }
 
-function wordOf(world: World, there: Pod | undefined | null): AgentReport | undefined {
-  if (there === undefined) {
+function reportOf(world: World, target: Pod | undefined | null): AgentReport | undefined {
+  if (target === undefined) {
     return undefined;
   }
-  if (there?.agent === undefined) {
+  if (target?.agent === undefined) {
     return SILENT;
   }
-  const { view, decision } = there.agent;
+  const { view, decision } = target.agent;
   const volume = view?.volume.kind === 'readable' ? view.volume : undefined;
   return {
     kind: 'answers',
     status: {
-      // As `StatusBoard` has it before anything was decided.
+      // The defaults are those of `StatusPublisher` before the first decision.
       decision: { kind: decision?.kind ?? 'wait', stage: decision?.stage ?? 'gated' },
-      ordinal: there.ordinal,
-      podUid: there.uid,
+      ordinal: target.ordinal,
+      podUid: target.uid,
       volumeId: volume?.marker.kind === 'present' ? volume.marker.marker.volumeId : null,
       hasData: volume !== undefined && volume.wal.kind !== 'none',
       isEmpty: volume?.wal.kind === 'none',
@@ -73,18 +75,18 @@ function wordOf(world: World, there: Pod | undefined | null): AgentReport | unde
   };
 }
 
-/** Whether the peer URL of `ordinal` leads a dial from there to its etcd, and not astray. */
-function canReach(world: World, there: Pod | undefined | null, ordinal: number): boolean | undefined {
+/** Returns whether a connection from `target` to the peer URL of `ordinal` reaches the right etcd. */
+function canReach(world: World, target: Pod | undefined | null, ordinal: number): boolean | undefined {
   const address = resolve(world.dns, ordinal);
-  if (there === undefined) {
+  if (target === undefined) {
     return undefined;
   }
-  if (there?.etcd.kind !== 'serving' || address === undefined) {
+  if (target?.etcd.kind !== 'serving' || address === undefined) {
     return false;
   }
-  const reached = reachAddress(world, there.node, address);
+  const reached = reachAddress(world, target.node, address);
   const isTaken = world.dns.published.some(
     (_, other) => other !== ordinal && resolve(world.dns, other) === address,
   );
-  return typeof reached === 'object' && reached.dir.clusterId === there.etcd.proc.dir.clusterId && !isTaken;
+  return typeof reached === 'object' && reached.dir.clusterId === target.etcd.proc.dir.clusterId && !isTaken;
 }

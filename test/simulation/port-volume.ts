@@ -1,4 +1,4 @@
-/** The volume of one agent's Pod. */
+/** The simulated volume store of one agent. */
 
 import { type VolumeStore, VolumeUnwritableError } from '../../src/adapters/volume/volume-store.ts';
 import type { LogEnd } from '../../src/model/last-entry.ts';
@@ -13,10 +13,13 @@ import type { DataDir } from './etcd-log.ts';
 import type { Volume } from './kube-state.ts';
 import type { World } from './world.ts';
 
-/** Writes reach the disk at once; that they did is heard this much later, in ms. */
+/** Writes reach the disk immediately, and complete for the agent up to this much later. */
 const WRITING_MS_MAX = 4;
 
-/** What is done to data while etcd does not wait at the gate is refused: the shipped store cannot know, the agent must. */
+/**
+ * Returns the store. Data moves have no effect unless etcd waits at the gate. The real store cannot check this, so the
+ * agent must.
+ */
 export function createVolumeStore(world: World, agent: Agent): VolumeStore {
   const { pod } = agent;
   const { volume, ordinal } = pod;
@@ -24,7 +27,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
     new Promise((resolve) => {
       agentStep(world, agent, world.random.between(0, WRITING_MS_MAX), 'written', () => resolve(value));
     });
-  const demand = (): void => {
+  const assertWritable = (): void => {
     if (!volume.isReadable) {
       throw new VolumeUnwritableError('The volume refused a write (EIO).');
     }
@@ -36,14 +39,14 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
     readLog: async () => logOf(volume),
     readLastEntry: async () => lastEntryOf(volume),
     writeMarker: async (fields) => {
-      demand();
+      assertWritable();
       world.actions += 1;
       volume.marker = markerOf(world, volume, fields);
       volume.isMarkerDamaged = false;
       return written(volume.marker);
     },
     quarantineData: async (_reason, _message, place, generation) => {
-      demand();
+      assertWritable();
       const copy = volume.discarded.find((each) => place === `${each.copy.place}/data`);
       if (copy !== undefined) {
         actOf(world, agent);
@@ -54,43 +57,46 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
       const { data } = volume;
       const evidence = actOf(world, agent);
       if (data !== null && pod.etcd.kind === 'at-gate') {
-        note(world, () => `m${ordinal} sets ${data.memberId} of ${data.clusterId} aside`);
-        keepAside(world, volume, data, generation);
+        note(world, () => `m${ordinal} quarantines ${data.memberId} of ${data.clusterId}`);
+        moveToQuarantine(world, volume, data, generation);
         volume.data = null;
         volume.place = undefined;
-        world.judge({ kind: 'set-aside', pod, data, evidence });
+        world.judge({ kind: 'quarantined', pod, data, evidence });
       }
       return written('quarantine');
     },
     adoptData: async () => {
-      demand();
+      assertWritable();
       actOf(world, agent);
       if (volume.fetched !== null && pod.etcd.kind === 'at-gate') {
-        note(world, () => `m${ordinal} takes the data of a backup`);
+        note(world, () => `m${ordinal} installs the restored data`);
         volume.data = volume.fetched;
         volume.fetched = null;
       } else if (pod.etcd.kind === 'at-gate') {
-        note(world, () => `m${ordinal} takes in what lies at ${volume.place}`);
+        note(world, () => `m${ordinal} adopts the data at ${volume.place}`);
         volume.place = undefined;
       }
       return written(undefined);
     },
     restoreDiscardedData: async (place) => {
-      demand();
+      assertWritable();
       actOf(world, agent);
       const kept = volume.discarded.find(({ copy }) => copy.place === place);
       if (kept === undefined) {
         throw new VolumeUnwritableError('The volume refused a write (ENOENT).');
       }
       if (pod.etcd.kind === 'at-gate') {
-        note(world, () => `m${ordinal} takes ${kept.data.memberId} of ${kept.data.clusterId} back`);
+        note(
+          world,
+          () => `m${ordinal} moves ${kept.data.memberId} of ${kept.data.clusterId} back from quarantine`,
+        );
         volume.discarded.splice(volume.discarded.indexOf(kept), 1);
         volume.data = kept.data;
       }
       return written(undefined);
     },
     pruneQuarantine: async (keep) => {
-      demand();
+      assertWritable();
       const evidence = actOf(world, agent);
       const pruned = prunableOf(volume).slice(0, Math.max(0, prunableOf(volume).length - keep));
       for (const data of pruned) {
@@ -106,8 +112,8 @@ function markerOf(world: World, volume: Volume, fields: Omit<Marker, 'volumeId'>
   return { volumeId: volume.marker?.volumeId ?? `volume-${world.kube.nextKey++}`, ...fields };
 }
 
-/** What makes way for a restored generation is known by it, and may be taken back. */
-function keepAside(world: World, volume: Volume, data: DataDir, generation: number | undefined): void {
+/** Quarantines data. Data that a restore replaces is recorded with its generation, so that it can be moved back. */
+function moveToQuarantine(world: World, volume: Volume, data: DataDir, generation: number | undefined): void {
   const marker = volume.isMarkerDamaged ? null : volume.marker;
   if (generation === undefined) {
     volume.quarantine.push(data);
@@ -121,9 +127,9 @@ function keepAside(world: World, volume: Volume, data: DataDir, generation: numb
   });
 }
 
-/** Copies of this cluster's data, oldest first. */
+/** Returns the quarantined copies of this cluster's data, oldest first. */
 function prunableOf({ quarantine, marker }: Volume): Volume['quarantine'] {
-  return quarantine.filter((aside) => aside.clusterId === marker?.clusterId);
+  return quarantine.filter((copyOfData) => copyOfData.clusterId === marker?.clusterId);
 }
 
 function readVolume(volume: Volume): VolumeFinding {

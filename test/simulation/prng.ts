@@ -1,17 +1,17 @@
-/** Pseudo-random numbers that a seed repeats exactly (mulberry32, 2^32 states). */
+/** A pseudo-random generator that a seed reproduces exactly (mulberry32, 2^32 states). */
 export type Prng = {
-  /** Uniform in [0, 1). */
+  /** Returns a uniform number in [0, 1). */
   next(): number;
-  /** A whole number from 0 to `limit` - 1. */
+  /** Returns an integer from 0 to `limit` - 1. */
   below(limit: number): number;
-  /** A whole number from `first` to `last`, both included. */
+  /** Returns an integer from `first` to `last`, inclusive. */
   between(first: number, last: number): number;
   chance(probability: number): boolean;
-  /** One of `items`, which must not be empty. */
+  /** Returns one of `items`, which must not be empty. */
   pick<T>(items: readonly T[]): T;
 };
 
-/** The sequence of `seed`. */
+/** Creates the generator for `seed`. */
 export function createPrng(seed: number): Prng {
   let state = seed >>> 0;
   const next = (): number => {

@@ -1,4 +1,4 @@
-/** What an agent finds where it dials an etcd: client ports, peer ports, and the process beside it. */
+/** The result of an agent's connection to an etcd: client ports, peer ports and the local process. */
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import type { PeerContact } from '../../src/model/voters-report.ts';
 import type { Agent } from './agent-state.ts';
@@ -8,40 +8,40 @@ import { type EtcdProc, indexAt, procAt } from './etcd-state.ts';
 import { canDial } from './network.ts';
 import { ordinalOf, podOfAddress, type World } from './world.ts';
 
-/** A process, or how the dial of its port fails. */
+/** The process that was reached, or the kind of failure. */
 export type Reached = EtcdProc | 'refuses' | 'silent' | 'unresolved';
 
-/** Who listens under the client or peer URL `url`; the own ones are dialled by address, without DNS. */
+/** Connects to a client or peer URL. An agent reaches its own etcd by address, without DNS. */
 export function reachEtcd(world: World, { pod }: Agent, url: string): Reached {
   const ordinal = ordinalOf(url);
   if (ordinal === pod.ordinal) {
-    return reachBeside(pod.etcd);
+    return reachLocal(pod.etcd);
   }
   const address = ordinal === undefined ? undefined : resolve(world.dns, ordinal);
   return address === undefined ? 'unresolved' : reachAddress(world, pod.node, address);
 }
 
-function reachBeside(etcd: Agent['pod']['etcd']): Reached {
+function reachLocal(etcd: Agent['pod']['etcd']): Reached {
   if (etcd.kind !== 'serving') {
     return etcd.kind === 'booting' && etcd.boot.isPaused ? 'silent' : 'refuses';
   }
   return etcd.proc.isPaused ? 'silent' : etcd.proc;
 }
 
-/** Who listens at `address`, dialled from `node`. */
+/** Connects to `address` from `node`. */
 export function reachAddress(world: World, node: number, address: number): Reached {
   const proc = procAt(world, address);
   if (proc !== undefined) {
     return proc.isPaused || !canDial(world.network, node, proc.node) ? 'silent' : proc;
   }
   const pod = podOfAddress(world, address);
-  // Nobody answers for an address that is nobody's any more.
+  // An address that no Pod has anymore does not respond.
   return pod === undefined || !canDial(world.network, node, pod.node) || pod.etcd.kind === 'booting'
     ? 'silent'
     : 'refuses';
 }
 
-/** How the peer port at `address` behaves, dialled from `node`. */
+/** Returns how the peer port at `address` behaves for a connection from `node`. */
 export function contactAt(world: World, node: number, address: number): PeerContact {
   const reached = reachAddress(world, node, address);
   switch (reached) {
@@ -60,7 +60,7 @@ export function versionOf({ version }: World): string {
   return `3.${version.minor}.${version.patch}`;
 }
 
-/** What etcd's Status call says. */
+/** Returns the response to etcd's Status call. */
 export function statusOf(world: World, proc: EtcdProc): EtcdStatus {
   const { dir } = proc;
   const index = BigInt(indexAt(dir.log, dir.commit));

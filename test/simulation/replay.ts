@@ -1,10 +1,10 @@
 /**
- * Runs one seed of the simulator again and says what came of it:
+ * Replays one seed of the simulator and prints the outcome:
  *
  *     node test/simulation/replay.ts SEED [--trace] [--shrink] [--bug PART_OF_ITS_NAME]
  *
- * `--trace` prints everything that happens, `--shrink` the shortest schedule that still fails, `--bug` puts a
- * historic bug into the agents. Exit code 1 when an invariant breaks.
+ * `--trace` prints every event, `--shrink` prints the shortest schedule that still fails, and `--bug` injects a
+ * historic bug into the agents. The exit code is 1 if an invariant is violated.
  */
 import { parseArgs } from 'node:util';
 import { describePlan } from './describe-plan.ts';
@@ -37,7 +37,7 @@ async function replay(): Promise<number> {
   const plan = bug === undefined ? planOf(seed) : planFor(bug, seed);
   const broken = await show(plan, by);
   if (broken !== undefined && values.shrink) {
-    print('\nThe shortest schedule found that breaks the same invariant:');
+    print('\nThe shortest schedule found that violates the same invariant:');
     await show(await shrinkPlan(plan, broken, (shorter) => runPlan(shorter, by)), by);
   }
   return broken === undefined ? 0 : 1;

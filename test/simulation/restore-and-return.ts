@@ -1,4 +1,4 @@
-/** The operator's part of a restore over an existing cluster, and of the way back. */
+/** The operator's part of an in-place restore and of its rollback. */
 import type { FormedRecord } from '../../src/model/formation-record.ts';
 import { note, schedule } from './base-world.ts';
 import { changeApi } from './kube-api.ts';
@@ -6,12 +6,12 @@ import type { ApiState, Pod } from './kube-state.ts';
 import { deletePod } from './stateful-set.ts';
 import type { World } from './world.ts';
 
-/** How often it looks for Pods that run other data, in ms. */
-const LOOK_MS_MIN = 500;
-const LOOK_MS_MAX = 2_000;
+/** How often the operator checks for Pods that run the data of another generation. */
+const POLL_MS_MIN = 500;
+const POLL_MS_MAX = 2_000;
 
-/** Gives the cluster, if there is one, the data of a backup, and gives that up `backAfterMs` later. */
-export function restoreAndReturn(world: World, backAfterMs: number): void {
+/** Restores a backup into a formed cluster, and rolls the restore back after `rollBackAfterMs`. */
+export function restoreAndReturn(world: World, rollBackAfterMs: number): void {
   const { kube } = world;
   const before = kube.api.record;
   if (before?.phase !== 'Formed' || kube.isRecreating || kube.isRestoring) {
@@ -30,14 +30,14 @@ export function restoreAndReturn(world: World, backAfterMs: number): void {
     recordVersion: kube.api.recordVersion + 1,
     restore: { generation, url: 'http://job', listSha256: '' },
   });
-  schedule(world, backAfterMs, 'restore is given up', () => giveUp(world, before));
+  schedule(world, rollBackAfterMs, 'restore is rolled back', () => rollBack(world, before));
 }
 
-function giveUp(world: World, before: FormedRecord): void {
+function rollBack(world: World, before: FormedRecord): void {
   const generation = before.generation + 2;
-  note(world, () => `operator goes back to ${before.clusterId} as generation ${generation}`);
+  note(world, () => `operator rolls back to ${before.clusterId} as generation ${generation}`);
   world.kube.isRestoring = false;
-  world.kube.isBackAtWork = false;
+  world.kube.hasWrittenSinceRollback = false;
   changeApi(world, {
     record: { ...before, generation },
     recordVersion: world.kube.api.recordVersion + 1,
@@ -45,12 +45,12 @@ function giveUp(world: World, before: FormedRecord): void {
   });
 }
 
-/** Whether its etcd runs on data of another generation than a restore, or the end of one, has made. */
+/** Returns whether the Pod's etcd runs the data of another generation than the one that the restore or rollback set. */
 export function isOutdated({ restore, record }: ApiState, { etcd, volume }: Pod): boolean {
   return restore !== undefined && etcd.kind === 'serving' && volume.marker?.generation !== record?.generation;
 }
 
-/** Restarts such Pods, again and again. */
+/** Repeatedly restarts the outdated Pods. */
 function restartOutdated(world: World): void {
   const { pods, api } = world.kube;
   for (const pod of pods.slice()) {
@@ -58,7 +58,7 @@ function restartOutdated(world: World): void {
       deletePod(world, pod.ordinal);
     }
   }
-  schedule(world, world.random.between(LOOK_MS_MIN, LOOK_MS_MAX), 'operator looks', () =>
+  schedule(world, world.random.between(POLL_MS_MIN, POLL_MS_MAX), 'operator polls', () =>
     restartOutdated(world),
   );
 }

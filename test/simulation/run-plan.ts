@@ -1,4 +1,4 @@
-/** Runs one plan: form, suffer, heal, converge, fall silent; every step judged. */
+/** Runs one plan and checks every step: the cluster forms, has faults, heals, converges and becomes idle. */
 
 import { nextTick } from 'node:process';
 import { setImmediate as breathe } from 'node:timers/promises';
@@ -22,46 +22,48 @@ import { armSync, replaceVolume, setReplicas } from './stateful-set.ts';
 import { thaw } from './strike-links.ts';
 import { NO_STANDSTILLS, type Shell, type World } from './world.ts';
 
-/** What runs in the agents, and what they are judged by: all invariants, unless some are named. */
+/** The code that the agents run, and the invariants to check. The default is all invariants. */
 export type Code = {
   readonly code: Rules;
-  readonly shell: Shell;
-  readonly judges?: readonly InvariantName[];
+  readonly wrapAdapters: Shell;
+  readonly checkedInvariants?: readonly InvariantName[];
 };
 
-export const SHIPPED_CODE: Code = { code: RULES, shell: (ports) => ports };
+export const SHIPPED_CODE: Code = { code: RULES, wrapAdapters: (ports) => ports };
 
 export type Outcome = {
   readonly steps: number;
   readonly virtualMs: number;
   readonly broken: { readonly invariant: InvariantName; readonly message: string } | undefined;
-  /** `lost`: the data of a majority is gone, and nobody pretends otherwise. */
+  /** `lost` means that the data of a majority is gone, and no agent hides that. */
   readonly ending: 'converged' | 'lost' | 'deleted' | 'blocked' | 'broken';
-  /** A quorum came back only once the set was made larger again. */
-  readonly wasHelped: boolean;
-  /** From healing to convergence. */
+  /** Whether the quorum returned only after a scale-up. */
+  readonly neededScaleUp: boolean;
+  /** The time from the end of the faults to convergence. */
   readonly convergedInMs: number;
   readonly acknowledged: number;
 };
 
-/** Patience ends here, in virtual ms after healing: the longest wait that is right is about two minutes. */
+/**
+ * The timeout for convergence, in virtual ms after the faults end. The longest legitimate wait is about two minutes.
+ */
 const CONVERGED_MS_MAX = 400_000;
 const STEPS_MAX = 60_000;
-/** After so long without convergence, it is asked whether it can be expected at all. */
-const PATIENCE_MS = 20_000;
-/** The first looks after convergence may still notice it. */
+/** After this time without convergence, the run checks whether convergence is still possible. */
+const RECHECK_MS = 20_000;
+/** The first observations after convergence may still react to it. */
 const SETTLING_MS = 3_000;
 const QUIET_MS = 12_000;
-/** Convergence is looked for every so many steps. */
+/** The number of steps between two checks for convergence. */
 const CHECK_STEPS = 4;
 
-/** Runs `plan` to its end or to the first broken invariant. */
+/** Runs `plan` to its end, or to the first violated invariant. */
 export async function runPlan(
   plan: Plan,
   by: Code = SHIPPED_CODE,
   trace?: (line: string) => void,
 ): Promise<Outcome> {
-  // Whoever waits for the process itself, such as the test runner, has a turn between two worlds.
+  // Yield to the event loop between two worlds, for example so that the test runner can proceed.
   await breathe();
   const world = createWorld({
     seed: plan.seed,
@@ -75,16 +77,16 @@ export async function runPlan(
   if (plan.foreignOrdinal !== undefined) {
     replaceVolume(world, plan.foreignOrdinal).data = createForeignData(world, plan.foreignOrdinal);
   }
-  if (plan.plain !== undefined) {
-    putPlainData(world, plan.plain);
+  if (plan.unmanaged !== undefined) {
+    putPlainData(world, plan.unmanaged);
   }
-  if (plan.human !== undefined) {
-    startHuman(world, plan.human);
+  if (plan.userChoice !== undefined) {
+    startHuman(world, plan.userChoice);
   }
   for (const fault of plan.faults) {
     planFault(world, fault, plan.guardsDisks);
   }
-  const end: End = { convergedInMs: 0, wasHelped: false };
+  const end: End = { convergedInMs: 0, neededScaleUp: false };
   try {
     const ending = await runThrough(world, plan, end);
     return outcomeOf(world, ending, undefined, end);
@@ -97,7 +99,7 @@ export async function runPlan(
   }
 }
 
-type End = { convergedInMs: number; wasHelped: boolean };
+type End = { convergedInMs: number; neededScaleUp: boolean };
 
 function outcomeOf(world: World, ending: Outcome['ending'], broken: Outcome['broken'], end: End): Outcome {
   const { steps, nowMs, writer } = world;
@@ -117,14 +119,14 @@ async function runThrough(world: World, plan: Plan, end: End): Promise<Outcome['
     return ending;
   }
   end.convergedInMs = world.nowMs - healedMs;
-  await fallSilent(world);
+  await checkIdle(world);
   return 'converged';
 }
 
-/** Lets the world come to rest, and helps as a user would where a quorum needs Pods that are not wanted. */
+/** Runs until the world converges. Scales up, as a user would, if the quorum needs Pods beyond the desired size. */
 async function converge(world: World, plan: Plan, healedMs: number, end: End): Promise<Outcome['ending']> {
   for (;;) {
-    const untilMs = world.nowMs + PATIENCE_MS;
+    const untilMs = world.nowMs + RECHECK_MS;
     const deadlineMs = healedMs + CONVERGED_MS_MAX;
     await runUntil(
       world,
@@ -134,8 +136,8 @@ async function converge(world: World, plan: Plan, healedMs: number, end: End): P
     if (isConverged(world)) {
       return 'converged';
     }
-    if (isLeftToAHuman(world)) {
-      if (plan.human === undefined) {
+    if (needsUserDecision(world)) {
+      if (plan.userChoice === undefined) {
         return 'blocked';
       }
       continue;
@@ -145,20 +147,20 @@ async function converge(world: World, plan: Plan, healedMs: number, end: End): P
       return 'lost';
     }
     if (!canRecover(world, world.kube.api.replicas)) {
-      if (plan.isCarried) {
+      if (plan.mustRecoverUnaided) {
         throw new InvariantBroken(
           'converges',
-          `only size ${size} brings a quorum back:\n  ${describeWorld(world)}`,
+          `the quorum can return only at size ${size}:\n  ${describeWorld(world)}`,
         );
       }
-      end.wasHelped = true;
+      end.neededScaleUp = true;
       setReplicas(world, size);
     }
   }
 }
 
-/** Somebody else's data lies on a volume of a cluster that was never formed. */
-function isLeftToAHuman(world: World): boolean {
+/** Returns whether an unformed cluster has foreign data on a volume, which requires the user's decision. */
+function needsUserDecision(world: World): boolean {
   const { api, volumes } = world.kube;
   return (
     api.record?.phase === 'Blocked' ||
@@ -168,14 +170,16 @@ function isLeftToAHuman(world: World): boolean {
   );
 }
 
-/** Once no promise is left to be kept: ticks come after all of them, and cost less than a turn of the event loop. */
-function settled(): Promise<void> {
+/**
+ * Resolves after all pending promise callbacks. A tick runs after them, and is cheaper than a turn of the event loop.
+ */
+function flushPromises(): Promise<void> {
   return new Promise((resolve) => {
     nextTick(resolve);
   });
 }
 
-/** After a step that kept a promise, agents go on for as long as they can before the next one. */
+/** Runs steps until `isOver`. After a step that resolved a promise, the agents run until they block. */
 async function runUntil(
   world: World,
   isOver: (world: World) => boolean,
@@ -183,11 +187,11 @@ async function runUntil(
 ): Promise<void> {
   while (!isOver(world)) {
     if (!step(world)) {
-      throw new Error('nothing is left to happen');
+      throw new Error('the event queue is empty');
     }
     if (world.isAwake) {
       world.isAwake = false;
-      await settled();
+      await flushPromises();
     }
     if (world.failure !== undefined) {
       throw world.failure;
@@ -199,13 +203,13 @@ async function runUntil(
     if (world.nowMs > deadlineMs || world.steps > STEPS_MAX) {
       throw new InvariantBroken(
         'converges',
-        `not after ${Math.round(world.nowMs / 1_000)} s, ${world.steps} steps:\n  ${describeWorld(world)}`,
+        `no convergence after ${Math.round(world.nowMs / 1_000)} s, ${world.steps} steps:\n  ${describeWorld(world)}`,
       );
     }
   }
 }
 
-/** Everything works again from now on. */
+/** Ends all faults, and sets the final size. */
 function heal(world: World, plan: Plan): void {
   const { kube, dns } = world;
   world.isHealed = true;
@@ -241,8 +245,8 @@ function heal(world: World, plan: Plan): void {
   schedule(world, 0, 'healed', () => {});
 }
 
-/** Converged: from here on nobody writes anything or asks the API. */
-async function fallSilent(world: World): Promise<void> {
+/** Checks that a converged cluster stays converged, and that no agent writes anything or calls the API. */
+async function checkIdle(world: World): Promise<void> {
   const settledMs = world.nowMs + SETTLING_MS;
   await runUntil(world, (w) => w.nowMs >= settledMs);
   const { actions } = world;
@@ -250,7 +254,7 @@ async function fallSilent(world: World): Promise<void> {
   await runUntil(world, (w) => w.nowMs >= settledMs + QUIET_MS);
   const seen = `${world.actions - actions} actions, ${world.kube.calls - calls} API calls, ${world.kube.writes - writes} writes`;
   if (!isConverged(world)) {
-    throw new InvariantBroken('converges', `it did not last: ${seen}\n  ${describeWorld(world)}`);
+    throw new InvariantBroken('converges', `convergence did not last: ${seen}\n  ${describeWorld(world)}`);
   }
   if (world.actions !== actions || world.kube.calls !== calls || world.kube.writes !== writes) {
     throw new InvariantBroken('converges', `${seen} while settled\n  ${describeWorld(world)}`);

@@ -2,14 +2,14 @@ import type { InvariantName } from './invariant.ts';
 import type { Plan } from './plan.ts';
 import type { Outcome } from './run-plan.ts';
 
-/** Fewer faults change what chance does to the rest, so a shorter schedule is tried on this many worlds. */
+/** Removing faults changes the later random draws, so each shorter schedule is tried with this many seeds. */
 const WORLDS_TRIED = 6;
 
 type Run = (plan: Plan) => Promise<Outcome>;
 
 /**
- * The shortest schedule found that still breaks `invariant`: chunks of faults are left out, then single
- * ones (delta debugging), each on a few worlds that `run` runs. The plan's seed may differ from the first one's.
+ * Returns the shortest schedule found that still violates `invariant`. Removes chunks of faults and then single faults
+ * (delta debugging), and tries each result with a few seeds. The returned plan may have another seed.
  */
 export async function shrinkPlan(plan: Plan, invariant: InvariantName, run: Run): Promise<Plan> {
   let smallest = plan;

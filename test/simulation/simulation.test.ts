@@ -1,6 +1,6 @@
 /**
- * The shipped agent in a simulated world: SIM_STEPS steps (2·10⁶ unless said otherwise) from seed
- * SIM_SEED on, every invariant of design §5 judged at every step. Replay: see replay.ts.
+ * Runs the production agent in simulated worlds for SIM_STEPS steps (default 2·10⁶), starting at seed SIM_SEED. Checks
+ * all invariants of docs/contributing/agent-spec.md at every step. To replay a seed, see replay.ts.
  */
 
 import assert from 'node:assert/strict';
@@ -14,12 +14,12 @@ import { SIMULATORS, Simulator } from './simulator.ts';
 
 const STEPS_MIN = Number(process.env['SIM_STEPS'] ?? 2_000_000);
 const FIRST_SEED = Number(process.env['SIM_SEED'] ?? TEST_SEED);
-/** A fifth of what was seen on a machine busy with seven times as much as it can do. */
+/** A fifth of the speed that was measured on a machine with a sevenfold overload. */
 const STEPS_PER_MS_MIN = 2;
-/** A schedule that fails is shrunk, too. */
+/** The additional time for shrinking a failing schedule. */
 const SHRINKING_MS_MAX = 300_000;
 
-type Ran = { readonly seed: number; readonly outcome: Outcome };
+type SeedOutcome = { readonly seed: number; readonly outcome: Outcome };
 
 const timeout = STEPS_MIN / STEPS_PER_MS_MIN + SHRINKING_MS_MAX;
 test(`no invariant breaks in ${STEPS_MIN} steps from seed ${FIRST_SEED} on`, { timeout }, async (t) => {
@@ -36,14 +36,14 @@ test(`no invariant breaks in ${STEPS_MIN} steps from seed ${FIRST_SEED} on`, { t
   const endings = Object.entries(Object.groupBy(ran, ({ outcome }) => outcome.ending));
   t.diagnostic(
     `endings: ${endings.map(([ending, worlds]) => `${ending} ${worlds.length}`).join(', ')}; ` +
-      `${sumOf(ran, ({ wasHelped }) => Number(wasHelped))} came back only at a larger size`,
+      `${sumOf(ran, ({ neededScaleUp }) => Number(neededScaleUp))} recovered only after a scale-up`,
   );
 });
 
-/** Whatever has begun ends, so it is always the same seed that breaks first. */
-async function runWorlds(): Promise<readonly Ran[]> {
+/** Runs worlds in parallel. Every started world runs to its end, so the first failing seed is always the same. */
+async function runWorlds(): Promise<readonly SeedOutcome[]> {
   await using simulators = new AsyncDisposableStack();
-  const ran: Ran[] = [];
+  const ran: SeedOutcome[] = [];
   const next = { seed: FIRST_SEED, steps: 0, isBroken: false };
   const runNext = async (): Promise<void> => {
     const simulator = simulators.use(new Simulator());
@@ -67,11 +67,11 @@ async function runWorlds(): Promise<readonly Ran[]> {
     });
 }
 
-function sumOf(ran: readonly Ran[], count: (outcome: Outcome) => number): number {
+function sumOf(ran: readonly SeedOutcome[], count: (outcome: Outcome) => number): number {
   return ran.reduce((sum, { outcome }) => sum + count(outcome), 0);
 }
 
-async function reportOf({ seed, outcome: { broken } }: Ran): Promise<string> {
+async function reportOf({ seed, outcome: { broken } }: SeedOutcome): Promise<string> {
   await using simulator = new Simulator();
   const plan = planOf(seed);
   const shortest =

@@ -1,4 +1,4 @@
-/** The thread of a `Simulator`: answers each errand with the outcome, or with the error that kept it from one. */
+/** The thread of a `Simulator`. Responds to each task with the outcome, or with the error that ended the run. */
 import { on } from 'node:events';
 import { parentPort } from 'node:worker_threads';
 import { HISTORIC_BUGS } from './historic-bugs.ts';
@@ -6,7 +6,7 @@ import { runPlan } from './run-plan.ts';
 import type { Errand } from './simulator.ts';
 
 if (parentPort === null) {
-  throw new Error('this runs in a thread only');
+  throw new Error('this module must run in a worker thread');
 }
 for await (const [{ plan, bug }] of on(parentPort, 'message') as AsyncIterable<[Errand]>) {
   const by = HISTORIC_BUGS.find(({ name }) => name === bug)?.by;

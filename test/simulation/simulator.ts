@@ -5,26 +5,26 @@ import type { HistoricBug } from './historic-bug.ts';
 import type { Plan } from './plan.ts';
 import type { Outcome } from './run-plan.ts';
 
-/** As many run side by side: one a processor, and no more than fit into a gigabyte. */
+/** The number of parallel simulators: one per CPU, but no more than fit into a gigabyte of memory. */
 export const SIMULATORS = Math.min(availableParallelism(), 4);
 
-/** What a simulator is asked: functions do not pass between threads, so a bug goes by its name. */
+/** A task for a simulator. A bug is identified by its name, because functions cannot be passed between threads. */
 export type Errand = { readonly plan: Plan; readonly bug: HistoricBug['name'] | undefined };
 
 /**
- * Runs plans in a thread of its own, one at a time. The test runner follows every promise of the thread that it
- * runs in, and a world, which is made of promises, takes three times as long there.
+ * Runs plans one at a time in a separate thread. The test runner tracks every promise in its own thread, which makes a
+ * simulation three times slower there.
  */
 export class Simulator {
   readonly #thread = new Worker(new URL('./simulator-thread.ts', import.meta.url));
 
-  /** Runs `plan` with the shipped agents, or with `bug` in them. */
+  /** Runs `plan` with the production agents, or with `bug` injected into them. */
   async run(plan: Plan, bug?: HistoricBug): Promise<Outcome> {
-    const errand: Errand = { plan, bug: bug?.name };
-    this.#thread.postMessage(errand);
+    const task: Errand = { plan, bug: bug?.name };
+    this.#thread.postMessage(task);
     const [answer]: (Outcome | Error)[] = await once(this.#thread, 'message');
     if (answer === undefined || answer instanceof Error) {
-      throw new Error(`seed ${plan.seed} cannot be simulated`, { cause: answer });
+      throw new Error(`failed to simulate seed ${plan.seed}`, { cause: answer });
     }
     return answer;
   }

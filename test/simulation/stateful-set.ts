@@ -1,11 +1,14 @@
-/** The StatefulSet controller: Parallel, Retain, highest ordinals go (Kubernetes 1.29+). */
+/**
+ * The StatefulSet controller, with the Parallel and Retain policies. It removes the highest ordinals (Kubernetes
+ * 1.29+).
+ */
 import { note, schedule } from './base-world.ts';
 import { changeApi, changeApiPod } from './kube-api.ts';
 import type { Pod, Volume } from './kube-state.ts';
 import { killPod, startPod, terminatePod } from './kubelet.ts';
 import type { World } from './world.ts';
 
-/** Nodes 0 to 8 are the ordinals' own; a Pod that cannot be there goes to its second node. */
+/** Each ordinal from 0 to 8 has its own node. If that node is taken, the Pod runs on the ordinal plus this offset. */
 const SECOND_NODE = 10;
 
 export function setReplicas(world: World, replicas: number): void {
@@ -14,9 +17,9 @@ export function setReplicas(world: World, replicas: number): void {
   armSync(world);
 }
 
-/** `kubectl delete statefulset`, cascading. */
+/** Models a cascading `kubectl delete statefulset`. */
 export function deleteSet(world: World): void {
-  note(world, () => 'user deletes the set');
+  note(world, () => 'user deletes the StatefulSet');
   changeApi(world, { isSetDeleting: true });
   armSync(world);
 }
@@ -34,12 +37,12 @@ export function armSync(world: World): void {
 
 function sync(world: World): void {
   const { api } = world.kube;
-  const wanted = api.isSetDeleting ? 0 : api.replicas;
+  const desired = api.isSetDeleting ? 0 : api.replicas;
   for (let ordinal = api.pods.length - 1; ordinal >= 0; ordinal--) {
     const pod = api.pods[ordinal] ?? null;
-    if (ordinal < wanted && pod === null) {
+    if (ordinal < desired && pod === null) {
       createPod(world, ordinal);
-    } else if (ordinal >= wanted && pod !== null && !pod.isDeleting) {
+    } else if (ordinal >= desired && pod !== null && !pod.isDeleting) {
       deletePod(world, ordinal);
     }
   }
@@ -69,7 +72,7 @@ function createPod(world: World, ordinal: number): void {
   startPod(world, pod);
 }
 
-/** A new, empty volume for `ordinal`; what was on the old one is gone. */
+/** Gives `ordinal` a new, empty volume. The data on the old volume is lost. */
 export function replaceVolume(world: World, ordinal: number): Volume {
   const volume: Volume = {
     key: world.kube.nextKey++,
@@ -87,7 +90,7 @@ export function replaceVolume(world: World, ordinal: number): Volume {
   return volume;
 }
 
-/** A graceful deletion: scale-in, drain, eviction, rollout, `kubectl delete pod`. */
+/** Deletes a Pod gracefully, as in a scale-down, drain, eviction, rollout or `kubectl delete pod`. */
 export function deletePod(world: World, ordinal: number): void {
   const api = world.kube.api.pods[ordinal] ?? null;
   const pod = world.kube.pods.find((candidate) => candidate.uid === api?.uid);
@@ -99,7 +102,9 @@ export function deletePod(world: World, ordinal: number): void {
   terminatePod(world, pod, () => removeObject(world, pod));
 }
 
-/** `--force --grace-period=0`: the object goes at once, the processes stay for a while. */
+/**
+ * Models `--force --grace-period=0`: the object is removed immediately, and the processes run for `lingerMs` longer.
+ */
 export function forceDeletePod(world: World, ordinal: number, lingerMs: number): void {
   const api = world.kube.api.pods[ordinal] ?? null;
   const pod = world.kube.pods.find((candidate) => candidate.uid === api?.uid);

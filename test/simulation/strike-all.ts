@@ -6,7 +6,7 @@ import { changeApi } from './kube-api.ts';
 import { CLIENT_NODE, NODES_MAX, setCut } from './network.ts';
 import { NO_STANDSTILLS, type World } from './world.ts';
 
-/** What everybody feels. */
+/** Faults that affect all members. */
 type CommonFault = FaultOf<
   | 'split'
   | 'api-outage'
@@ -18,7 +18,7 @@ type CommonFault = FaultOf<
   | 'standstills'
 >;
 
-/** The API, DNS, the network in two, or agents that die at any step, each for a while. */
+/** Applies a temporary fault to the API, DNS, the entire network or all agents. */
 export function strikeAll(world: World, fault: CommonFault): void {
   const { kube, dns } = world;
   const until = (undo: () => void): void => schedule(world, fault.forMs, `${fault.kind} ends`, undo);
@@ -49,7 +49,7 @@ export function strikeAll(world: World, fault: CommonFault): void {
       });
       return;
     case 'stale-api':
-      // While the cluster forms an old record may at worst hold it up; afterwards it must do no harm.
+      // A stale record may at worst delay formation. After formation, stale reads must be harmless.
       kube.staleMs = kube.api.record?.phase === 'Formed' ? fault.staleMs : 0;
       until(() => {
         kube.staleMs = 0;
@@ -72,7 +72,7 @@ export function strikeAll(world: World, fault: CommonFault): void {
   }
 }
 
-/** Somebody deletes the ConfigMap; the operator, which knows what it said, writes it anew. */
+/** Deletes the ConfigMap. The operator later re-creates it with the same content. */
 function deleteRecord(world: World, until: (undo: () => void) => void): void {
   const { record, recordVersion, setUid } = world.kube.api;
   changeApi(world, { record: null, recordVersion: recordVersion + 1 });
@@ -83,12 +83,12 @@ function deleteRecord(world: World, until: (undo: () => void) => void): void {
   });
 }
 
-/** Nodes whose bit is set in `side` on one shore, the others and the clients on the other. */
+/** Splits or rejoins the network. Nodes whose bit is set in `side` are cut off from the other nodes and the clients. */
 function splitNetwork(world: World, side: number, isCut: boolean): void {
-  const isThere = (node: number): boolean => node !== CLIENT_NODE && ((side >> (node % 10)) & 1) === 1;
+  const isOnSide = (node: number): boolean => node !== CLIENT_NODE && ((side >> (node % 10)) & 1) === 1;
   for (let from = 0; from < NODES_MAX; from++) {
     for (let to = 0; to < NODES_MAX; to++) {
-      if (isThere(from) !== isThere(to)) {
+      if (isOnSide(from) !== isOnSide(to)) {
         setCut(world.network, from, to, isCut, world.nowMs);
       }
     }

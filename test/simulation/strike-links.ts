@@ -8,7 +8,7 @@ import type { Pod } from './kube-state.ts';
 import { NODES_MAX, setCut } from './network.ts';
 import type { World } from './world.ts';
 
-/** What can be done to a Pod's links, to the API and by name. */
+/** Faults of a Pod's network connections, API access and DNS record. */
 type LinkFault = FaultOf<
   | 'isolate'
   | 'deaf'
@@ -21,7 +21,7 @@ type LinkFault = FaultOf<
   | 'foreign-answers'
 >;
 
-/** Cuts, delays and false names, each for a while. */
+/** Applies a temporary network cut, slowdown or DNS fault. */
 export function strikeLinks(world: World, pod: Pod, fault: LinkFault): void {
   const { network, kube, dns } = world;
   const { node, ordinal } = pod;
@@ -54,7 +54,7 @@ export function strikeLinks(world: World, pod: Pod, fault: LinkFault): void {
       return;
     case 'dns-astray':
       if (world.etcd.boots.length > 0) {
-        // A name that begins to mislead within the tenth of a second of a first start is beyond anybody's check.
+        // No check can detect a record that becomes wrong within the 0.1 s of a first start.
         return;
       }
       dns.frozen.add(ordinal);
@@ -62,15 +62,15 @@ export function strikeLinks(world: World, pod: Pod, fault: LinkFault): void {
       until(() => thaw(world, ordinal));
       return;
     case 'foreign-answers':
-      answerForeign(world, ordinal, until);
+      pointNameAtForeignMember(world, ordinal, until);
       return;
     default:
       assertNever(kind);
   }
 }
 
-/** A clone of another cluster's member answers under the name of `ordinal` (F35). */
-function answerForeign(world: World, ordinal: number, until: (undo: () => void) => void): void {
+/** Makes a clone of another cluster's member respond at the name of `ordinal` (F35). */
+function pointNameAtForeignMember(world: World, ordinal: number, until: (undo: () => void) => void): void {
   const foreign = addForeignMember(world, ordinal);
   world.dns.frozen.add(ordinal);
   world.dns.published[ordinal] = foreign.address;
@@ -80,7 +80,7 @@ function answerForeign(world: World, ordinal: number, until: (undo: () => void) 
   });
 }
 
-/** The name follows the Pod again. */
+/** Makes the DNS record of `ordinal` follow its Pod again. */
 export function thaw(world: World, ordinal: number): void {
   if (world.dns.frozen.delete(ordinal)) {
     world.dns.published[ordinal] = world.kube.api.pods[ordinal]?.address;

@@ -6,12 +6,12 @@ import type { Pod } from './kube-state.ts';
 import { crashNode, killAgent, killEtcd } from './kubelet.ts';
 import type { World } from './world.ts';
 
-/** What can be done to the processes of a Pod. */
+/** Faults of the processes of a Pod. */
 type ProcessFault = FaultOf<
   'kill-etcd' | 'kill-agent' | 'kill-leader' | 'crash-node' | 'pause-etcd' | 'pause-agent' | 'inactive-peer'
 >;
 
-/** SIGKILL, SIGSTOP, or the whole machine. */
+/** Kills or pauses a process, crashes a node, or marks a peer as inactive. */
 export function strikeProcess(world: World, pod: Pod, fault: ProcessFault): void {
   switch (fault.kind) {
     case 'kill-etcd':
@@ -45,12 +45,14 @@ export function strikeProcess(world: World, pod: Pod, fault: ProcessFault): void
   }
 }
 
-/** What was posted to a peer before it restarted fails once its streams are up again. */
+/**
+ * Marks a peer as inactive, as happens if a message from before its restart fails after its streams have reconnected.
+ */
 function deactivate(world: World, pod: Pod): void {
   const serving = world.kube.pods.flatMap(({ etcd }) => (etcd.kind === 'serving' ? [etcd.proc] : []));
   const leader = serving.find((proc) => proc.isLeader);
-  const struck = pod.etcd.kind === 'serving' ? pod.etcd.proc : undefined;
-  for (const peer of struck === leader ? serving : serving.filter((proc) => proc === struck)) {
+  const target = pod.etcd.kind === 'serving' ? pod.etcd.proc : undefined;
+  for (const peer of target === leader ? serving : serving.filter((proc) => proc === target)) {
     leader?.inactiveSinceMs.set(peer.key, world.nowMs);
   }
 }

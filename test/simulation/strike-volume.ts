@@ -8,12 +8,12 @@ import { mayLoseDisk } from './recovery.ts';
 import { forceDeletePod, replaceVolume } from './stateful-set.ts';
 import type { World } from './world.ts';
 
-/** What can be done to a Pod's volume. */
+/** Faults of a Pod's volume. */
 type VolumeFault = FaultOf<
   'lose-disk' | 'damage-data' | 'damage-marker' | 'unreadable-volume' | 'roll-back-disk'
 >;
 
-/** With `guardsDisks`, data is lost only while a majority keeps its own. */
+/** Applies a volume fault. With `guardsDisks`, data is lost only if a majority keeps its data. */
 export function strikeVolume(world: World, pod: Pod, fault: VolumeFault, guardsDisks: boolean): void {
   const { volume } = pod;
   switch (fault.kind) {
@@ -25,7 +25,7 @@ export function strikeVolume(world: World, pod: Pod, fault: VolumeFault, guardsD
     case 'damage-data':
       if (volume.data !== null && (!guardsDisks || mayLoseDisk(world, pod.ordinal))) {
         volume.data.damage = fault.damage;
-        forgetLog(volume, fault.damage);
+        clearCleanMark(volume, fault.damage);
         killEtcd(world, pod, 'its data is damaged');
       }
       return;
@@ -47,8 +47,10 @@ export function strikeVolume(world: World, pod: Pod, fault: VolumeFault, guardsD
   }
 }
 
-/** A log that was ever noted as clean does not get old again. */
-function forgetLog(volume: Volume, damage: FaultOf<'damage-data'>['damage']): void {
+/**
+ * Removes the marker's clean mark for `too-old` damage, because a WAL that was marked as clean never becomes old again.
+ */
+function clearCleanMark(volume: Volume, damage: FaultOf<'damage-data'>['damage']): void {
   if (damage === 'too-old' && volume.marker !== null) {
     const { logCleanFor: _noted, ...marker } = volume.marker;
     volume.marker = marker;
@@ -70,23 +72,23 @@ function loseDisk(world: World, pod: Pod, how: FaultOf<'lose-disk'>['how']): voi
   killEtcd(world, pod, 'its disk is lost');
 }
 
-/** What lies there now comes back `forMs` later, in place of what was written since. */
-function rollBack(world: World, pod: Pod, { forMs, isNoted }: FaultOf<'roll-back-disk'>): void {
+/** Copies the data now, and replaces the volume's data with that copy after `forMs`. */
+function rollBack(world: World, pod: Pod, { forMs, isRecorded }: FaultOf<'roll-back-disk'>): void {
   const { data } = pod.volume;
   if (data === null) {
     return;
   }
   const copy: DataDir = { ...data, log: data.log.slice() };
-  schedule(world, forMs, 'disk is put back', () => {
+  schedule(world, forMs, 'disk is rolled back', () => {
     if (!world.isHealed && pod.volume.data?.key === copy.key && pod.stage === 'running') {
-      if (isNoted) {
+      if (isRecorded) {
         noteAppliedIndexes(world);
         copy.damage = 'rolled-back';
       } else {
         world.isLossAllowed = true;
       }
       pod.volume.data = copy;
-      killEtcd(world, pod, 'its disk is put back');
+      killEtcd(world, pod, 'its disk is rolled back');
     }
   });
 }

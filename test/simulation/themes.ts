@@ -1,4 +1,4 @@
-/** Worlds in which one mistake shows soon: the faults it takes, and no others. */
+/** Fault profiles. Each has only the faults that are needed to expose one kind of bug quickly. */
 import type { Theme } from './plan.ts';
 
 export const DISKS: Theme = {
@@ -17,7 +17,7 @@ export const FORMING: Theme = {
   replicas: [3],
 };
 
-/** The seed's data vanishes while the API still tells what was true before it was formed. */
+/** The seed loses its data while the API still returns the state from before formation. */
 export const OLD_ANSWERS: Theme = {
   kinds: [],
   replicas: [3],
@@ -27,7 +27,7 @@ export const OLD_ANSWERS: Theme = {
     { atMs: 2_750, kind: 'lose-disk', ordinal: 0, how: 'data-only' },
   ],
 };
-/** Nobody can dial ordinal 3 as it joins, and then its name leads to somebody else's etcd. */
+/** No member can dial ordinal 3 while it joins. Its name then resolves to the etcd of another cluster. */
 export const DEAF_AND_ASTRAY: Theme = {
   kinds: [],
   replicas: [5],
@@ -37,7 +37,7 @@ export const DEAF_AND_ASTRAY: Theme = {
     { atMs: 9_000, kind: 'foreign-answers', ordinal: 3, forMs: 10_000 },
   ],
 };
-/** Ordinal 4 is down while ordinal 1 is replaced; then only they reach each other, and 1 restarts. */
+/** Ordinal 4 is down while ordinal 1 is replaced. The two are then cut off from the others, and ordinal 1 restarts. */
 export const OLD_LIST: Theme = {
   kinds: [],
   replicas: [5],
@@ -52,7 +52,7 @@ export const OLD_LIST: Theme = {
     { atMs: 19_800, kind: 'kill-etcd', ordinal: 1 },
   ],
 };
-/** The name of ordinal 3 leads to ordinal 1, which has to join anew. */
+/** The name of ordinal 3 resolves to ordinal 1, which must rejoin as a new member. */
 export const ASTRAY: Theme = {
   kinds: [],
   replicas: [5],
@@ -62,7 +62,7 @@ export const ASTRAY: Theme = {
     { atMs: 12_300, kind: 'lose-disk', ordinal: 1, how: 'wiped' },
   ],
 };
-/** An empty Pod is replaced by force and lingers; its successor joins and is restarted. */
+/** A Pod with an empty volume is force-deleted but keeps running. Its successor joins and is restarted. */
 export const SUCCESSOR: Theme = {
   kinds: [],
   replicas: [5],
@@ -74,7 +74,7 @@ export const SUCCESSOR: Theme = {
     { atMs: 24_000, kind: 'delete-pod', ordinal: 4 },
   ],
 };
-/** The seed lingers without its Pod and is slow to seal, while its successor claims the next attempt. */
+/** The force-deleted seed keeps running and is slow to seal, while its successor claims the next attempt. */
 export const TWO_SEEDS: Theme = {
   kinds: [],
   replicas: [3],
@@ -85,7 +85,7 @@ export const TWO_SEEDS: Theme = {
   ],
 };
 
-/** The seed stands still before it starts etcd, and its Pod is replaced by force meanwhile. */
+/** The seed is paused before it starts etcd, and its Pod is force-deleted in the meantime. */
 export const STANDSTILLS: Theme = {
   kinds: [],
   replicas: [3],
@@ -96,7 +96,7 @@ export const STANDSTILLS: Theme = {
   ],
 };
 
-/** Ordinal 2 misses what 0 and 1 acknowledge; then 1 loses its disk and meets 2 while 0 is away. */
+/** Ordinal 2 misses writes that 0 and 1 acknowledge. Then 1 loses its disk and connects to 2 while 0 is down. */
 export const STALE_QUORUM: Theme = {
   kinds: [],
   replicas: [3],
@@ -109,16 +109,16 @@ export const STALE_QUORUM: Theme = {
   ],
 };
 
-/** A cluster is made again under its name, on the volumes of the one before. */
+/** A cluster is re-created with the same name, on the volumes of its predecessor. */
 export const REMADE: Theme = {
   kinds: ['kill-agent', 'api-outage', 'api-cut', 'delete-pod'],
   replicas: [3],
   healAtMs: 14_000,
-  human: 'adopt',
+  userChoice: 'adopt',
   script: [{ atMs: 6_000, kind: 'recreate', record: 'Unformed' }],
 };
 
-/** A backup is restored over the cluster and given up once it serves, while processes die. */
+/** A backup is restored, and the restore is rolled back once the data is served, while processes are killed. */
 export const GIVEN_UP: Theme = {
   kinds: ['kill-agent', 'kill-etcd', 'pause-etcd', 'delete-pod', 'restore'],
   replicas: [3],
@@ -127,7 +127,7 @@ export const GIVEN_UP: Theme = {
   script: [{ atMs: 9_000, kind: 'restore', forMs: 8_000 }],
 };
 
-/** The etcd with the restored data stands still while that is given up, and goes on when the others are back. */
+/** The etcd with the restored data is paused during the rollback, and continues after the other members are back. */
 export const GIVEN_UP_UNHEARD: Theme = {
   kinds: [],
   replicas: [3],
@@ -141,7 +141,7 @@ export const GIVEN_UP_UNHEARD: Theme = {
   ],
 };
 
-/** A recovery has all wait, and is given up. */
+/** A recovery fences all members, and is aborted. */
 export const HELD: Theme = {
   kinds: ['kill-agent', 'kill-etcd', 'delete-pod', 'api-outage'],
   replicas: [3],
@@ -157,13 +157,13 @@ export const ROLLED_BACK: Theme = {
   lastReplicas: [3],
   healAtMs: 30_000,
   script: [
-    { atMs: 9_000, kind: 'roll-back-disk', ordinal: 1, forMs: 6_000, isNoted: true },
+    { atMs: 9_000, kind: 'roll-back-disk', ordinal: 1, forMs: 6_000, isRecorded: true },
     { atMs: 10_000, kind: 'isolate', ordinal: 2, forMs: 5_500 },
     { atMs: 14_900, kind: 'crash-node', ordinal: 0, forMs: 12_000 },
   ],
 };
 
-/** The leader holds ordinal 1 for inactive when two more are to join. */
+/** The leader considers ordinal 1 inactive when two more members must join. */
 export const INACTIVE_PEER: Theme = {
   kinds: [],
   replicas: [3],
@@ -175,39 +175,39 @@ export const INACTIVE_PEER: Theme = {
   ],
 };
 
-/** The one that stays has just lost its disk when the others are to leave. */
+/** The remaining member has just lost its disk when the other members must leave. */
 export const LAST_ONE_EMPTY: Theme = {
   kinds: [],
   replicas: [3],
   lastReplicas: [1],
   healAtMs: 13_000,
-  isCarried: true,
+  mustRecoverUnaided: true,
   script: [
     { atMs: 12_000, kind: 'lose-disk', ordinal: 0, how: 'wiped' },
     { atMs: 12_200, kind: 'scale', replicas: 1 },
   ],
 };
 
-/** The one that stays is down when the other is to leave, for more than half of the time that Pods have to end. */
+/** The remaining member is down for more than half of the grace period when the other member must leave. */
 export const LAST_ONE_DOWN: Theme = {
   kinds: [],
   replicas: [2],
   lastReplicas: [1],
   healAtMs: 30_000,
-  isCarried: true,
+  mustRecoverUnaided: true,
   script: [
     { atMs: 12_000, kind: 'crash-node', ordinal: 0, forMs: 17_000 },
     { atMs: 12_500, kind: 'scale', replicas: 1 },
   ],
 };
 
-/** The one that stays is killed again and again while answers are lost and the others leave. */
+/** The remaining member is killed repeatedly while responses are lost and the other members leave. */
 export const LAST_ONE_UNTOLD: Theme = {
   kinds: [],
   replicas: [2, 3],
   lastReplicas: [1],
   healAtMs: 40_000,
-  isCarried: true,
+  mustRecoverUnaided: true,
   script: [
     { atMs: 12_000, kind: 'lost-answers', forMs: 20_000, probability: 0.6 },
     { atMs: 12_050, kind: 'scale', replicas: 1 },
@@ -216,13 +216,13 @@ export const LAST_ONE_UNTOLD: Theme = {
   ],
 };
 
-/** The API falls silent right after two were told to become one. */
+/** The API becomes unavailable right after a scale-down from two members to one. */
 export const LAST_ONE_UNHEARD: Theme = {
   kinds: [],
   replicas: [2],
   lastReplicas: [1],
   healAtMs: 45_000,
-  isCarried: true,
+  mustRecoverUnaided: true,
   script: [
     { atMs: 12_000, kind: 'scale', replicas: 1 },
     { atMs: 12_250, kind: 'api-outage', forMs: 8_000 },

@@ -1,4 +1,4 @@
-/** The whole simulated world and how a run makes one. */
+/** The types and names of the simulated world. */
 import type { Rules } from '../../src/agent/decide/rules.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
@@ -13,10 +13,10 @@ import type { DataDir, Evidence } from './etcd-log.ts';
 import type { EtcdFact, EtcdProc, EtcdWorld } from './etcd-state.ts';
 import type { KubeModel, Pod } from './kube-state.ts';
 
-/** What agents reach the world through: as it is, or with a mistake of the shell put around it. */
+/** Returns an agent's adapters, either unchanged or wrapped by a mutant. */
 export type Shell = (ports: AgentPorts, world: World, agent: Agent) => AgentPorts;
 
-/** What agents and kubelets did in a step, beside what etcd did. */
+/** An event of an agent, a kubelet or etcd that is checked against the invariants. */
 export type WorldFact =
   | EtcdFact
   | {
@@ -43,14 +43,14 @@ export type WorldFact =
       readonly kind: 'acted';
       readonly agent: Agent;
       readonly grounds: Grounds;
-      /** It was the preStop hook that acted. */
+      /** Whether the preStop hook acted, instead of the loop. */
       readonly isHook: boolean;
     }
-  /** A client was told that its write is done. */
+  /** A client's write was acknowledged. */
   | { readonly kind: 'acknowledged'; readonly proc: EtcdProc }
   | { readonly kind: 'joined'; readonly pod: Pod; readonly dir: DataDir }
   | {
-      readonly kind: 'set-aside' | 'pruned';
+      readonly kind: 'quarantined' | 'pruned';
       readonly pod: Pod;
       readonly data: DataDir;
       readonly evidence: Evidence;
@@ -62,36 +62,36 @@ export type WorldFact =
       readonly evidence: Evidence;
     };
 
-/** The facts of some kinds. */
+/** The facts of the specified kinds. */
 export type FactOf<K extends WorldFact['kind']> = Extract<WorldFact, { readonly kind: K }>;
 
 export type World = EtcdWorld & {
   readonly kube: KubeModel;
   readonly dns: DnsModel;
-  /** The shipped rules, or mutants of them. */
+  /** The production rules, or mutants of them. */
   readonly code: Rules;
-  readonly shell: Shell;
+  readonly wrapAdapters: Shell;
   readonly version: EtcdVersion;
   readonly canStopEtcd: boolean;
   readonly judge: (fact: WorldFact) => void;
-  /** How likely an agent dies at any of its steps. */
+  /** The probability that an agent crashes at any of its steps. */
   agentCrashes: number;
-  /** How likely it stands still there, and for how long, in ms. */
+  /** The probability that an agent pauses before an action, and the length of the pause in ms. */
   standstills: { readonly probability: number; readonly forMs: number };
-  /** A promise that an agent waits for was kept in this step. */
+  /** Whether this step resolved a promise that an agent waits for. */
   isAwake: boolean;
-  /** What broke first while agents were at work. */
+  /** The first violation or error that occurred while agents were running. */
   failure: unknown;
   /** Membership calls and marker writes made by agents. */
   actions: number;
-  /** A fault outside the guarantees (a disk put back in time) may have cost acknowledged writes. */
+  /** Whether a fault outside the guarantees (a rolled-back disk) may have lost acknowledged writes. */
   isLossAllowed: boolean;
-  /** No more faults: those that last end, those to come do not. */
+  /** Whether the faults have ended. Scheduled faults are then skipped. */
   isHealed: boolean;
   readonly writer: { acknowledged: number; attempted: number; isOn: boolean };
 };
 
-/** Every agent runs whenever it has something to do. */
+/** Agents never pause. */
 export const NO_STANDSTILLS: World['standstills'] = { probability: 0, forMs: 0 };
 
 /** The names of every simulated cluster. */
@@ -114,12 +114,12 @@ const ORDINAL_OF_URL = new Map<string, number>([
   ...ORDINALS.map((ordinal) => [clientUrlOf(NAMES, ordinal), ordinal] as const),
 ]);
 
-/** The peer URL of `ordinal`. */
+/** Returns the peer URL of `ordinal`. */
 export function peerUrl(ordinal: number): string {
   return PEER_URLS[ordinal] ?? '';
 }
 
-/** The ordinal a peer or client URL belongs to. */
+/** Returns the ordinal of a peer or client URL. */
 export function ordinalOf(url: string): number | undefined {
   return ORDINAL_OF_URL.get(url);
 }

@@ -5,7 +5,7 @@ import { isCurrent } from './kubelet.ts';
 import { CLIENT_NODE, canDial } from './network.ts';
 import { podOfAddress, type World } from './world.ts';
 
-/** A client that writes again and again to whoever it reaches; what it was told is done must last. */
+/** Starts a client that writes repeatedly to any member that it can reach. Acknowledged writes must survive. */
 export function startWriter(world: World, everyMs: number): void {
   const turn = (): void => {
     if (world.writer.isOn) {
@@ -28,7 +28,7 @@ function writeOnce(world: World): void {
   }
 }
 
-/** The client Service leads to Pods that the API knows. */
+/** Returns whether the client can reach `proc`. The client Service routes only to Pods that exist in the API. */
 function isEndpoint(world: World, proc: EtcdProc): boolean {
   const pod = podOfAddress(world, proc.address);
   return pod !== undefined && isCurrent(world, pod) && canDial(world.network, CLIENT_NODE, proc.node);

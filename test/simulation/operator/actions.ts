@@ -26,7 +26,7 @@ export function editSpec({ store }: Stage, fields: Json): void {
   store.edit('EtcdCluster', CLUSTER, ({ spec }) => Object.assign(spec, fields));
 }
 
-/** What Velero keeps of an object. The finalizers then belong to another field manager. */
+/** Returns the parts of an object that Velero exports. The finalizers then belong to another field manager. */
 function exported({ status: _status, metadata, ...object }: Json): Json {
   const { name, namespace, labels, annotations, finalizers } = metadata;
   return {
@@ -60,7 +60,7 @@ function recreate(stage: Stage, old: Json, next: Json): void {
 }
 
 /** Removes up to `count` members with their data, but never the last copy. */
-function loseMembers(stage: Stage, judge: Judge, count: number): void {
+function loseMembers(stage: Stage, checker: Judge, count: number): void {
   const { world, store } = stage;
   const running = () =>
     world.kube.pods.filter(
@@ -70,10 +70,10 @@ function loseMembers(stage: Stage, judge: Judge, count: number): void {
   for (let lost = 0; lost < count && running().length > 0; lost++) {
     const victim = world.random.pick(running());
     const size = store.get('EtcdCluster', CLUSTER)?.spec.size ?? 0;
-    const isSeed = victim.volume.data !== null && victim.volume.data.clusterId !== judge.current;
+    const isSeed = victim.volume.data !== null && victim.volume.data.clusterId !== checker.current;
     if (
       !isSeed &&
-      running().some((pod) => pod !== victim && pod.ordinal < size && judge.holdsCurrentData(pod.volume))
+      running().some((pod) => pod !== victim && pod.ordinal < size && checker.holdsCurrentData(pod.volume))
     ) {
       stage.mayLoseQuorum = true;
       forceDeletePod(world, victim.ordinal, 0);
@@ -92,7 +92,10 @@ function recover(stage: Stage): void {
   editSpec(stage, { recovery: { generation, attempt, from: isFromBackup ? 'Backup' : 'Survivor' } });
 }
 
-/** The run continues in the copy: all objects are created again, and the volumes name the members of the original. */
+/**
+ * Copies the namespace and continues in the copy: all objects are re-created, and the volumes list the original
+ * members.
+ */
 function copyNamespace(stage: Stage): void {
   const { world, store } = stage;
   const isIdle = world.kube.api.record?.phase === 'Formed' && store.all('EtcdRestore').every(isFinished);
@@ -127,11 +130,11 @@ export const ACTIONS = {
     });
   },
   recover,
-  loseQuorumAndRecover: (stage: Stage, judge: Judge) => {
-    loseMembers(stage, judge, 2);
+  loseQuorumAndRecover: (stage: Stage, checker: Judge) => {
+    loseMembers(stage, checker, 2);
     later(stage, stage.world.random.between(0, 40_000), () => recover(stage));
   },
-  loseMember: (stage: Stage, judge: Judge) => loseMembers(stage, judge, 1),
+  loseMember: (stage: Stage, checker: Judge) => loseMembers(stage, checker, 1),
   cancel: (stage: Stage) =>
     stage.store.remove(
       'EtcdRestore',
@@ -178,10 +181,10 @@ export const ACTIONS = {
   },
   killOperator: (stage: Stage) => stage.killOperator(),
   blockDownload: (stage: Stage) => {
-    stage.trouble = { ...stage.trouble, isDownloadBlocked: !stage.trouble.isDownloadBlocked };
+    stage.faults = { ...stage.faults, isDownloadBlocked: !stage.faults.isDownloadBlocked };
   },
   scale: (stage: Stage) => editSpec(stage, { size: stage.world.random.pick([1, 3, 5]) }),
   hibernate: (stage: Stage) => !stage.isEphemeral && editSpec(stage, { size: 0 }),
   upgrade: (stage: Stage) => editSpec(stage, { version: `3.6.${stage.world.random.between(16, 20)}` }),
   copyNamespace,
-} satisfies Record<string, (stage: Stage, judge: Judge) => unknown>;
+} satisfies Record<string, (stage: Stage, checker: Judge) => unknown>;

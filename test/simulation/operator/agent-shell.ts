@@ -1,4 +1,4 @@
-/** Connects the shipped agents to the operator and to restore Jobs. */
+/** Connects the production agents to the operator and to restore Jobs. */
 import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import type { AgentPorts } from '../agent-process.ts';
@@ -18,14 +18,14 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
     quotaBytes: 2 ** 31,
     comparesHashes: true,
   };
-  const board = new StatusPublisher(
+  const publisher = new StatusPublisher(
     { ...self, ...(stage.isEphemeral ? { canStopEtcd: true } : {}) },
     ports.clock,
   );
-  stage.boards.set(agent, board);
+  stage.publishers.set(agent, publisher);
   return {
     ...ports,
-    onDecision: (view, decision, sinceMs) => board.publish(view, decision, sinceMs),
+    onDecision: (view, decision, sinceMs) => publisher.publish(view, decision, sinceMs),
     maintenance: {
       ...ports.maintenance,
       status: async (url, signal) => {
@@ -62,10 +62,10 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
       const copy = [...stage.copies.values()].find(
         (each) => each.url === url && each.listSha256 === listSha256 && each.endedAtMs === undefined,
       );
-      if (copy === undefined || stage.trouble.isDownloadBlocked) {
+      if (copy === undefined || stage.faults.isDownloadBlocked) {
         throw new Error('connect ECONNREFUSED');
       }
-      if (stage.trouble.areVolumesSmall && copy.bytes > 4e9) {
+      if (stage.faults.areVolumesSmall && copy.bytes > 4e9) {
         return { kind: 'no-room', why: 'The volume is too small.' };
       }
       const dir = { ...copy.dir, key: world.etcd.nextKey++, log: [...copy.dir.log] };
@@ -76,7 +76,7 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
   };
 }
 
-/** In the model, every raft entry raises the revision. */
+/** Returns the revision at a raft index. In the model, every raft entry raises the revision. */
 export function revisionAt({ copies }: Stage, clusterId: EtcdId, raftIndex: number): number {
   return (copies.get(clusterId)?.revisionOffset ?? 0) + raftIndex;
 }

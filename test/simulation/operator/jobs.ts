@@ -43,11 +43,11 @@ function collectGarbage({ store }: Stage, ownerUid: string): void {
 async function runJob(stage: Stage, job: Json): Promise<void> {
   const { store, world } = stage;
   const { name, uid, ownerReferences } = job.metadata;
-  const order = job.spec.template.spec.containers[0].env.find(
+  const config = job.spec.template.spec.containers[0].env.find(
     (each: Json) => each.name === RESTORE_CONFIG_VARIABLE,
   );
   const exists = (): boolean => store.get('Job', name)?.metadata.uid === uid;
-  if (order === undefined) {
+  if (config === undefined) {
     await sleep(stage, world.random.between(2_000, 20_000));
     store.applyStatus(
       { kind: 'EtcdBackup', metadata: ownerReferences[0], status: { phase: 'Completed' } },
@@ -60,7 +60,7 @@ async function runJob(stage: Stage, job: Json): Promise<void> {
     if (!exists()) {
       return;
     }
-    await runPod(stage, job, parseRestoreJobConfig(order.value));
+    await runPod(stage, job, parseRestoreJobConfig(config.value));
   }
   if (exists()) {
     const conditions = [{ type: 'Failed', status: 'True', message: 'BackoffLimitExceeded' }];
@@ -69,7 +69,7 @@ async function runJob(stage: Stage, job: Json): Promise<void> {
 }
 
 /** Resolves when the Pod has failed or was deleted. */
-async function runPod(stage: Stage, job: Json, order: RestoreJobConfig): Promise<void> {
+async function runPod(stage: Stage, job: Json, config: RestoreJobConfig): Promise<void> {
   const { store, world } = stage;
   const key = world.kube.nextKey++;
   const name = `${job.metadata.name}-${key}`;
@@ -82,12 +82,12 @@ async function runPod(stage: Stage, job: Json, order: RestoreJobConfig): Promise
   };
   store.create({ kind: 'Pod', metadata, spec: {} });
   const podUID = store.get('Pod', name).metadata.uid;
-  const restore = store.get('EtcdRestore', order.restore.name);
+  const restore = store.get('EtcdRestore', config.restore.name);
   const runsAfter = (msMax: number): Promise<boolean> =>
     sleep(stage, world.random.between(100, msMax)).then(() => store.get('Pod', name) !== undefined);
   const setStatus = (status: Json) => store.edit('Pod', name, (draft) => Object.assign(draft, { status }));
   const report = (status: Json) =>
-    store.applyStatus({ kind: 'EtcdRestore', metadata: order.restore, status }, 'quorate-restore');
+    store.applyStatus({ kind: 'EtcdRestore', metadata: config.restore, status }, 'quorate-restore');
   if (!(await runsAfter(3_000))) {
     return;
   }
@@ -96,14 +96,14 @@ async function runPod(stage: Stage, job: Json, order: RestoreJobConfig): Promise
   if (!(await runsAfter(8_000))) {
     return;
   }
-  const source = sourceOf(stage, order);
+  const source = sourceOf(stage, config);
   if ('reason' in source) {
-    report({ job: { ...source, message: 'It cannot be read.', isError: true } });
+    report({ job: { ...source, message: 'The source cannot be read.', isError: true } });
     setStatus({ phase: 'Failed' });
     return;
   }
   const { revision, bytes } = source;
-  const { memberName, token, revisionFloor } = order.target;
+  const { memberName, token, revisionFloor } = config.target;
   const dir = createRestoredData(world, Number(memberName.at(-1)), `${token}-${podUID}`);
   const startRevision = startRevisionOf(revision, revisionFloor);
   const url = `http://${podIP}:2384`;

@@ -37,7 +37,7 @@ export class Judge {
   readonly #committed: EtcdId[] = [];
   readonly #everCommitted = new Set<EtcdId>();
   readonly #served = new Set<EtcdId>();
-  /** Requests that were committed or cancelled, and the UID of the object that was. */
+  /** Requests that were committed or canceled, with the UID of the object that made each request. */
   readonly #used = new Map<string, string>();
   #lastWrite = { clusterId: '', revision: 0 };
 
@@ -55,7 +55,7 @@ export class Judge {
     return [...this.#everCommitted].filter((id) => this.#stage.copies.has(id)).length;
   }
 
-  /** The user has deleted the cluster, and so accepts the loss of its data and of its history. */
+  /** Resets the checks after the user has deleted the cluster, and so has accepted the loss of its data and history. */
   forgetCluster(): void {
     this.#committed.length = 0;
     this.#used.clear();
@@ -162,7 +162,7 @@ export class Judge {
   }
 
   #onCutover(clusterId: EtcdId | undefined): void {
-    const { copies, world, trouble } = this.#stage;
+    const { copies, world, faults } = this.#stage;
     const copy = clusterId && copies.get(clusterId);
     if (copy === undefined || world.nowMs - (copy.endedAtMs ?? world.nowMs) > READ_TO_WRITE_MS) {
       this.#fail('checksComeFirst', 'the members are stopped, but no Job serves the data');
@@ -172,12 +172,12 @@ export class Judge {
     // After a loss, the volumes may be new, and no agent may have reported their size.
     const isPointless =
       spec.requireQuorumLoss ||
-      (trouble.areVolumesSmall && copy.bytes > 4e9 && world.kube.api.pods.some((pod) => pod?.isRunning));
+      (faults.areVolumesSmall && copy.bytes > 4e9 && world.kube.api.pods.some((pod) => pod?.isRunning));
     if (spec.dryRun || (isPointless && !this.#stage.mayLoseQuorum)) {
       this.#fail('checksComeFirst', `the members are stopped for ${JSON.stringify(spec)}`);
     }
     if ((this.#used.get(requestOf(copy.restore)) ?? metadata.uid) !== metadata.uid) {
-      this.#fail('runsAtMostOnce', `${metadata.name} runs although it has run or was cancelled`);
+      this.#fail('runsAtMostOnce', `${metadata.name} runs although it has already run or was canceled`);
     }
   }
 

@@ -12,7 +12,7 @@ import { CLUSTER, FORMATION, later, ownedBy, type Stage } from './stage.ts';
 const PROBE_MS = 1_000;
 const PROBE_FAILURES_MAX = 3;
 const NODE_GRACE_MS = 40_000;
-/** Stands for whatever keeps an object after its deletion: a kubelet, foreground deletion, or a mounted claim. */
+/** Represents anything that delays a deletion: a kubelet, foreground deletion, or a mounted PVC. */
 export const IN_USE = 'simulation/in-use';
 
 export function addressOf({ address }: Pod): string {
@@ -25,7 +25,7 @@ export function mirrorMembers(stage: Stage): () => void {
   let mirrored = world.kube.api;
   store.listeners.add(({ kind, object }) => {
     if (object.kind === 'ConfigMap' && object.metadata.name === FORMATION) {
-      showRecord(stage, kind === 'deleted' ? undefined : object);
+      copyRecordToWorld(stage, kind === 'deleted' ? undefined : object);
       mirrored = { ...mirrored, recordVersion: world.kube.api.recordVersion };
     }
   });
@@ -54,7 +54,7 @@ export function mirrorMembers(stage: Stage): () => void {
   };
 }
 
-function showRecord({ world }: Stage, configMap: Json): void {
+function copyRecordToWorld({ world }: Stage, configMap: Json): void {
   const read = readRecord(configMap);
   const { record = null, restore, returned, hold, applied }: Json = read.kind === 'present' ? read : {};
   changeApi(world, {
@@ -163,7 +163,7 @@ function releaseClaims({ world, store }: Stage): void {
   }
 }
 
-/** What the kubelet does, or the node controller if the node is down. */
+/** Updates the Pod object as the kubelet does, or as the node controller does if the node is down. */
 function syncPod(stage: Stage, pod: Pod, readyAtMs: Map<Pod, number>): void {
   const { world, store } = stage;
   const name = `${CLUSTER}-${pod.ordinal}`;

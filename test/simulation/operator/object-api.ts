@@ -5,7 +5,7 @@ import type { ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import type { ObjectApi } from '../../support/watched-object-api.ts';
 import type { Change, Json, ObjectStore } from './object-store.ts';
 
-/** How calls and watch events travel. */
+/** The latency and faults of calls and watch events. */
 export type Connection = {
   readonly call: <T>(isWrite: boolean, perform: () => Outcome<T>) => Promise<Outcome<T>>;
   /** Resolves when a watch may deliver its next events. */
@@ -62,7 +62,10 @@ function nextChange(store: ObjectStore, kind: string): Promise<void> {
   });
 }
 
-/** The only field that selects anything is the name. The model creates no Events that others would select. */
+/**
+ * Applies the selectors. Only the name is supported as a field, because the model has no Events that other fields
+ * select.
+ */
 function isSelected(
   { metadata: { name, labels = {} } }: Json,
   { labelSelector, fieldSelector }: ObjectScope,

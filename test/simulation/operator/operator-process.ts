@@ -1,4 +1,4 @@
-/** Runs the shipped operator, and starts a new process without any memory whenever it dies. */
+/** Runs the production operator, and restarts it without any state whenever it dies. */
 import { setMaxListeners } from 'node:events';
 import { createOperatorMetrics } from '../../../src/operator/operator-metrics.ts';
 import { runControllers } from '../../../src/operator/run-controllers.ts';
@@ -52,14 +52,17 @@ export function startOperator(stage: Stage): void {
   });
 }
 
-/** A call that was sent takes effect even if its sender dies. A dead process receives nothing. */
+/**
+ * Returns the connection of one process. A sent call takes effect even if the process dies, but a dead process receives
+ * nothing.
+ */
 function connectionOf(stage: Stage, dead: AbortSignal): Connection {
   const { random } = stage.world;
   return {
     call: async (isWrite, perform) => {
       await (dead.aborted ? NEVER() : sleep(stage, random.between(1, 40)));
       const outcome = perform();
-      if (isWrite && random.chance(stage.trouble.operatorCrashes) && !dead.aborted) {
+      if (isWrite && random.chance(stage.faults.operatorCrashes) && !dead.aborted) {
         if (random.chance(0.5)) {
           return { kind: 'unknown', why: 'the response was lost' };
         }
@@ -71,8 +74,8 @@ function connectionOf(stage: Stage, dead: AbortSignal): Connection {
   };
 }
 
-function lagOf({ world: { random }, trouble }: Stage): number {
-  return random.between(1, random.chance(0.3) ? 20 + trouble.lagMs : 20);
+function lagOf({ world: { random }, faults }: Stage): number {
+  return random.between(1, random.chance(0.3) ? 20 + faults.lagMs : 20);
 }
 
 function agentClientOf(stage: Stage, dead: AbortSignal): HttpClient {
@@ -80,29 +83,29 @@ function agentClientOf(stage: Stage, dead: AbortSignal): HttpClient {
     close: async () => undefined,
     send: async ({ url, timeoutMs }, signal) => {
       const answer = await systemClock.bounded(timeoutMs, signal, (scope) =>
-        Promise.race([ask(stage, new URL(url), scope), systemClock.pause(timeoutMs, scope)]),
+        Promise.race([requestAgentStatus(stage, new URL(url), scope), systemClock.pause(timeoutMs, scope)]),
       );
       return dead.aborted ? NEVER() : (answer ?? { kind: 'unknown', why: 'no response' });
     },
   };
 }
 
-async function ask(
+async function requestAgentStatus(
   stage: Stage,
   { hostname, pathname, searchParams }: URL,
   signal: AbortSignal,
 ): Promise<HttpClientResult> {
   const pod = stage.world.kube.pods.find((each) => addressOf(each) === hostname);
-  const board = pod?.agent && stage.boards.get(pod.agent);
-  if (pod?.agent === undefined || board === undefined) {
+  const publisher = pod?.agent && stage.publishers.get(pod.agent);
+  if (pod?.agent === undefined || publisher === undefined) {
     return pod === undefined || stage.downSinceMs.has(pod) ? NEVER() : { kind: 'refused' };
   }
   if (pathname === '/recheck') {
     pod.agent.loop?.recheck();
   }
   const since = searchParams.get('since');
-  const status = since === null ? board.status : await board.waitForChange(since, 20_000, signal);
-  const leftBytes = stage.trouble.areVolumesSmall ? 4e9 : 1e15;
+  const status = since === null ? publisher.status : await publisher.waitForChange(since, 20_000, signal);
+  const leftBytes = stage.faults.areVolumesSmall ? 4e9 : 1e15;
   const room = { leftBytes, neededBytes: 1e8, quotaBytes: 2 ** 31 };
   const version =
     stage.store.get('Pod', status.name)?.metadata.labels['app.kubernetes.io/version'] ?? status.etcd.version;

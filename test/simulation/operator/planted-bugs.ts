@@ -1,4 +1,4 @@
-/** Known faults of restores, each as a change of the shipped source text. The simulator must catch every one. */
+/** Known bugs of restores, each as an edit of the production source text. The simulator must catch all of them. */
 import type { Invariant } from './judge.ts';
 import type { Focus } from './run-stage.ts';
 
@@ -15,37 +15,37 @@ const RUNNING = { start: 'running', isEphemeral: false } as const;
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'a Pod with ephemeral data is deleted to stop its etcd',
-    edit: ['restore/members-to-stop.ts', 'cluster.isEphemeral || member.canStopEtcd', 'false'],
+    edit: ['model/restore/members-to-stop.ts', 'cluster.isEphemeral || member.canStopEtcd', 'false'],
     breaks: 'lastCopyKept',
     focus: { start: 'running', isEphemeral: true, actions: [] },
   },
   {
     name: 'a rollout replaces the only Pod of an ephemeral cluster',
-    edit: ['operator/plan/out-of-turn.ts', 'voters < VOTERS_THAT_SPARE_ONE', 'false'],
+    edit: ['operator/cluster/plan/early-replacement.ts', 'voters < FAULT_TOLERANT_VOTERS_MIN', 'false'],
     breaks: 'lastCopyKept',
     focus: { start: 'running', isEphemeral: true, actions: ['scale', 'upgrade'] },
   },
   {
     name: 'any formed cluster counts as the restored one',
-    edit: ['restore/cutover.ts', 'each.clusterId === clusterId', 'true'],
+    edit: ['model/restore/cutover.ts', 'each.clusterId === clusterId', 'true'],
     breaks: 'completedMeansServed',
     focus: { start: 'adopt', isEphemeral: false, actions: [] },
   },
   {
     name: 'a rollback waits for a quorum that the cluster did not have before',
-    edit: ['restore/cutover.ts', '!isDone && !isOverdue(running)', '!isServing'],
+    edit: ['model/restore/cutover.ts', '!isDone && !isOverdue(running)', '!isServing'],
     breaks: 'everyRestoreEnds',
     focus: { ...RUNNING, first: 'loseQuorumAndRecover', actions: ['cancel'] },
   },
   {
     name: 'the report of a Job counts after its Pod was evicted',
-    edit: ['operator/restores/restore-jobs.ts', 'pods.some((pod) => isServing(pod, data))', 'true'],
+    edit: ['operator/restore/restore-jobs.ts', 'pods.some((pod) => isServing(pod, data))', 'true'],
     breaks: 'checksComeFirst',
     focus: { ...RUNNING, hasSchedule: true, actions: ['evictJob'] },
   },
   {
     name: 'a restore that fails after the cutover is not rolled back',
-    edit: ['restore/abort.ts', 'cutover === undefined', 'true'],
+    edit: ['model/restore/abort.ts', 'cutover === undefined', 'true'],
     breaks: 'everyRestoreEnds',
     focus: { ...RUNNING, actions: ['cancel'] },
   },
@@ -57,38 +57,38 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'only its status shows that a restore has run',
-    edit: ['restore/admission.ts', 'earlier !== undefined &&', 'false &&'],
+    edit: ['model/restore/admission.ts', 'earlier !== undefined &&', 'false &&'],
     breaks: 'runsAtMostOnce',
     focus: { ...RUNNING, actions: ['recreateRestore'] },
   },
   {
     name: 'a recovery from a backup replaces a healthy cluster',
-    edit: ['restore/checks.ts', '!request.requiresQuorumLoss', 'request.survivor === undefined'],
+    edit: ['model/restore/checks.ts', '!request.requiresQuorumLoss', 'request.survivor === undefined'],
     breaks: 'checksComeFirst',
     focus: { ...RUNNING, hasSchedule: true, first: 'recover', actions: ['recover'] },
   },
   {
     name: 'the seed starts etcd before it commits',
-    edit: ['decide/at-gate-with-data.ts', 'commitRestoredData(view, wal) ??', ''],
+    edit: ['agent/decide/startup/at-gate-with-data.ts', 'commitRestoredData(view, wal) ??', ''],
     breaks: 'noWriteBeforeCommit',
     focus: { ...RUNNING, actions: ['replace'] },
   },
   {
     name: 'disk space is checked after the members have stopped',
-    edit: ['restore/checks.ts', 'spareBytes < bytes', 'false'],
+    edit: ['model/restore/checks.ts', 'spareBytes < bytes', 'false'],
     breaks: 'checksComeFirst',
     focus: { ...RUNNING, actions: ['replace'] },
   },
   {
     name: 'a copied volume is started as it is',
-    edit: ['decide/at-gate-with-data.ts', 'waitAsCopy(view) ??', ''],
+    edit: ['agent/decide/startup/at-gate-with-data.ts', 'waitAsCopy(view) ??', ''],
     breaks: 'copyStaysIsolated',
     focus: { ...RUNNING, actions: ['copyNamespace'] },
   },
   {
     name: 'the finalizer is removed by server-side apply',
     edit: [
-      'operator/reconcile/take-down.ts',
+      'operator/cluster/reconcile/teardown.ts',
       'writer.removeFinalizer(',
       '((type, _object, _finalizer, scope) => writer.apply(type, { metadata: { name, namespace, uid } }, scope))(',
     ],
@@ -97,7 +97,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'members that restart for a restore are reported as a lost quorum',
-    edit: ['operator/status/conditions/quorum-loss.ts', 'restore !== undefined', 'false'],
+    edit: ['operator/cluster/status/conditions/quorum-loss.ts', 'restore !== undefined', 'false'],
     breaks: 'statusIsTrue',
     focus: { ...RUNNING, first: 'replace', actions: [] },
   },

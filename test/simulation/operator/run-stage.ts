@@ -44,9 +44,9 @@ export type Focus = {
 type Run = {
   readonly focus: Focus;
   readonly stage: Stage;
-  readonly judge: Judge;
+  readonly checker: Judge;
   readonly seen: Set<string>;
-  /** Returns whether `isOver` became true within `minutes`. */
+  /** Runs the simulation, and returns whether `isOver` became true within `minutes`. */
   readonly until: (minutes: number, isOver?: () => boolean) => Promise<boolean>;
 };
 
@@ -60,12 +60,12 @@ export async function runStage(
   const run = createRun(seed, focus, trace);
   const result = (): RunResult => ({
     steps: run.stage.world.steps,
-    commits: run.judge.commits,
+    commits: run.checker.commits,
     seen: [...run.seen],
   });
   try {
     await begin(run);
-    await disturb(run);
+    await injectFaults(run);
     await heal(run);
     await deleteEverything(run);
     return result();
@@ -89,10 +89,10 @@ function createRun(seed: number, focus: Focus, trace: ((line: string) => void) |
       code: RULES,
       canStopEtcd: isEphemeral,
     },
-    shell: (ports, _world, agent) => connectAgent(stage, ports, agent),
-    onFact: (fact) => judge.onFact(fact),
+    wrapAdapters: (ports, _world, agent) => connectAgent(stage, ports, agent),
+    onFact: (fact) => checker.onFact(fact),
     // The other invariants of the agents assume that no restore replaces the cluster.
-    judges: ['newOnlyBySeed', 'noEmptyUnderOldId', 'writesSurvive'],
+    checkedInvariants: ['newOnlyBySeed', 'noEmptyUnderOldId', 'writesSurvive'],
     ...(trace === undefined ? {} : { trace }),
   });
   changeApi(world, { record: null, isSetDeleting: true });
@@ -103,13 +103,13 @@ function createRun(seed: number, focus: Focus, trace: ((line: string) => void) |
       isEphemeral,
       store: new ObjectStore(() => world.nowMs),
       // Volumes never shrink, so the agents' first reports already have this size.
-      trouble: { ...NO_TROUBLE, areVolumesSmall: true },
+      faults: { ...NO_TROUBLE, areVolumesSmall: true },
       mayLoseQuorum: false,
     },
-    ...{ boards: new WeakMap(), copies: new Map(), copiedData: new Set(), downSinceMs: new Map() },
+    ...{ publishers: new WeakMap(), copies: new Map(), copiedData: new Set(), downSinceMs: new Map() },
     killOperator: () => undefined,
   };
-  const judge = new Judge(stage);
+  const checker = new Judge(stage);
   const mirror = mirrorMembers(stage);
   runControllers(stage);
   startOperator(stage);
@@ -121,7 +121,7 @@ function createRun(seed: number, focus: Focus, trace: ((line: string) => void) |
       if (world.etcd.isDisturbed) {
         armTimers(world);
       }
-      judge.afterStep();
+      checker.afterStep();
       if (world.failure !== undefined) {
         throw world.failure;
       }
@@ -131,7 +131,7 @@ function createRun(seed: number, focus: Focus, trace: ((line: string) => void) |
     }
     return false;
   };
-  return { focus, stage, judge, until, seen: recordEvents(stage) };
+  return { focus, stage, checker, until, seen: recordEvents(stage) };
 }
 
 function recordEvents(stage: Stage): Set<string> {
@@ -174,7 +174,10 @@ async function expect(
       ({ metadata, status }) =>
         `${metadata.name}: ${status?.phase} ${status?.message ?? status?.conditions?.[0]?.message}`,
     );
-    throw new Violation(invariant, `not within ${minutes} minutes: ${what}\n  ${lines.join('\n  ')}`);
+    throw new Violation(
+      invariant,
+      `timed out after ${minutes} minutes waiting until ${what}\n  ${lines.join('\n  ')}`,
+    );
   }
 }
 
@@ -212,8 +215,8 @@ async function begin(run: Run): Promise<void> {
   }
 }
 
-/** Faults strike at random times, and also right after a restore changes its state. */
-async function disturb({ focus, stage, judge, seen, until }: Run): Promise<void> {
+/** Injects faults at random times, and also right after a restore changes its state. */
+async function injectFaults({ focus, stage, checker, seen, until }: Run): Promise<void> {
   const { world, store } = stage;
   const { random } = world;
   const allowed = focus.actions ?? ACTION_NAMES.filter(() => random.chance(0.4));
@@ -222,10 +225,10 @@ async function disturb({ focus, stage, judge, seen, until }: Run): Promise<void>
       if (!world.isHealed) {
         say(stage, `ACTION ${name}`);
         seen.add(name);
-        ACTIONS[name](stage, judge);
+        ACTIONS[name](stage, checker);
       }
     });
-  stage.trouble = {
+  stage.faults = {
     ...NO_TROUBLE,
     operatorCrashes: random.pick([0, 0.02, 0.1]),
     lagMs: random.pick([0, 2_000, 8_000]),
@@ -246,7 +249,7 @@ async function disturb({ focus, stage, judge, seen, until }: Run): Promise<void>
   });
   await until(3);
   // Sometimes a fault outlasts the time limit of the state.
-  if (stage.trouble.isDownloadBlocked && random.chance(0.3)) {
+  if (stage.faults.isDownloadBlocked && random.chance(0.3)) {
     world.isHealed = true;
     await until(16, () => restoreRecordOf(store.get('ConfigMap', FORMATION))?.active?.state !== 'Seeding');
   }
@@ -258,7 +261,7 @@ async function heal(run: Run): Promise<void> {
   const haveEnded = (): boolean => store.all('EtcdRestore').every(isFinished);
   say(stage, 'HEALED');
   world.isHealed = true;
-  stage.trouble = NO_TROUBLE;
+  stage.faults = NO_TROUBLE;
   editSpec(stage, { size: Math.max(3, world.kube.api.replicas) });
   await until(1);
   await until(4, haveEnded);
@@ -271,7 +274,7 @@ async function heal(run: Run): Promise<void> {
   await expect(run, 'everyRestoreEnds', 35, 'all restores end', haveEnded);
   const isFormed = world.kube.api.record?.phase === 'Formed';
   if (!isFormed) {
-    if (run.judge.current !== undefined) {
+    if (run.checker.current !== undefined) {
       throw new Violation('everyRestoreEnds', 'the cluster was left between its old and its new data');
     }
     return;
@@ -285,7 +288,7 @@ async function heal(run: Run): Promise<void> {
 async function deleteEverything(run: Run): Promise<void> {
   const { store } = run.stage;
   const own = (): Json[] => store.all().filter(({ kind }) => kind.startsWith('Etcd'));
-  run.judge.forgetCluster();
+  run.checker.forgetCluster();
   for (const { kind, metadata } of own()) {
     store.remove(kind, metadata.name);
   }

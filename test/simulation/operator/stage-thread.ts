@@ -1,5 +1,6 @@
-/** Runs seeds in a thread of its own, which has virtual timers and may have a bug planted in its modules. */
+/** Runs seeds in a separate thread, which has virtual timers and may have a bug planted in its modules. */
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { PlantedBug } from './planted-bugs.ts';
@@ -11,6 +12,7 @@ export type SeedResult = RunResult & { readonly seed: number };
 const { firstSeed, runs, bug }: Batch = workerData;
 if (bug !== undefined) {
   const [file, text, replacement] = bug.edit;
+  assert.ok(existsSync(new URL(`../../../src/${file}`, import.meta.url)), `src/${file} does not exist`);
   registerHooks({
     load: (url, context, nextLoad) => {
       const loaded = nextLoad(url, context);

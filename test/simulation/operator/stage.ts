@@ -1,4 +1,4 @@
-/** The state of one run: the agents' simulated world, the API server, and what only the judge knows. */
+/** The state of one run: the agents' simulated world, the API server, and the facts that only the checker knows. */
 import type { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import { parseRestoreRecord, type RestoreRecord } from '../../../src/model/restore-record.ts';
@@ -20,7 +20,7 @@ export type Copy = {
   readonly url: string;
   readonly listSha256: string;
   readonly bytes: number;
-  /** The revision is the raft index plus this. */
+  /** The difference between the revision and the raft index. */
   readonly revisionOffset: number;
   /** When the Pod stopped serving. */
   endedAtMs: number | undefined;
@@ -30,14 +30,14 @@ export type Stage = {
   readonly world: World;
   readonly store: ObjectStore;
   readonly isEphemeral: boolean;
-  readonly boards: WeakMap<Agent, StatusPublisher>;
+  readonly publishers: WeakMap<Agent, StatusPublisher>;
   readonly copies: Map<EtcdId, Copy>;
   /** Data that was copied from another namespace. */
   readonly copiedData: Set<DataDir>;
   /** Pods whose node is down, and since when. */
   readonly downSinceMs: Map<Pod, number>;
   /** The current faults. Healing resets them. */
-  trouble: Trouble;
+  faults: Trouble;
   /** Whether a fault has removed or stopped a member, so that the quorum may really be lost. */
   mayLoseQuorum: boolean;
   killOperator: () => void;
@@ -48,7 +48,7 @@ export type Trouble = {
   readonly operatorCrashes: number;
   /** The longest delay of a watch event or an agent's report. */
   readonly lagMs: number;
-  /** The seed cannot reach the Job. */
+  /** Whether the seed cannot reach the Job. */
   readonly isDownloadBlocked: boolean;
   readonly areVolumesSmall: boolean;
 };
@@ -60,7 +60,7 @@ export const NO_TROUBLE: Trouble = {
   areVolumesSmall: false,
 };
 
-/** Schedules something that may resolve a promise. */
+/** Schedules a callback that may resolve a promise. */
 export function later({ world }: Pick<Stage, 'world'>, delayMs: number, run: () => void): void {
   schedule(world, delayMs, 'stage', () => {
     world.isAwake = true;

@@ -1,4 +1,4 @@
-/** Puts the timers of this thread on the virtual time of a world, so that the shipped operator runs unchanged. */
+/** Runs the timers of this thread on the virtual time of a world, so that the production operator runs unchanged. */
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import type { World } from '../world.ts';
