@@ -1,4 +1,4 @@
-/** One real member, and one real S3 server behind a proxy that can do it harm. */
+/** Fixture with one real etcd member, and a real S3 server behind a proxy that injects faults. */
 
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,30 +23,30 @@ import { startS3Server } from './s3-server.ts';
 
 const SIGNAL = AbortSignal.timeout(240_000);
 const VERSION = TRIED_ETCD_VERSIONS.at(-1) ?? '';
-/** Two parts of an upload. */
+/** Enough data for an upload of two parts. */
 const VALUES = 6;
 const VALUE_BYTES = 1_000_000;
 
 export const STAGE_BYTES = VALUES * VALUE_BYTES;
 
 export type FaultyStage = {
-  /** A place of its own in the bucket. */
+  /** Returns a new, separate path in the bucket. */
   readonly openPlace: () => FaultyPlace;
 };
 
 export type FaultyPlace = {
-  /** The settings that lead there, past the proxy and over it. */
-  readonly straight: S3Settings;
+  /** Store settings for this path. `direct` bypasses the proxy, and `faulty` goes through it. */
+  readonly direct: S3Settings;
   readonly faulty: S3Settings;
-  /** From now on the requests for this place meet these faults. */
-  readonly meet: (faultOf: (seen: SeenRequest) => Fault) => void;
+  /** Injects these faults into all later requests for this path. */
+  readonly injectFaults: (faultOf: (seen: SeenRequest) => Fault) => void;
   readonly backUp: (store: BackupStore) => Promise<unknown>;
-  /** Makes data of the newest backup. */
+  /** Builds a data directory from the newest backup. */
   readonly restore: (store: BackupStore) => Promise<unknown>;
   readonly isDataThere: () => boolean;
 };
 
-/** It ends with the test. */
+/** Starts the member, the S3 server and the proxy. All stop when the test ends. */
 export async function startFaultyStage(t: TestContext): Promise<FaultyStage> {
   const settings = await startS3Server(t);
   const target = new URL(settings.endpoint ?? '');
@@ -74,9 +74,9 @@ export async function startFaultyStage(t: TestContext): Promise<FaultyStage> {
       const path = `place-${places}-`;
       const place = join(folder, path);
       return {
-        straight: { ...settings, path },
+        direct: { ...settings, path },
         faulty: { ...settings, path, endpoint: `http://${addresses.of(0)}:${target.port}` },
-        meet: (faultOf) => proxy.meet(path, faultOf),
+        injectFaults: (faultOf) => proxy.meet(path, faultOf),
         backUp: (store) => backUp(clients, etcd.clientUrl, store),
         restore: (store) => restore(store, tools, place),
         isDataThere: () => existsSync(join(place, 'data')),
@@ -92,7 +92,7 @@ function backUp(clients: Clients, url: string, store: BackupStore) {
       store,
       key: undefined,
       compression: 'none',
-      // Names have whole seconds in them, and these follow one another faster.
+      // Names have a resolution of one second, and these backups are taken faster than that.
       nameOf: (origin) => snapshotNameOf({ ...origin, schedule: `s${crypto.randomUUID()}` }),
       onProgress: () => {},
       onMember: () => {},
@@ -106,7 +106,7 @@ function backUp(clients: Clients, url: string, store: BackupStore) {
 async function restore(store: BackupStore, tools: Pick<BuildDataDeps, 'etcdutl' | 'hasher'>, place: string) {
   const dataDirectory = join(place, 'data');
   rmSync(dataDirectory, { recursive: true, force: true });
-  const wish = {
+  const options = {
     version: versionOf(VERSION),
     dataDirectory,
     memberName: 'm0',
@@ -118,7 +118,7 @@ async function restore(store: BackupStore, tools: Pick<BuildDataDeps, 'etcdutl' 
   await buildSelectedData(
     deps,
     { kind: 'newest', folder: folderOf(NAMED) },
-    wish,
+    options,
     join(place, 'work'),
     SIGNAL,
   );

@@ -35,23 +35,23 @@ import { seededRandom } from '../support/test-seed.ts';
 
 const NAMESPACE = 'shop';
 
-/** There is no cert-manager. */
-const nobodyApplies: Pick<ObjectWriter, 'apply'> = {
+/** Simulates a cluster without cert-manager. */
+const writerWithoutCertManager: Pick<ObjectWriter, 'apply'> = {
   apply: async () => ({ kind: 'not-found', message: 'the server could not find the requested resource' }),
 };
 
-/** Member 0 of an encrypted cluster, as operator and agent make it, below a folder that stands for its Pod's root. */
+/** Member 0 of a TLS cluster, as the operator and the agent configure it. A directory serves as the Pod's root. */
 export type SecuredMember = {
-  /** What the operator gives Kubernetes. */
+  /** The Pod template that the operator creates. */
   readonly template: PodTemplate;
-  /** The configuration as etcd got it. */
+  /** The configuration that etcd received. */
   readonly document: Readonly<Record<string, unknown>>;
   readonly etcd: EtcdFromFile;
-  /** Where `path` of the Pod is here. */
+  /** Maps a path in the Pod to the local path. */
   readonly at: (path: string) => string;
 };
 
-/** Starts etcd `version` with what operator and agent make of `security.tls.autoTLS`, and waits until it serves. */
+/** Starts etcd `version` with the configuration for `security.tls.autoTLS`, and waits until it serves clients. */
 export async function aSecuredMember(t: TestContext, version: string): Promise<SecuredMember> {
   const root = await mkdtemp(join(tmpdir(), 'quorate-secured-'));
   const addresses = await claimLoopbackAddresses();
@@ -68,7 +68,7 @@ export async function aSecuredMember(t: TestContext, version: string): Promise<S
   const config = agentConfigOf(resolved, addresses.of(0), at);
   await mkdir(config.volume, { recursive: true });
   await mkdir(dirname(at(GATE_PATH)), { recursive: true });
-  const document = await answeredDocument(config, t.signal);
+  const document = await renderSeedConfig(config, t.signal);
   await writeFile(at(GATE_PATH), document);
   const etcd = await startEtcdFromFile(version, at(GATE_PATH), root, t.signal);
   t.after(() => etcd[Symbol.asyncDispose]());
@@ -76,22 +76,22 @@ export async function aSecuredMember(t: TestContext, version: string): Promise<S
   return { template, document: JSON.parse(document), etcd, at };
 }
 
-/** The Secrets of a cluster, as the operator keeps them, and what members are made to trust. */
+/** Returns the Secrets that the operator issues for a cluster, and the CAs that the members trust. */
 export async function issuedSecrets(signal: AbortSignal): Promise<{
   readonly secrets: (name: string) => LiveObject | undefined;
   readonly trust: ReconciledCertificates['trust'];
 }> {
   const records = fakeRecords();
-  const keeper = new CertificateReconciler({
+  const reconciler = new CertificateReconciler({
     secrets: records,
-    writer: nobodyApplies,
+    writer: writerWithoutCertManager,
     issuer: lazyIssuer,
     nowMs: Date.now,
     random: seededRandom,
   });
   const { names } = aResolvedSpec({}, {}, { namespace: NAMESPACE });
   const labels = { ...selectorLabelsOf(names.cluster), 'app.kubernetes.io/managed-by': 'quorate' };
-  const kept = await keeper.reconcile(
+  const result = await reconciler.reconcile(
     {
       names,
       namespace: NAMESPACE,
@@ -107,13 +107,13 @@ export async function issuedSecrets(signal: AbortSignal): Promise<{
     },
     signal,
   );
-  if (kept.kind !== 'kept') {
-    throw new Error(JSON.stringify(kept));
+  if (result.kind !== 'kept') {
+    throw new Error(JSON.stringify(result));
   }
-  return { secrets: (name) => records.get(name), trust: kept.trust };
+  return { secrets: (name) => records.get(name), trust: result.trust };
 }
 
-/** Every file of the volumes with Secrets that etcd's container mounts, with the mode that the kubelet gives it. */
+/** Writes the files of the Secret volumes that the etcd container mounts, with the modes that the kubelet sets. */
 async function mountSecrets(
   { spec }: PodTemplate,
   secrets: (name: string) => LiveObject | undefined,
@@ -136,13 +136,13 @@ async function mountSecrets(
   }
 }
 
-/** What the agent reads out of the environment that its Pod gives it, but for addresses, which here are loopback's. */
+/** Returns the agent configuration from the Pod's environment, with loopback addresses instead of Pod addresses. */
 function agentConfigOf(resolved: ResolvedSpec, address: string, at: (path: string) => string): AgentConfig {
-  const told = agentEnvironment(resolved).flatMap(({ name, value }): [string, string][] =>
+  const variables = agentEnvironment(resolved).flatMap(({ name, value }): [string, string][] =>
     value === undefined ? [] : [[name, value.startsWith('/') ? at(value) : value]],
   );
   const finding = readAgentConfig({
-    ...Object.fromEntries(told),
+    ...Object.fromEntries(variables),
     QUORATE_NAMESPACE: NAMESPACE,
     QUORATE_POD_NAME: `${resolved.names.cluster}-0`,
     QUORATE_POD_UID: 'pod-0',
@@ -158,8 +158,8 @@ function agentConfigOf(resolved: ResolvedSpec, address: string, at: (path: strin
   return finding.config;
 }
 
-/** What the agent of `config` answers an etcd that asks at the gate, when it has decided that this is the seed. */
-async function answeredDocument(config: AgentConfig, signal: AbortSignal): Promise<string> {
+/** Returns the etcd configuration that the agent writes to the gate when it starts its member as the seed. */
+async function renderSeedConfig(config: AgentConfig, signal: AbortSignal): Promise<string> {
   const gate = aFakeGate();
   gate.ask();
   const { members, maintenance } = aFakeEtcd(1);
@@ -184,8 +184,8 @@ async function answeredDocument(config: AgentConfig, signal: AbortSignal): Promi
       hashes: { start: () => {} },
       api: aFakeClusterApi().api,
       volume: createFileVolumeStore(config.volume, systemClock),
-      stopEtcd: () => Promise.reject(new Error('nothing is restored here')),
-      fetchRestored: () => Promise.reject(new Error('nothing is restored here')),
+      stopEtcd: () => Promise.reject(new Error('unexpected restore')),
+      fetchRestored: () => Promise.reject(new Error('unexpected restore')),
       certificates: noCertificates(),
       logger,
     },
@@ -200,7 +200,7 @@ async function answeredDocument(config: AgentConfig, signal: AbortSignal): Promi
   return document;
 }
 
-/** Where the certificates of a side are in a Pod. */
+/** Returns the directory of the client or peer certificates in a Pod. */
 export function tlsFolder(side: 'client' | 'peer'): string {
   return `${TLS_PATH}/${side}`;
 }

@@ -1,4 +1,4 @@
-/** A real cluster in a store: a snapshot, and in several segments what was changed after it. */
+/** Stores a real cluster in a backup store: a snapshot, and the later changes in several segments. */
 
 import assert from 'node:assert/strict';
 import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-changes-api.ts';
@@ -15,14 +15,14 @@ import { seededBytes } from '../support/test-seed.ts';
 
 export const NAMED = { namespace: 'team', name: 'demo' };
 
-/** How it is stored. */
+/** The store, key and compression of an archive. */
 export type Packing = {
   readonly store: BackupStore;
   readonly key: BackupKey | undefined;
   readonly compression: BackupManifest['compression'];
 };
 
-/** So that a segment is stored soon after its first change. */
+/** Short, so that a segment is stored soon after its first change. */
 const MAX_LAG_MS = 100;
 const VALUE_BYTES = 8_000;
 const KEYS = 20;
@@ -44,11 +44,11 @@ export function apisOf(clients: Clients) {
   };
 }
 
-/** Stores the cluster at `url` in every one of `packings` while it is written to. Gives the hash of what all of them hold. */
+/** Archives the cluster at `url` to each of `targets` while writing to it. Returns the hash of the archived keys. */
 export async function storeCluster(
   clients: Clients,
   url: string,
-  packings: readonly Packing[],
+  targets: readonly Packing[],
   signal: AbortSignal,
 ): Promise<HashKv> {
   const client = clients.of(url);
@@ -61,7 +61,7 @@ export async function storeCluster(
     return revision;
   };
   await write();
-  const archives = packings.map((packing) => archiveOf(clients, url, packing, signal));
+  const archives = targets.map((target) => archiveOf(clients, url, target, signal));
   await Promise.all(archives.map((archive) => archive.follows));
   for (let segment = 0; segment < SEGMENTS; segment++) {
     const revision = await write();
@@ -73,8 +73,8 @@ export async function storeCluster(
   return answer.value;
 }
 
-/** Starts the archive of the member at `url`. */
-export function archiveOf(clients: Clients, url: string, packing: Packing, signal: AbortSignal) {
+/** Starts archiving the member at `url`. */
+export function archiveOf(clients: Clients, url: string, target: Packing, signal: AbortSignal) {
   const stop = new AbortController();
   const follows = Promise.withResolvers<void>();
   let last = 0n;
@@ -82,14 +82,14 @@ export function archiveOf(clients: Clients, url: string, packing: Packing, signa
   const recording = archiveCluster(
     {
       ...apisOf(clients),
-      ...packing,
+      ...target,
       maxLagMs: MAX_LAG_MS,
       clientUrls: async () => [url],
-      onNotification: (news) => {
-        if (news.kind === 'follows') {
+      onNotification: (notification) => {
+        if (notification.kind === 'follows') {
           follows.resolve();
-        } else if (news.kind === 'stored') {
-          last = news.segment.last;
+        } else if (notification.kind === 'stored') {
+          last = notification.segment.last;
           onStored();
         }
       },

@@ -1,4 +1,4 @@
-/** Everything between two snapshots comes back, as it was at any revision and at any time. */
+/** A restore can reproduce any revision or point in time between two snapshots. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -30,11 +30,11 @@ import { writeBusily } from './busy-writes.ts';
 const KEY = parseBackupKey(Buffer.alloc(32, 'secret').toString('base64'));
 const CLUSTER = { namespace: 'team', name: 'demo' };
 const MAX_LAG_MS = 400;
-/** So that there are several, with leases that end after 2 s in each. */
+/** Small enough that the replay takes several batches, each with leases that expire after 2 s. */
 const PIECE_BYTES = 20_000;
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`etcd ${version} comes back as it was at any revision, and at a time`, async (t) => {
+  test(`restores etcd ${version} to a revision and to a point in time`, async (t) => {
     assert.ok('bytes' in KEY);
     const folder = aFolder(t);
     await using addresses = await claimLoopbackAddresses();
@@ -50,7 +50,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     const url = etcd.clientUrl;
     const store = createFolderStore(join(folder, 'store'));
     const archive = record(t, { url, clients, maintenance, store, key: KEY });
-    await archive.until((news) => news.kind === 'follows');
+    await archive.until((notification) => notification.kind === 'follows');
     const hashNow = async (): Promise<HashKv> => {
       const answer = await maintenance.hashKv(url, 0n, t.signal);
       assert.ok(answer.kind === 'answered');
@@ -66,7 +66,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await archive.stop();
 
     const middle = hashes[Math.floor(hashes.length / 2)] ?? assert.fail('no hash');
-    // One that holds far more than its name says, so that only an older one will do.
+    // This snapshot has a much later revision than its name states, so the restore must use an older snapshot.
     const misnamed = Number(middle.revision - 1n);
     await takeBackup(
       {
@@ -92,16 +92,16 @@ for (const version of TRIED_ETCD_VERSIONS) {
       etcd: createPrivateEtcd(await installedEtcd(version, t.signal)),
       batchBytes: PIECE_BYTES,
     };
-    const wishes = [
+    const targets = [
       [{ untilRevision: Number(middle.revision) }, middle],
       [{ untilMs: timeMs }, hashes.at(-1) ?? middle],
     ] as const;
-    for (const [index, [wish, expected]] of wishes.entries()) {
+    for (const [index, [target, expected]] of targets.entries()) {
       const dataDirectory = join(folder, `restored-${index}`);
       const peerUrl = `http://${addresses.of(1)}:2380`;
       const built = await buildSelectedData(
         deps,
-        { kind: 'newest', folder: 'team/demo/', ...wish },
+        { kind: 'newest', folder: 'team/demo/', ...target },
         {
           version: versionOf(version),
           dataDirectory,
@@ -139,12 +139,12 @@ type Recorded = {
   readonly key: Exclude<typeof KEY, { readonly invalid: string }> | undefined;
 };
 
-/** An archive of the one member at `url`, until `stop`. */
+/** Archives the single member at `url` until `stop` is called. */
 function record(t: TestContext, { url, clients, maintenance, store, key }: Recorded) {
   const stop = new AbortController();
   t.after(() => stop.abort());
   let last: Segment | undefined;
-  const waiting = new Set<(news: ArchiveNotification) => void>();
+  const waiting = new Set<(notification: ArchiveNotification) => void>();
   const recording = archiveCluster(
     {
       ...apisOf(clients, maintenance),
@@ -154,10 +154,10 @@ function record(t: TestContext, { url, clients, maintenance, store, key }: Recor
       compression: 'zstd',
       maxLagMs: MAX_LAG_MS,
       clientUrls: async () => [url],
-      onNotification: (news) => {
-        last = news.kind === 'stored' ? news.segment : last;
-        for (const hear of waiting) {
-          hear(news);
+      onNotification: (notification) => {
+        last = notification.kind === 'stored' ? notification.segment : last;
+        for (const listener of waiting) {
+          listener(notification);
         }
       },
     },
@@ -167,12 +167,13 @@ function record(t: TestContext, { url, clients, maintenance, store, key }: Recor
   return {
     stored: () => last?.last ?? 0n,
     lastSeenAtMs: () => last?.lastSeenAtMs ?? 0,
-    until: async (isIt: (news: ArchiveNotification) => boolean): Promise<void> => {
+    until: async (matches: (notification: ArchiveNotification) => boolean): Promise<void> => {
       const { promise, resolve } = Promise.withResolvers<void>();
-      const hear = (news: ArchiveNotification): void => (isIt(news) ? resolve() : undefined);
-      waiting.add(hear);
+      const listener = (notification: ArchiveNotification): void =>
+        matches(notification) ? resolve() : undefined;
+      waiting.add(listener);
       await promise;
-      waiting.delete(hear);
+      waiting.delete(listener);
     },
     stop: async () => {
       stop.abort();

@@ -4,7 +4,7 @@ import type { AuthApi, AuthStatus } from '../../src/adapters/etcd/auth-api.ts';
 import type { Answer } from '../../src/adapters/etcd/member-api.ts';
 import { type AuthChange, type KeyRange, type Permission, ROOT } from '../../src/model/etcd-auth.ts';
 
-/** A new cluster of one member without users, roles and authentication; whoever asks has the rights of root. */
+/** A new cluster of one member, without users, roles or authentication. The client has root permissions. */
 export type AuthUnderContract = { readonly api: AuthApi; readonly clientUrl: string };
 
 const APP: KeyRange = { key: hex('/app/'), rangeEnd: hex('/app0') };
@@ -16,11 +16,11 @@ function hex(text: string): string {
   return Buffer.from(text).toString('hex');
 }
 
-/** What every etcd does with users and roles, whichever way it is asked. */
+/** Defines the tests of users and roles that every AuthApi must pass. */
 export function authApiContract(label: string, start: (t: TestContext) => Promise<AuthUnderContract>): void {
-  describe(`${label} keeps the contract of AuthApi: it`, { timeout: 120_000 }, () => {
-    it('begins without authentication, roles and users, and checks no password', async (t) => {
-      const etcd = ways(t, await start(t));
+  describe(`${label} satisfies the AuthApi contract`, { timeout: 120_000 }, () => {
+    it('starts without authentication, roles or users, and cannot check a password', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       const { enabled, revision } = await etcd.status();
       assert.deepEqual([enabled, revision > 0n], [false, true]);
       assert.deepEqual([await etcd.roles(), await etcd.users()], [new Map(), new Map()]);
@@ -28,8 +28,8 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
       assert.equal(kind, 'unknown');
     });
 
-    it('lists roles and users by name, and says more of those that it is asked for', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('lists all roles and users by name, with details only for the requested names', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       await etcd.do({ kind: 'add-role', role: 'reader' }, { kind: 'add-role', role: 'writer' });
       await etcd.do(granting('reader', APP, 'Read'), granting('reader', BYTES, 'Write'));
       await etcd.do(granting('reader', EVERYTHING, 'ReadWrite'));
@@ -41,7 +41,7 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
         { kind: 'grant-role', user: 'app', role: ROOT },
       );
       assert.deepEqual(
-        await etcd.roles('reader', 'nobody'),
+        await etcd.roles('reader', 'missing'),
         new Map([
           [
             'reader',
@@ -55,7 +55,7 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
         ]),
       );
       assert.deepEqual(
-        await etcd.users('app', 'nobody'),
+        await etcd.users('app', 'missing'),
         new Map([
           ['app', ['reader', 'root', 'writer']],
           ['other', undefined],
@@ -70,8 +70,8 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
       );
     });
 
-    it('replaces the access to a range that is the only one of its first key', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('replaces the access to a range if no other range has the same start key', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       await etcd.do(
         { kind: 'add-role', role: 'r' },
         granting('r', APP, 'Read'),
@@ -84,20 +84,20 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
       ]);
     });
 
-    it('may have one range twice where others have its first key, and takes all of them back at once', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('can store a range twice if another range has the same start key, and revokes all copies at once', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       await etcd.do({ kind: 'add-role', role: 'r' });
       for (const range of [APP_ALONE, APP, APP_ALONE, APP]) {
         await etcd.do(granting('r', range, 'Read'));
       }
-      assert.equal((await etcd.permissions('r')).length, 3, 'one of the two was granted twice');
+      assert.equal((await etcd.permissions('r')).length, 3, 'one of the two ranges was granted twice');
       await etcd.do({ kind: 'revoke-permission', role: 'r', range: APP });
       await etcd.do({ kind: 'revoke-permission', role: 'r', range: APP_ALONE });
       assert.deepEqual(await etcd.permissions('r'), []);
     });
 
-    it('takes a role that is deleted from its users', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('removes a deleted role from its users', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       await etcd.do({ kind: 'add-role', role: 'a' }, { kind: 'add-role', role: 'b' });
       await etcd.add('app', 'secret');
       await etcd.do(
@@ -110,8 +110,8 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
       assert.deepEqual(await etcd.users('app'), new Map());
     });
 
-    it('is enabled only once root has its role, and then keeps both', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('enables authentication only if root has the root role, and then protects the user and the role', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       assert.match(await etcd.refusal({ kind: 'enable' }), /root user does not exist/);
       await etcd.add(ROOT, 'secret');
       assert.match(await etcd.refusal({ kind: 'enable' }), /root user does not have root role/);
@@ -124,33 +124,33 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
       );
       await etcd.do({ kind: 'disable' }, { kind: 'disable' });
       assert.equal((await etcd.status()).enabled, false);
-      assert.deepEqual(await etcd.users(ROOT), new Map([[ROOT, [ROOT]]]), 'users stay');
+      assert.deepEqual(await etcd.users(ROOT), new Map([[ROOT, [ROOT]]]), 'users are preserved');
     });
 
-    it('tells a right password from a wrong one, and both from none at all', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('distinguishes a correct password, a wrong password and a user without a password', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       await etcd.enable();
       await etcd.add('app', 'secret');
       await etcd.add('machine', undefined);
       assert.equal(await etcd.verdict('app', 'secret'), 'right');
       assert.equal(await etcd.verdict('app', 'Secret'), 'wrong');
       assert.equal(await etcd.verdict('machine', 'secret'), 'no-password');
-      assert.equal(await etcd.verdict('nobody', 'secret'), 'wrong');
+      assert.equal(await etcd.verdict('missing', 'secret'), 'wrong');
       await etcd.do([{ kind: 'change-password', user: 'app' }, 'another']);
       assert.equal(await etcd.verdict('app', 'secret'), 'wrong');
       assert.equal(await etcd.verdict('app', 'another'), 'right');
     });
 
-    it('gives nobody a password who was made without, and does not say so', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('silently ignores a password change for a user that was created without a password', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       await etcd.enable();
       await etcd.add('machine', undefined);
       await etcd.do([{ kind: 'change-password', user: 'machine' }, 'secret']);
       assert.equal(await etcd.verdict('machine', 'secret'), 'no-password');
     });
 
-    it('takes passwords of up to 72 bytes', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('accepts passwords of up to 72 bytes', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       await etcd.enable();
       const longest = 'é'.repeat(36);
       await etcd.add('app', longest);
@@ -159,8 +159,8 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
       assert.match(await etcd.refusal({ kind: 'change-password', user: 'app' }, `${longest}x`), /72 bytes/);
     });
 
-    it('counts one for each change, and none for what changes nothing, for questions, and for being enabled', async (t) => {
-      const etcd = ways(t, await start(t));
+    it('increments the revision for each change, but not for no-ops, reads or enabling authentication', async (t) => {
+      const etcd = wrapApi(t, await start(t));
       const counted: readonly (readonly [change: AuthChange, by: bigint, password?: string])[] = [
         [{ kind: 'add-role', role: 'r' }, 1n],
         [granting('r', APP, 'Read'), 1n],
@@ -189,31 +189,35 @@ export function authApiContract(label: string, start: (t: TestContext) => Promis
         assert.equal(after.revision - revision, by, JSON.stringify(change));
         if (after.enabled) {
           await etcd.verdict(ROOT, 'secret');
-          assert.equal((await etcd.status()).revision, after.revision, 'a check is no change');
+          assert.equal(
+            (await etcd.status()).revision,
+            after.revision,
+            'a password check does not change the revision',
+          );
         }
       }
     });
 
-    it('says unknown at once when it is aborted', async (t) => {
+    it('returns unknown immediately if the call is aborted', async (t) => {
       const { api, clientUrl } = await start(t);
-      const given = AbortSignal.abort();
+      const aborted = AbortSignal.abort();
       const answers = await Promise.all([
-        api.status(clientUrl, given),
-        api.roles(clientUrl, new Set(), given),
-        api.users(clientUrl, new Set(), given),
-        api.checkPassword(clientUrl, 'app', 'secret', given),
-        api.change(clientUrl, { kind: 'disable' }, undefined, given),
+        api.status(clientUrl, aborted),
+        api.roles(clientUrl, new Set(), aborted),
+        api.users(clientUrl, new Set(), aborted),
+        api.checkPassword(clientUrl, 'app', 'secret', aborted),
+        api.change(clientUrl, { kind: 'disable' }, undefined, aborted),
       ]);
       assert.deepEqual(new Set(answers.map(({ kind }) => kind)), new Set(['unknown']));
     });
   });
 }
 
-type Told = AuthChange | readonly [change: AuthChange, password: string | undefined];
+type ChangeRequest = AuthChange | readonly [change: AuthChange, password: string | undefined];
 
-/** The calls as tests make them: what is not answered fails the test. */
-function ways(t: TestContext, { api, clientUrl }: AuthUnderContract) {
-  const doAll = async (...all: readonly Told[]): Promise<void> => {
+/** Wraps the API so that a call without a response fails the test. */
+function wrapApi(t: TestContext, { api, clientUrl }: AuthUnderContract) {
+  const doAll = async (...all: readonly ChangeRequest[]): Promise<void> => {
     for (const each of all) {
       const [change, password] = 'kind' in each ? [each, undefined] : each;
       answered(await api.change(clientUrl, change, password, t.signal), JSON.stringify(change));
@@ -240,7 +244,7 @@ function ways(t: TestContext, { api, clientUrl }: AuthUnderContract) {
       answered(await api.checkPassword(clientUrl, user, password, t.signal)),
     refusal: async (change: AuthChange, password?: string): Promise<string> => {
       const answer = await api.change(clientUrl, change, password, t.signal);
-      assert.ok(answer.kind === 'unknown', `${JSON.stringify(change)} was taken`);
+      assert.ok(answer.kind === 'unknown', `${JSON.stringify(change)} was accepted`);
       return answer.why;
     },
   };

@@ -13,7 +13,7 @@ import { freezeProcess } from '../support/freeze-process.ts';
 import { type EtcdUnderContract, listOf } from './etcd-api-contract.ts';
 import { aTlsCluster } from './tls-cluster.ts';
 
-/** As many as etcd has without being told, 3.5 ever. */
+/** etcd's default, and the fixed limit of etcd 3.5. */
 const MAX_LEARNERS = 1;
 const TOKEN = 'auth';
 
@@ -23,15 +23,15 @@ export type Apis = {
   readonly auth: AuthApi;
 };
 
-/** Real etcds over TLS, to which one shows certificates of any name. */
+/** A real etcd cluster with TLS, whose clients can present a certificate with any common name. */
 export type AuthEtcd = EtcdUnderContract & {
   readonly auth: AuthApi;
-  /** Asks with a certificate of this name. */
+  /** Returns APIs that authenticate with a certificate for this name. */
   readonly as: (commonName: string) => Promise<Apis>;
   readonly process: EtcdProcess;
 };
 
-/** A new cluster of one member; `members`, `maintenance` and `auth` ask it as root. */
+/** Starts a new cluster of one member. `members`, `maintenance` and `auth` authenticate as root. */
 export async function startAuthEtcd(t: TestContext, version: string): Promise<AuthEtcd> {
   const cluster = await aTlsCluster(t, version);
   const { names } = cluster;
@@ -39,8 +39,8 @@ export async function startAuthEtcd(t: TestContext, version: string): Promise<Au
   const first = await cluster.start(0, { kind: 'seed', token: TOKEN, maxLearners: MAX_LEARNERS });
   processes.set(0, first);
   const as: AuthEtcd['as'] = async (commonName) => {
-    const shown = await cluster.client({ commonName, ipAddresses: [] });
-    const clients = createEtcd3Clients(undefined, () => shown);
+    const identity = await cluster.client({ commonName, ipAddresses: [] });
+    const clients = createEtcd3Clients(undefined, () => identity);
     t.after(() => clients.close());
     return {
       members: createEtcd3MemberApi(clients),
@@ -75,7 +75,7 @@ export async function startAuthEtcd(t: TestContext, version: string): Promise<Au
   return etcd;
 }
 
-/** The same with authentication on. */
+/** Starts the same cluster with authentication enabled. */
 export async function startEnabledEtcd(t: TestContext, version: string): Promise<AuthEtcd> {
   const etcd = await startAuthEtcd(t, version);
   for (const [change, password] of [

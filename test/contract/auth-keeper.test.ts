@@ -1,4 +1,4 @@
-/** What the operator does with users and roles, by its own certificate, on real etcd. */
+/** The operator reconciles users and roles on real etcd, using its own certificate. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { inspect } from 'node:util';
@@ -18,17 +18,17 @@ const HOST = 'demo-0.demo-peer.shop.svc.cluster.local';
 const LABELS = { 'etcd.etcd.io/cluster': 'demo', 'app.kubernetes.io/managed-by': 'quorate' };
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  describe(`the keeper of authentication, beside etcd ${version}`, { timeout: 120_000 }, () => {
-    it('finds a member by its address and its name, makes what is declared, mends it, and turns it off', async (t) => {
+  describe(`the auth reconciler with etcd ${version}`, { timeout: 120_000 }, () => {
+    it('connects by address and name, creates users and roles, reverts manual changes, and disables authentication', async (t) => {
       const cluster = await aTlsCluster(t, version);
       await cluster.putLeaf({ dnsNames: [HOST], ipAddresses: ['127.0.0.1'] });
       await cluster.start(0, { kind: 'seed', token: 'keeper', maxLearners: 1 });
       const dialUrl = clientUrlOf(cluster.names, 0);
       const root = await cluster.client({ commonName: ROOT, ipAddresses: [] });
       const member = { clientUrl: `https://${HOST}:2379`, dialUrl };
-      const door = await openAuthClient([member], root);
-      t.after(() => door.close());
-      const status = await door.api.status(member.clientUrl, t.signal);
+      const client = await openAuthClient([member], root);
+      t.after(() => client.close());
+      const status = await client.api.status(member.clientUrl, t.signal);
       assert.ok(status.kind === 'answered', inspect(status));
       const records = fakeRecords();
       const putPassword = (password: string): void =>
@@ -38,7 +38,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
         });
       putPassword('secret');
       let nowMs = Date.now();
-      const keeper = new AuthReconciler({ secrets: records, open: openAuthClient, nowMs: () => nowMs });
+      const reconciler = new AuthReconciler({ secrets: records, open: openAuthClient, nowMs: () => nowMs });
       const declared: AuthReconcileRequest = {
         key: 'shop/demo',
         namespace: 'shop',
@@ -65,20 +65,20 @@ for (const version of TRIED_ETCD_VERSIONS) {
         metadataOf: (name) => ({ name, namespace: 'shop', labels: LABELS }),
         identity: async () => root,
       };
-      const keep = async (cluster = declared) => {
+      const reconcile = async (cluster = declared) => {
         nowMs += 60_000;
-        const { outcome, changes } = await keeper.reconcile(cluster, t.signal);
+        const { outcome, changes } = await reconciler.reconcile(cluster, t.signal);
         return [outcome.kind, changes.map(textOf)];
       };
-      const made = await keep();
-      assert.equal(made[0], 'on');
-      assert.deepEqual(made[1]?.slice(-1), ['enable']);
-      assert.deepEqual(await keep(), ['on', []]);
+      const created = await reconcile();
+      assert.equal(created[0], 'on');
+      assert.deepEqual(created[1]?.slice(-1), ['enable']);
+      assert.deepEqual(await reconcile(), ['on', []]);
       const verdict = (password: string) =>
-        door.api.checkPassword(member.clientUrl, 'app', password, t.signal);
+        client.api.checkPassword(member.clientUrl, 'app', password, t.signal);
       assert.deepEqual(await verdict('secret'), { kind: 'answered', value: 'right' });
 
-      const byHand: readonly (readonly [AuthChange, string?])[] = [
+      const manualChanges: readonly (readonly [AuthChange, string?])[] = [
         [{ kind: 'add-user', user: 'mallory' }, 'x'],
         [{ kind: 'grant-role', user: 'mallory', role: ROOT }],
         [{ kind: 'change-password', user: 'app' }, 'x'],
@@ -93,11 +93,14 @@ for (const version of TRIED_ETCD_VERSIONS) {
         ],
         [{ kind: 'add-role', role: 'more' }],
       ];
-      for (const [change, password] of byHand) {
-        assert.equal((await door.api.change(member.clientUrl, change, password, t.signal)).kind, 'answered');
+      for (const [change, password] of manualChanges) {
+        assert.equal(
+          (await client.api.change(member.clientUrl, change, password, t.signal)).kind,
+          'answered',
+        );
       }
-      assert.equal((await keep())[0], 'on');
-      const users = await door.api.users(member.clientUrl, new Set(['app', 'machine', ROOT]), t.signal);
+      assert.equal((await reconcile())[0], 'on');
+      const users = await client.api.users(member.clientUrl, new Set(['app', 'machine', ROOT]), t.signal);
       assert.deepEqual(
         users.kind === 'answered' && new Map([...users.value].toSorted()),
         new Map([
@@ -106,7 +109,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
           [ROOT, [ROOT]],
         ]),
       );
-      const roles = await door.api.roles(member.clientUrl, new Set(['app']), t.signal);
+      const roles = await client.api.roles(member.clientUrl, new Set(['app']), t.signal);
       assert.deepEqual(roles.kind === 'answered' && [...roles.value.keys()], ['app']);
       const permissions = roles.kind === 'answered' ? (roles.value.get('app') ?? []) : [];
       assert.deepEqual(
@@ -114,16 +117,16 @@ for (const version of TRIED_ETCD_VERSIONS) {
         ['00 00 Read', '2f6170702f  Read', '2f6170702f 2f61707030 ReadWrite'],
       );
       assert.deepEqual(await verdict('secret'), { kind: 'answered', value: 'right' });
-      const none = await door.api.checkPassword(member.clientUrl, 'machine', 'x', t.signal);
+      const none = await client.api.checkPassword(member.clientUrl, 'machine', 'x', t.signal);
       assert.deepEqual(none, { kind: 'answered', value: 'no-password' });
 
       putPassword('another');
-      assert.deepEqual(await keep(), ['on', ['change-password app']]);
+      assert.deepEqual(await reconcile(), ['on', ['change-password app']]);
       assert.deepEqual(await verdict('another'), { kind: 'answered', value: 'right' });
-      assert.deepEqual(await keep({ ...declared, auth: undefined }), ['off', ['disable']]);
+      assert.deepEqual(await reconcile({ ...declared, auth: undefined }), ['off', ['disable']]);
     });
 
-    it('believes no member whose certificate is for another name', async (t) => {
+    it('does not trust a member whose certificate is for another name', async (t) => {
       const cluster = await aTlsCluster(t, version);
       await cluster.putLeaf({ dnsNames: ['other.invalid'], ipAddresses: ['127.0.0.1'] });
       await cluster.start(0, { kind: 'seed', token: 'keeper', maxLearners: 1 });
@@ -133,8 +136,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
         () => root,
       );
       t.after(() => clients.close());
-      const asked = await createEtcd3AuthApi(clients).status(`https://${HOST}:2379`, t.signal);
-      assert.equal(asked.kind, 'unknown');
+      const answer = await createEtcd3AuthApi(clients).status(`https://${HOST}:2379`, t.signal);
+      assert.equal(answer.kind, 'unknown');
     });
   });
 }

@@ -63,7 +63,7 @@ async function startTokenEndpoint(t: TestContext, accepted: string): Promise<str
   return `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-describe('a container of Azure', () => {
+describe('an Azure container', () => {
   itSatisfiesStoreContract(async (t) => createAzureStore(await startAzureServer(t)));
 
   it('reports a missing container and a wrong key', async (t) => {

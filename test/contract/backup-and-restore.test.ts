@@ -1,4 +1,4 @@
-/** What a real member gives comes back as it was, whatever way it went. */
+/** A backup of a real member restores the same data, with or without compression and encryption. */
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -28,11 +28,11 @@ import { startRealEtcd } from './real-etcd.ts';
 
 const KEY = parseBackupKey(Buffer.alloc(32, 'secret').toString('base64'));
 const KEYS = 500;
-/** What clients have seen after two earlier restores. */
+/** A revision that clients have seen after two earlier restores. */
 const EARLIER_REVISION = 2_000_000_022;
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`etcd ${version} is backed up from a follower and starts again with all its keys`, async (t) => {
+  test(`backs up etcd ${version} from a follower and restores all its keys`, async (t) => {
     assert.ok('bytes' in KEY);
     const etcd = await startRealEtcd(t, version);
     await promoted(t, etcd, await joinedLearner(t, etcd, 1));
@@ -69,7 +69,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       },
       t.signal,
     );
-    assert.deepEqual(sources, ['m1'], 'the leader is spared');
+    assert.deepEqual(sources, ['m1'], 'the snapshot is not taken from the leader');
 
     for (const bumpsRevision of [false, true]) {
       const dataDirectory = join(folder, `data-${bumpsRevision}`);
@@ -109,7 +109,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-test('what was damaged before it was sent, or is of a newer etcd, is refused and leaves nothing', async (t) => {
+test('rejects a backup that was damaged before upload or comes from a newer etcd, and leaves no data', async (t) => {
   const [version] = TRIED_ETCD_VERSIONS;
   assert.ok(version !== undefined && 'bytes' in KEY);
   const { store, manifest, folder } = await aBackup(t, version);
@@ -121,7 +121,7 @@ test('what was damaged before it was sent, or is of a newer etcd, is refused and
   };
   for (const [code, wrong] of Object.entries(wrongs)) {
     const dataDirectory = join(folder, 'refused');
-    const wish = {
+    const options = {
       version: versionOf(version),
       dataDirectory,
       memberName: 'm0',
@@ -135,14 +135,14 @@ test('what was damaged before it was sent, or is of a newer etcd, is refused and
       etcdutl: await etcdutlOf(version, t.signal),
       hasher: await installedHasher(t.signal),
     };
-    await assert.rejects(buildData(deps, wrong, wish, join(folder, 'work'), t.signal), { code });
+    await assert.rejects(buildData(deps, wrong, options, join(folder, 'work'), t.signal), { code });
     const { existsSync } = await import('node:fs');
     assert.equal(existsSync(dataDirectory), false);
   }
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`a drill restores a backup of etcd ${version}, and notices other keys`, async (t) => {
+  test(`a restore test verifies a backup of etcd ${version}, and detects differing keys`, async (t) => {
     const { store, manifest, folder } = await aBackup(t, version);
     const etcdutl = await etcdutlOf(version, t.signal);
     const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
@@ -153,10 +153,11 @@ for (const version of TRIED_ETCD_VERSIONS) {
     assert.ok(hash !== null);
     const wrong = { ...manifest, etcd: { ...manifest.etcd, hash: { ...hash, value: hash.value + 1 } } };
     writeFileSync(join(folder, 'store', manifest.stored.name.replace(/db$/, 'json')), formatManifest(wrong));
-    await assert.rejects(
-      verifyBackup(deps, pick, version, join(folder, 'wrong'), t.signal),
-      /holds|serves other keys/,
-    );
+    // etcdutl detects the wrong hash, except on 3.5, where only the running etcd can compute it.
+    await assert.rejects(verifyBackup(deps, pick, version, join(folder, 'wrong'), t.signal), {
+      code: /^(BACKUP_DAMAGED|DRILL_FAILED)$/,
+      message: new RegExp(String.raw`\b${hash.value}\b.*\b${hash.value + 1}\b`),
+    });
   });
 }
 

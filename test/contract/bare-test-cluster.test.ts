@@ -1,4 +1,4 @@
-/** Bare etcd driven by hand: real processes through every step that is measured. */
+/** Runs real etcd processes without agents through every step that the benchmark measures. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ import { findEtcd } from '../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../src/playground/install/install-deps.ts';
 import { NAMES } from '../support/a-member-view.ts';
 
-async function aGround(t: TestContext, maxLearners = 8): Promise<LocalBenchConfig> {
+async function aBenchConfig(t: TestContext, maxLearners = 8): Promise<LocalBenchConfig> {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const version = parseEtcdVersion(DEFAULT_ETCD_VERSION);
@@ -40,8 +40,8 @@ async function aGround(t: TestContext, maxLearners = 8): Promise<LocalBenchConfi
   };
 }
 
-test('grows, rolls, replaces a member and shrinks, with the leader where it is wanted', async (t) => {
-  const cluster = await openBareTestCluster(await aGround(t), 1, t.signal);
+test('scales up, restarts members, moves the leader, replaces a member and scales down', async (t) => {
+  const cluster = await openBareTestCluster(await aBenchConfig(t), 1, t.signal);
   t.after(() => cluster.close());
   const { during } = cluster.traffic;
   const grown = await during(() => cluster.scale(3, t.signal), t.signal);
@@ -55,17 +55,17 @@ test('grows, rolls, replaces a member and shrinks, with the leader where it is w
   assert.equal(await waitForLeaderAmong(cluster, [0], t.signal), 0);
 });
 
-test('forms by a seed and joins, one at a time where only one learner may be', async (t) => {
-  const cluster = await newBareCluster(await aGround(t, 1));
+test('forms from a seed, and joins members one at a time if only one learner is allowed', async (t) => {
+  const cluster = await newBareCluster(await aBenchConfig(t, 1));
   t.after(() => cluster.close());
   await formSeeded(cluster, 2, t.signal);
   await waitForFirstWrite(cluster, t.signal);
   const { access, names } = cluster;
-  const wanted = { size: 2, without: null };
-  await waitForDesiredMemberList(access, names, wanted, 1, () => () => Promise.resolve(), t.signal);
+  const desired = { size: 2, without: null };
+  await waitForDesiredMemberList(access, names, desired, 1, () => () => Promise.resolve(), t.signal);
 });
 
-test('tells etcd how many learners it may have only where it knows that flag', () => {
+test('passes --max-learners only to an etcd that supports the flag', () => {
   const start = { ordinal: 1, state: 'existing', listed: [0, 1] } as const;
   const place = { names: NAMES, clusterFolder: '/data' };
   const flags = bareFlagsOf({ ...place, maxLearners: 8 }, start);

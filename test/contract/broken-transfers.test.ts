@@ -1,4 +1,4 @@
-/** Every store resumes a download that is cut or stalls, and gives up on a transfer that makes no progress. */
+/** Every store resumes a download that is cut or stalls, and aborts a transfer that makes no progress. */
 
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
@@ -15,17 +15,17 @@ import { startS3Server } from './s3-server.ts';
 import { behindProxy } from './server-process.ts';
 
 const NEVER = new AbortController().signal;
-/** Google's library does not report a closed connection, so that is also noticed by this limit. */
+/** Google's library does not report a closed connection, so this timeout also detects that case. */
 const IDLE_MS = 2_000;
 const BYTES = seededBytes(400_000);
 
 const STORES = {
-  S3: (t: TestContext) => stageOf(t, startS3Server(t), createS3Store),
-  GCS: (t: TestContext) => stageOf(t, startGcsServer(t), createGcsStore),
-  Azure: (t: TestContext) => stageOf(t, startAzureServer(t), createAzureStore),
+  S3: (t: TestContext) => openBehindProxy(t, startS3Server(t), createS3Store),
+  GCS: (t: TestContext) => openBehindProxy(t, startGcsServer(t), createGcsStore),
+  Azure: (t: TestContext) => openBehindProxy(t, startAzureServer(t), createAzureStore),
 };
 
-async function stageOf<Settings extends { readonly endpoint: string | undefined }>(
+async function openBehindProxy<Settings extends { readonly endpoint: string | undefined }>(
   t: TestContext,
   started: Promise<Settings>,
   create: (settings: Settings, idleMs?: number) => BackupStore,
@@ -37,7 +37,7 @@ async function stageOf<Settings extends { readonly endpoint: string | undefined 
   return { proxy, store };
 }
 
-/** GCS reads the metadata of an object with a request of its own. */
+/** Excludes metadata requests, which GCS sends separately. */
 function isDownload({ method, url }: SeenRequest): boolean {
   return method === 'GET' && (!url.includes('/storage/v1/') || url.includes('alt=media'));
 }

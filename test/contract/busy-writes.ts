@@ -4,22 +4,23 @@ import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 const ROUNDS = 400;
 const ROUNDS_BETWEEN_HASHES = 20;
 const ROUNDS_BETWEEN_COMPACTIONS = 130;
-/** The least that etcd makes of it is 2 s (`minLeaseTTL` for an election timeout of 1 s). */
+/** etcd raises this to its minimum of 2 s (`minLeaseTTL` for an election timeout of 1 s). */
 const SHORT_LEASE_SECONDS = 1;
 const LARGE_VALUE = 'v'.repeat(1_400_000);
 
-type Looks = {
+type Probes = {
   readonly hashNow: () => Promise<HashKv>;
-  /** The newest revision that nobody needs the history before any more. */
+  /** The newest revision up to which the history can be compacted. */
   readonly seenRevision: () => bigint;
 };
 
 /**
- * Everything that makes revisions: puts, transactions, transactions in them that change a key twice, deletes of one key
- * and of many, values as large as etcd takes, leases that expire and that are revoked; and compactions, which make none.
- * @returns hashes of all keys on the way, the last one at the end
+ * Writes with every operation that creates a revision: puts, transactions, nested transactions that change a key twice,
+ * deletes of one or many keys, values of the maximum size, and leases that expire or are revoked. Also compacts, which
+ * creates no revision.
+ * @returns hashes of all keys at intervals; the last hash is of the final state
  */
-export async function writeBusily(client: Etcd3, looks: Looks): Promise<readonly HashKv[]> {
+export async function writeBusily(client: Etcd3, probes: Probes): Promise<readonly HashKv[]> {
   const hashes: HashKv[] = [];
   let compacted = 0n;
   const lasting = client.lease(600);
@@ -30,9 +31,9 @@ export async function writeBusily(client: Etcd3, looks: Looks): Promise<readonly
   for (let round = 0; round < ROUNDS; round++) {
     await writeOnce(client, lasting, round);
     if (round % ROUNDS_BETWEEN_HASHES === 0) {
-      hashes.push(await looks.hashNow());
+      hashes.push(await probes.hashNow());
     }
-    const seen = looks.seenRevision();
+    const seen = probes.seenRevision();
     if (round % ROUNDS_BETWEEN_COMPACTIONS === ROUNDS_BETWEEN_COMPACTIONS - 1 && seen > compacted) {
       await client.kv.compact({ revision: seen.toString(), physical: true });
       compacted = seen;
@@ -42,7 +43,7 @@ export async function writeBusily(client: Etcd3, looks: Looks): Promise<readonly
   await client.put('large').value(LARGE_VALUE);
   await untilGone(client, 'expiring/');
   lasting.release();
-  return [...hashes, await looks.hashNow()];
+  return [...hashes, await probes.hashNow()];
 }
 
 async function writeOnce(client: Etcd3, lease: ReturnType<Etcd3['lease']>, round: number): Promise<void> {
@@ -78,12 +79,14 @@ async function writeOnce(client: Etcd3, lease: ReturnType<Etcd3['lease']>, round
   }
 }
 
-/** In a transaction of its own: one alone may not name a key twice. */
+/** Wraps an operation in a nested transaction, because a single transaction cannot change a key twice. */
 function nested(operation: IOperation): IOperation {
   return { op: async () => ({ request_txn: { compare: [], success: [await operation.op()], failure: [] } }) };
 }
 
-/** A watch would tell, too; but it is what is tried here. */
+/**
+ * Waits until no key has the prefix. Reads the keys instead of relying on watch events, because watches are under test.
+ */
 async function untilGone(client: Etcd3, prefix: string): Promise<void> {
   const watcher = await client.watch().prefix(prefix).create();
   while ((await client.getAll().prefix(prefix).keys()).length > 0) {

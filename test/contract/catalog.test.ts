@@ -1,4 +1,4 @@
-/** The sequences in which a restore once returned wrong or old data, on real etcd. */
+/** Regression tests on real etcd, for sequences in which a restore returned wrong or stale data. */
 
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
@@ -23,24 +23,24 @@ for (const version of TRIED_ETCD_VERSIONS) {
   const open = async (t: TestContext) => {
     const member = await startLoneMember(t, version);
     const store = createFolderStore(aStoreDirectory());
-    const packing = (key?: BackupKey) => ({ store, key, compression: 'none' as const });
+    const target = (key?: BackupKey) => ({ store, key, compression: 'none' as const });
     return {
       ...member,
       store,
       /** Runs the archive until it has stored the revision that `write` returns. */
       archive: async (write: () => Promise<bigint>, key?: BackupKey) => {
-        const archive = archiveOf(member.clients, member.url, packing(key), t.signal);
+        const archive = archiveOf(member.clients, member.url, target(key), t.signal);
         await archive.follows;
         await archive.stored(await write());
         await archive.stop();
       },
       backUp: () =>
         takeCatalogedBackup(
-          { ...member.apis, ...packing(), nowMs: Date.now, onMember() {}, onProgress() {} },
+          { ...member.apis, ...target(), nowMs: Date.now, onMember() {}, onProgress() {} },
           { ...NAMED, uid: null, generation: 1, schedule: null, clientUrls: [member.url] },
           t.signal,
         ),
-      restore: (pick = {}, key?: BackupKey) => restoredKeys(t, version, packing(key), pick),
+      restore: (pick = {}, key?: BackupKey) => restoredKeys(t, version, target(key), pick),
     };
   };
 
@@ -66,7 +66,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal(await restore({}, aKey('two')), 'after before');
     });
 
-    it('replays the changes after a single backup, and does without that backup if it is damaged', async (t) => {
+    it('replays the changes after a single backup, and skips that backup if it is damaged', async (t) => {
       const { archive, backUp, put, restore, store } = await open(t);
       await archive(() => put('before'));
       const { stored } = await backUp();
@@ -76,7 +76,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal(await restore(), 'after before');
     });
 
-    it('refuses a time at which the archive was not running', async (t) => {
+    it('rejects a time at which the archive was not running', async (t) => {
       const { archive, put, restore } = await open(t);
       await archive(() => put('before'));
       await put('unseen');
@@ -102,7 +102,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal(await restore(), 'after lock');
     });
 
-    it('as a restore test replays the changes, and fails if a segment is damaged', async (t) => {
+    it('replays the changes in a restore test, which fails if a segment is damaged', async (t) => {
       const { archive, put, store } = await open(t);
       await archive(() => put('a'));
       await archive(() => put('b'));
@@ -110,7 +110,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
         etcd: await installedEtcd(version, t.signal),
         etcdutl: await etcdutlOf(version, t.signal),
       };
-      const prove = () =>
+      const verify = () =>
         verifyBackup(
           { store, key: undefined, programs, clock: systemClock },
           { kind: 'newest', folder: folderOf(NAMED) },
@@ -118,13 +118,13 @@ for (const version of TRIED_ETCD_VERSIONS) {
           aStoreDirectory(),
           t.signal,
         );
-      assert.equal((await prove()).revision, 3n);
+      assert.equal((await verify()).revision, 3n);
       const [history] = (await readCatalog(store, folderOf(NAMED), t.signal)).histories;
       const segment = join(store.place, history?.segments[0]?.name ?? '');
       writeFileSync(segment, 'damaged');
-      await assert.rejects(prove, { code: /^(CHANGES_UNREADABLE|BACKUP_DAMAGED)$/ });
+      await assert.rejects(verify, { code: /^(CHANGES_UNREADABLE|BACKUP_DAMAGED)$/ });
       rmSync(segment);
-      await assert.rejects(prove, { code: 'POINT_MISSING' });
+      await assert.rejects(verify, { code: 'POINT_MISSING' });
     });
   });
 

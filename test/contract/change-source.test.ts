@@ -1,4 +1,4 @@
-/** The behaviour of etcd that rollback detection relies on. The model of etcd must pass the same tests. */
+/** The behavior of etcd that rollback detection relies on. The model of etcd must pass the same tests. */
 
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
@@ -66,7 +66,7 @@ function itIsAChangeSource(name: string, open: (t: TestContext) => Promise<Sourc
       assert.equal(await hashOf(source, 2n, t.signal), undefined);
     });
 
-    it('has another hash after a rollback, also if the last change is the same', async (t) => {
+    it('has a different hash after a rollback, even if the last change is the same', async (t) => {
       const source = await open(t);
       await source.put('base');
       const rollBack = await source.copy();

@@ -1,7 +1,7 @@
 /**
- * The CIS Kubernetes Benchmark (1.9 to 1.11), section 2 "etcd", and 1.1.11, asked of a member as operator and agent
- * make it, and of a real etcd that was started so. The benchmark speaks of flags of a process; here they stand in the
- * configuration file, which is all that the process is told.
+ * Checks section 2 ("etcd") and item 1.1.11 of the CIS Kubernetes Benchmark (1.9 to 1.11) against the configuration
+ * from the operator and the agent, and against a real etcd that runs with it. The benchmark refers to command-line
+ * flags. quorate sets the same options in the configuration file, which is the only input of the process.
  */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
@@ -22,7 +22,7 @@ const SIDES = [
   { side: 'peer', section: 'peer-transport-security', log: 'starting with peer TLS' },
 ] as const;
 
-/** Flags of etcd by which somebody could undo what is checked here. */
+/** etcd flags that could override the settings checked here. */
 const FLAGS = [
   ...['cert-file', 'key-file', 'client-cert-auth', 'auto-tls', 'trusted-ca-file'],
   ...['peer-cert-file', 'peer-key-file', 'peer-client-cert-auth', 'peer-auto-tls', 'peer-trusted-ca-file'],
@@ -39,7 +39,7 @@ const permissionsOf = async (path: string): Promise<number> => (await stat(path)
 
 for (const version of TRIED_ETCD_VERSIONS) {
   describe(`CIS on etcd ${version}`, { timeout: 120_000 }, () => {
-    it('2.1 to 2.7: shows certificates, asks for them on both sides, makes up none, and trusts its own CA', async (t) => {
+    it('2.1 to 2.7: presents and requires client and peer certificates, does not use auto-TLS, and trusts its own CA', async (t) => {
       const member = await aSecuredMember(t, version);
       for (const { side, section, log } of SIDES) {
         const folder = member.at(tlsFolder(side));
@@ -50,15 +50,19 @@ for (const version of TRIED_ETCD_VERSIONS) {
         assert.deepEqual(written, files, '2.1, 2.4: certificate and key');
         assert.equal(valueAt(member.document, `${section}.client-cert-auth`), true, '2.2, 2.5');
         assert.equal(valueAt(member.document, `${section}.auto-tls`), undefined, '2.3, 2.6');
-        assertTaken(await member.etcd.line(log), files);
+        assertTlsLogged(await member.etcd.line(log), files);
       }
-      assert.deepEqual(urlsOf(member), ['https', 'https'], 'and nobody is served without');
-      assert.deepEqual(await madeUpIn(member), [], '2.3, 2.6: a folder of self-made certificates');
+      assert.deepEqual(urlsOf(member), ['https', 'https'], 'no listener accepts plain HTTP');
+      assert.deepEqual(
+        await findSelfSignedDirectories(member),
+        [],
+        '2.3, 2.6: no directory of self-signed certificates',
+      );
       const ca = new X509Certificate(await readFile(member.at(`${tlsFolder('peer')}/ca.crt`)));
-      assert.ok(ca.ca && ca.subject === ca.issuer, '2.7: a root of its own');
+      assert.ok(ca.ca && ca.subject === ca.issuer, '2.7: a dedicated root CA');
     });
 
-    it('1.1.11: keeps its data from others', async (t) => {
+    it('1.1.11: restricts the data directory to its owner', async (t) => {
       const member = await aSecuredMember(t, version);
       const data = member.at(join(VOLUME_PATH, 'data'));
       assert.equal(await permissionsOf(data), 0o700);
@@ -70,7 +74,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       }
     });
 
-    it('lets no option of a user undo any of it', () => {
+    it('rejects extraArgs that would override these settings', () => {
       const { minor } = versionOf(version);
       for (const flag of FLAGS) {
         assert.ok('refused' in extraEntryOf(flag, 'true', minor), flag);
@@ -80,14 +84,14 @@ for (const version of TRIED_ETCD_VERSIONS) {
 }
 
 describe('CIS in a Pod', () => {
-  it('2.1 to 2.6: etcd is told nothing but where its configuration is', async (t) => {
+  it('2.1 to 2.6: etcd receives only the path of its configuration file', async (t) => {
     const { template } = await aSecuredMember(t, TESTED_ETCD_VERSIONS[0]);
     const etcd = template.spec.containers.find(({ name }) => name === 'etcd');
     assert.deepEqual(etcd?.command, ['etcd', `--config-file=${GATE_PATH}`]);
     assert.equal(etcd?.env, undefined);
   });
 
-  it('2.7: etcd trusts what lies in Secrets of its own cluster, and no file of Kubernetes’ CA is mounted', async (t) => {
+  it('2.7: etcd mounts only the Secrets of its own cluster, and not the Kubernetes CA', async (t) => {
     const { template } = await aSecuredMember(t, TESTED_ETCD_VERSIONS[0]);
     const etcd = template.spec.containers.find(({ name }) => name === 'etcd');
     const mounted = template.spec.volumes.filter((volume) =>
@@ -100,7 +104,7 @@ describe('CIS in a Pod', () => {
     );
   });
 
-  it('2.7: two clusters have two CAs', async (t) => {
+  it('2.7: two clusters have different CAs', async (t) => {
     const [one, other] = await Promise.all([issuedSecrets(t.signal), issuedSecrets(t.signal)]);
     const fingerprints = [one, other].map(({ secrets }) => {
       const secret = secrets('demo-ca');
@@ -110,7 +114,7 @@ describe('CIS in a Pod', () => {
     assert.notEqual(fingerprints[0], fingerprints[1]);
   });
 
-  it('1.1.19 to 1.1.21: keys are read by nobody outside of the Pod’s group, and written by nobody', async (t) => {
+  it('1.1.19 to 1.1.21: keys are read-only, and not readable outside the Pod’s group', async (t) => {
     const { template, at } = await aSecuredMember(t, TESTED_ETCD_VERSIONS[0]);
     for (const { side } of SIDES) {
       for (const name of await readdir(at(tlsFolder(side)))) {
@@ -126,8 +130,8 @@ describe('CIS in a Pod', () => {
   });
 });
 
-/** That etcd says itself what it has taken from its configuration. */
-function assertTaken(line: string, [certificate, key, ca]: readonly string[]): void {
+/** Asserts that etcd's log line reports the expected TLS settings. */
+function assertTlsLogged(line: string, [certificate, key, ca]: readonly string[]): void {
   const info = String(JSON.parse(line)['tls-info'] ?? '');
   assert.ok(info.includes(`cert = ${certificate}, key = ${key},`), info);
   assert.ok(info.includes(`trusted-ca = ${ca}, client-cert-auth = true`), info);
@@ -137,8 +141,8 @@ function urlsOf({ document }: SecuredMember): readonly (string | undefined)[] {
   return ['listen-client-urls', 'listen-peer-urls'].map((key) => String(document[key]).split(':')[0]);
 }
 
-/** Folders in which etcd keeps certificates that it signs itself (`SelfCert`, 3.5–3.7). */
-async function madeUpIn({ at }: SecuredMember): Promise<readonly string[]> {
+/** Returns the directories in which etcd stores self-signed certificates (`SelfCert`, 3.5–3.7). */
+async function findSelfSignedDirectories({ at }: SecuredMember): Promise<readonly string[]> {
   const names = await readdir(at(join(VOLUME_PATH, 'data')));
   return names.filter((name) => name === 'fixtures');
 }

@@ -5,29 +5,29 @@ import { type FormationRecord, parseFormationRecord } from '../../src/model/form
 import type { Known } from '../../src/model/known.ts';
 import { formed, forming, UID, unformed } from '../support/a-member-view.ts';
 
-/** Kubernetes as the agent of `demo` in `default` sees it: size 3, an Unformed record, no Pods. */
+/** Kubernetes as seen by an agent of `demo` in `default`: size 3, an Unformed record, and no Pods. */
 export type ClusterUnderContract = {
   readonly api: ClusterApi;
   readonly scale: (replicas: number) => void;
   readonly deleteSet: () => void;
   readonly removeRecord: () => void;
-  /** Somebody else writes this in the record's place. */
+  /** Overwrites the record with this text, as another client would. */
   readonly writeRecord: (text: string) => void;
   readonly recordText: () => string | undefined;
-  /** Creates the Pod, which then runs under `address`; an empty one is still pending. */
+  /** Creates a Pod that runs at `address`. If the address is empty, the Pod is pending. */
   readonly putPod: (name: string, uid: string, address: string) => void;
   readonly deletePod: (uid: string) => void;
-  /** From now on the API fails in this way. */
+  /** Makes all later API calls fail in this way. */
   readonly fail: (how: 'unreachable' | 'unavailable' | 'lose-acks' | 'not-at-all') => void;
 };
 
-/** What every ClusterApi does. */
+/** Defines the tests that every ClusterApi must pass. */
 export function clusterApiContract(
   label: string,
   start: (t: TestContext) => Promise<ClusterUnderContract>,
 ): void {
-  describe(`${label} keeps the contract of ClusterApi: it`, () => {
-    it('reads what the StatefulSet wants, as it is now', async (t) => {
+  describe(`${label} satisfies the ClusterApi contract`, () => {
+    it('reads the current desired state of the StatefulSet', async (t) => {
       const { api, scale, deleteSet } = await start(t);
       assert.deepEqual(answerOf(await api.readStatefulSet(t.signal)), {
         uid: UID,
@@ -48,7 +48,7 @@ export function clusterApiContract(
       });
     });
 
-    it('reads the record together with the version a swap needs', async (t) => {
+    it('reads the record with the resourceVersion that a swap needs', async (t) => {
       const { api } = await start(t);
       const found = answerOf(await api.readRecord(t.signal));
       assert.ok(found !== 'absent');
@@ -56,17 +56,17 @@ export function clusterApiContract(
       assert.notEqual(found.resourceVersion, '');
     });
 
-    it('tells an absent record from an unreadable one', async (t) => {
+    it('distinguishes an absent record from an unreadable record', async (t) => {
       const { api, removeRecord, writeRecord } = await start(t);
       writeRecord('{"phase":"Unformed"');
       const garbled = await api.readRecord(t.signal);
       assert.ok(!garbled.known);
-      assert.match(garbled.why, /does not parse/);
+      assert.match(garbled.why, /formation record.*\bJSON\b/);
       removeRecord();
       assert.equal(answerOf(await api.readRecord(t.signal)), 'absent');
     });
 
-    it('swaps the record that was read, once', async (t) => {
+    it('swaps the record only once for the version that was read', async (t) => {
       const { api, recordText } = await start(t);
       const version = await versionOf(t, api);
       assert.equal((await api.swapRecord(forming(), version, t.signal)).kind, 'written');
@@ -75,7 +75,7 @@ export function clusterApiContract(
       assert.deepEqual(parseFormationRecord(recordText() ?? ''), forming());
     });
 
-    it('lets one of many swaps win, and tells the others', async (t) => {
+    it('lets one of many concurrent swaps win, and reports a conflict to the others', async (t) => {
       const { api } = await start(t);
       const version = await versionOf(t, api);
       const claims = [0, 1, 2, 3, 4].map((ordinal) => forming({ ordinal }));
@@ -85,24 +85,24 @@ export function clusterApiContract(
       assert.deepEqual(await recordOf(t, api), claims[kinds.indexOf('written')]);
     });
 
-    it('does not know what became of a swap whose acknowledgement was lost', async (t) => {
+    it('returns unknown for a swap whose acknowledgment was lost', async (t) => {
       const { api, fail } = await start(t);
       const version = await versionOf(t, api);
       fail('lose-acks');
       assert.equal((await api.swapRecord(forming(), version, t.signal)).kind, 'unknown');
       fail('not-at-all');
-      assert.deepEqual(await recordOf(t, api), forming(), 'this one was written');
+      assert.deepEqual(await recordOf(t, api), forming(), 'the record was written');
     });
 
-    it('does not know what became of a swap of a record that is gone', async (t) => {
+    it('returns unknown for a swap of a deleted record', async (t) => {
       const { api, removeRecord } = await start(t);
       const version = await versionOf(t, api);
       removeRecord();
       assert.equal((await api.swapRecord(forming(), version, t.signal)).kind, 'unknown');
-      assert.equal(answerOf(await api.readRecord(t.signal)), 'absent', 'it is not created anew');
+      assert.equal(answerOf(await api.readRecord(t.signal)), 'absent', 'the record is not re-created');
     });
 
-    it('reads Pods: none, pending, running, and being deleted', async (t) => {
+    it('reads absent, pending, running and terminating Pods', async (t) => {
       const { api, putPod, deletePod } = await start(t);
       const present = { kind: 'present', podUid: 'pod-1', deleting: false } as const;
       assert.deepEqual(answerOf(await api.readPod('demo-1', t.signal)), { kind: 'absent' });
@@ -121,7 +121,7 @@ export function clusterApiContract(
     });
 
     for (const how of ['unreachable', 'unavailable'] as const) {
-      it(`knows nothing while the API is ${how}, and says why`, async (t) => {
+      it(`returns unknown with a reason while the API is ${how}`, async (t) => {
         const { api, fail } = await start(t);
         const version = await versionOf(t, api);
         fail(how);
@@ -131,7 +131,7 @@ export function clusterApiContract(
           api.readPod('demo-0', t.signal),
         ]);
         for (const answer of answers) {
-          assert.ok(!answer.known && answer.why.startsWith('the API server'));
+          assert.ok(!answer.known && answer.why.includes('API server'));
         }
         assert.equal((await api.swapRecord(forming(), version, t.signal)).kind, 'unknown');
         fail('not-at-all');
@@ -139,7 +139,7 @@ export function clusterApiContract(
       });
     }
 
-    it('knows nothing when the question was given up', async (t) => {
+    it('returns unknown if the call is aborted', async (t) => {
       const { api } = await start(t);
       const version = await versionOf(t, api);
       assert.equal((await api.readStatefulSet(AbortSignal.abort())).known, false);

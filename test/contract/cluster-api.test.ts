@@ -29,23 +29,23 @@ const FAULTS: Readonly<Record<Parameters<ClusterUnderContract['fail']>[0], ApiFa
   'not-at-all': { kind: 'none' },
 };
 
-clusterApiContract('the agent’s HTTP calls', async (t: TestContext): Promise<ClusterUnderContract> => {
-  const birth = { namespace: 'default', name: 'demo', uid: UID, replicas: 3, nowMs: NOW_MS };
+clusterApiContract('the agent’s HTTP client', async (t: TestContext): Promise<ClusterUnderContract> => {
+  const initial = { namespace: 'default', name: 'demo', uid: UID, replicas: 3, nowMs: NOW_MS };
   const data = { record: formatFormationRecord(unformed()) };
   const store = createApiStore(
-    putConfigMap(createApiState(birth), { name: RECORD, uid: 'map-1', data }, NOW_MS),
+    putConfigMap(createApiState(initial), { name: RECORD, uid: 'map-1', data }, NOW_MS),
     () => undefined,
   );
-  const standIn = await startFakeApiServer({ store, address: '127.0.0.1', port: 0 });
+  const apiServer = await startFakeApiServer({ store, address: '127.0.0.1', port: 0 });
   const http = createHttpClient();
   t.after(async () => {
-    await Promise.all([http.close(), standIn.close()]);
+    await Promise.all([http.close(), apiServer.close()]);
   });
   return {
     api: createHttpClusterApi({
       http,
       clock: aManualClock(),
-      apiUrl: standIn.url,
+      apiUrl: apiServer.url,
       readAccess: async () => ({}),
       namespace: 'default',
       statefulSet: 'demo',
@@ -65,7 +65,7 @@ clusterApiContract('the agent’s HTTP calls', async (t: TestContext): Promise<C
       }
     },
     deletePod: (uid) => store.update((state) => markPodDeleted(state, uid, 30, NOW_MS)),
-    fail: (how) => standIn.setFault(FAULTS[how]),
+    fail: (how) => apiServer.setFault(FAULTS[how]),
   };
 });
 

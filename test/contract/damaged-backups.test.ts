@@ -1,4 +1,6 @@
-/** A hundred stored backups of real etcd, each damaged in another way: all are refused, and none leaves anything behind. */
+/**
+ * Damages about a hundred backups of real etcd in different ways. A restore must reject each and leave no files behind.
+ */
 
 import assert from 'node:assert/strict';
 import {
@@ -31,7 +33,7 @@ import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { NAMED, openClients, storeCluster } from './a-stored-cluster.ts';
 import { DAMAGES, type Damage, filesIn, type StoredFiles } from './damages.ts';
 
-/** Another one draws other places. */
+/** A different seed damages different positions. */
 const SEED = Number(process.env['QUORATE_DAMAGE_SEED'] ?? TEST_SEED);
 const SIGNAL = AbortSignal.timeout(240_000);
 const VERSION = TRIED_ETCD_VERSIONS.at(-1) ?? '';
@@ -56,11 +58,11 @@ before(async () => {
       const address = addresses.of(index);
       const dataDirectory = join(folder, `${cluster}.etcd`);
       await using etcd = await startEtcd({ version: VERSION, address, dataDirectory, signal: SIGNAL });
-      const packings = FORM_NAMES.map((form) => ({
+      const targets = FORM_NAMES.map((form) => ({
         ...FORMS[form],
         store: createFolderStore(join(folder, cluster, form)),
       }));
-      return await storeCluster(clients, etcd.clientUrl, packings, SIGNAL);
+      return await storeCluster(clients, etcd.clientUrl, targets, SIGNAL);
     }),
   );
   clients.close();
@@ -74,47 +76,51 @@ before(async () => {
 
 after(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('a restore refuses', { concurrency: 3 }, () => {
-  for (const [kind, { what, times, apply, ...refusal }] of DAMAGES.entries()) {
+describe('a restore rejects', { concurrency: 3 }, () => {
+  for (const [kind, { what, times, apply, ...rejection }] of DAMAGES.entries()) {
     it(`${what}, ${times} times`, async () => {
       for (let time = 0; time < times; time++) {
         const form = FORM_NAMES[time % FORM_NAMES.length] ?? 'plain';
         const random = createPrng(SEED * 10_000 + kind * 100 + time);
         const other = filesIn(join(folder, 'other', form));
-        await refused(form, { ...refusal, damage: (files) => apply(files, random, other) });
+        await assertRejected(form, { ...rejection, damage: (files) => apply(files, random, other) });
       }
     });
   }
 
-  it('a key that is missing, or another one', async () => {
-    const refusal = { codes: ['BACKUP_KEY_WRONG'], remedy: /name the Secret that has that key$/ };
+  it('a missing or wrong key', async () => {
+    const rejection = { codes: ['BACKUP_KEY_WRONG'], remedy: /\bSecret\b.*\bkey\b/ };
     for (const form of ['encrypted', 'both'] as const) {
       for (const key of [undefined, aKey('two')]) {
-        await refused(form, refusal, { key });
-        await refused(form, { ...refusal, isAtRevision: true }, { key });
+        await assertRejected(form, rejection, { key });
+        await assertRejected(form, { ...rejection, isAtRevision: true }, { key });
       }
     }
   });
 
-  it('what a newer etcd has stored', async () => {
-    const refusal = { codes: ['BACKUP_TOO_NEW'], remedy: /restore it into a cluster of 3\.\d or newer$/ };
+  it('a backup from a newer etcd', async () => {
+    const rejection = { codes: ['BACKUP_TOO_NEW'], remedy: /\b3\.\d or newer\b/ };
     const { minor, ...version } = versionOf(VERSION);
     const older = { version: { ...version, minor: minor - 1 } };
-    await refused('plain', refusal, older);
-    await refused('both', { ...refusal, isAtRevision: true }, older);
+    await assertRejected('plain', rejection, older);
+    await assertRejected('both', { ...rejection, isAtRevision: true }, older);
   });
 
-  it('what a newer release has stored', async () => {
+  it('a backup from a newer quorate release', async () => {
     const damage = ({ manifest }: StoredFiles): void => {
       const written = parseManifest(readFileSync(manifest, 'utf8'));
       assert.ok('format' in written);
       writeFileSync(manifest, formatManifest({ ...written, format: 2 as 1 }));
     };
-    await refused('plain', { codes: ['BACKUP_TOO_NEW'], remedy: /take a newer release of quorate$/, damage });
+    await assertRejected('plain', {
+      codes: ['BACKUP_TOO_NEW'],
+      remedy: /\bformat 2\b.*\bnewer release\b/,
+      damage,
+    });
   });
 });
 
-it('a restore takes each of these backups as long as nothing has happened to it', async () => {
+it('a restore accepts each of these backups if it is undamaged', async () => {
   for (const form of FORM_NAMES) {
     const trial = aTrial(form);
     const built = await restore(trial, { ...FORMS[form], isAtRevision: true });
@@ -123,36 +129,40 @@ it('a restore takes each of these backups as long as nothing has happened to it'
   }
 });
 
-type Refusal = Pick<Damage, 'codes' | 'remedy' | 'isAtRevision'> & {
+type Rejection = Pick<Damage, 'codes' | 'remedy' | 'isAtRevision'> & {
   readonly damage?: (files: StoredFiles) => void;
 };
 
-type Wish = {
+type RestoreOptions = {
   readonly isAtRevision?: boolean | undefined;
   readonly key: BackupKey | undefined;
   readonly version?: EtcdVersion;
 };
 
-async function refused(form: Form, refusal: Refusal, wish: Partial<Wish> = {}): Promise<void> {
-  const { codes, remedy, isAtRevision, damage } = refusal;
+async function assertRejected(
+  form: Form,
+  rejection: Rejection,
+  options: Partial<RestoreOptions> = {},
+): Promise<void> {
+  const { codes, remedy, isAtRevision, damage } = rejection;
   const trial = aTrial(form);
   damage?.(filesIn(join(trial, 'store')));
-  const restoring = restore(trial, { key: FORMS[form].key, isAtRevision, ...wish });
-  const seen = `seed ${SEED}, ${form}`;
+  const restoring = restore(trial, { key: FORMS[form].key, isAtRevision, ...options });
+  const label = `seed ${SEED}, ${form}`;
   await assert.rejects(
     restoring,
     (error: Error & { readonly code?: string }) => {
-      assert.ok(codes.includes(error.code ?? ''), `${seen}: ${error.code}: ${error.stack}`);
-      assert.match(error.message, remedy, seen);
+      assert.ok(codes.includes(error.code ?? ''), `${label}: ${error.code}: ${error.stack}`);
+      assert.match(error.message, remedy, label);
       return true;
     },
-    seen,
+    label,
   );
-  assert.deepEqual([...readdirSync(trial), ...workIn(trial)], ['store', 'work'], seen);
+  assert.deepEqual([...readdirSync(trial), ...workIn(trial)], ['store', 'work'], label);
   rmSync(trial, { recursive: true });
 }
 
-/** A folder with a copy of what is stored in this form, and nothing else. */
+/** Creates a directory that contains only a copy of the store in this form, and an empty work directory. */
 function aTrial(form: Form): string {
   const trial = mkdtempSync(join(folder, 'trial-'));
   cpSync(join(folder, 'own', form), join(trial, 'store'), { recursive: true });
@@ -164,7 +174,7 @@ function workIn(trial: string): readonly string[] {
   return readdirSync(join(trial, 'work'));
 }
 
-function restore(trial: string, { isAtRevision, key, version = versionOf(VERSION) }: Wish) {
+function restore(trial: string, { isAtRevision, key, version = versionOf(VERSION) }: RestoreOptions) {
   const { etcd, ...tools } = programs;
   const place = join(trial, 'store');
   return buildSelectedData(

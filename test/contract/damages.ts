@@ -1,56 +1,56 @@
-/** What can become of a stored backup, and how a restore is to refuse it. */
+/** The ways in which a stored backup can be damaged, and the error that a restore must report for each. */
 import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Prng } from '../simulation/prng.ts';
 
-/** The files of one cluster in a store; those of another one lie beside it. */
+/** The files of one cluster in a store. */
 export type StoredFiles = {
   readonly manifest: string;
   readonly snapshot: string;
-  /** By revision. */
+  /** Sorted by revision. */
   readonly segments: readonly string[];
 };
 
 export type Damage = {
   readonly what: string;
-  /** How often it is drawn, each time for another form and at another place. */
+  /** How often the damage is applied, each time to a different form and position. */
   readonly times: number;
   readonly codes: readonly string[];
-  /** What whoever reads the refusal is told to do. */
+  /** The remedy that the error message must contain. */
   readonly remedy: RegExp;
-  /** Whether the restore wants the changes behind the snapshot, too. */
+  /** Whether the restore also replays the changes after the snapshot. */
   readonly isAtRevision?: boolean;
   readonly apply: (files: StoredFiles, random: Prng, other: StoredFiles) => void;
 };
 
-const ANOTHER = /restore another backup$/;
-const EARLIER = /restore to revision \d+ or before$/;
-const IN_SNAPSHOT = { codes: ['BACKUP_DAMAGED'], remedy: ANOTHER };
-const IN_MANIFEST = { codes: ['BACKUP_DAMAGED', 'BACKUP_MISSING'], remedy: ANOTHER };
+const ANOTHER_BACKUP = /\banother backup$/;
+const EARLIER_REVISION = /\brevision \d+ or earlier\b/;
+const IN_SNAPSHOT = { codes: ['BACKUP_DAMAGED'], remedy: ANOTHER_BACKUP };
+const IN_MANIFEST = { codes: ['BACKUP_DAMAGED', 'BACKUP_MISSING'], remedy: ANOTHER_BACKUP };
 const IN_SEGMENT = {
-  // Where it is encrypted, another key would look the same.
+  // In an encrypted segment, damage cannot be distinguished from a wrong key.
   codes: ['CHANGES_UNREADABLE', 'BACKUP_UNDECIPHERABLE'],
-  remedy: EARLIER,
+  remedy: EARLIER_REVISION,
   isAtRevision: true,
 };
-/** Of a frame of zstd: some of their bits mean nothing, and what comes out is the same. */
+/** The size of a zstd frame header. Some of its bits are unused, so flipping them does not change the output. */
 const HEADER_BYTES = 6;
 
 export const DAMAGES: readonly Damage[] = [
   {
-    what: 'a snapshot that was cut off',
+    what: 'a truncated snapshot',
     times: 16,
     ...IN_SNAPSHOT,
     apply: ({ snapshot }, random) => truncate(snapshot, random),
   },
   {
-    what: 'a snapshot with another bit',
+    what: 'a snapshot with a flipped bit',
     times: 20,
     ...IN_SNAPSHOT,
     apply: ({ snapshot }, random) => flip(snapshot, random),
   },
   {
-    what: 'a snapshot with something behind it',
+    what: 'a snapshot with trailing data',
     times: 8,
     ...IN_SNAPSHOT,
     apply: ({ snapshot }, _random, { segments }) =>
@@ -69,26 +69,26 @@ export const DAMAGES: readonly Damage[] = [
     apply: ({ snapshot }, _random, other) => writeFileSync(snapshot, readFileSync(other.snapshot)),
   },
   {
-    what: 'a snapshot that is gone',
+    what: 'a missing snapshot',
     times: 2,
     codes: ['STORE_OBJECT_MISSING'],
-    remedy: /restore another backup/,
+    remedy: /\banother backup\b/,
     apply: ({ snapshot }) => rmSync(snapshot),
   },
   {
-    what: 'a manifest that was cut off',
+    what: 'a truncated manifest',
     times: 6,
     ...IN_MANIFEST,
     apply: ({ manifest }, random) => truncate(manifest, random),
   },
   {
-    what: 'a manifest with another bit',
+    what: 'a manifest with a flipped bit',
     times: 16,
     ...IN_MANIFEST,
     apply: ({ manifest }, random) => flip(manifest, random),
   },
   {
-    what: 'a manifest with another value',
+    what: 'a manifest with a changed value',
     times: 8,
     ...IN_MANIFEST,
     apply: ({ manifest }, random) => {
@@ -103,17 +103,17 @@ export const DAMAGES: readonly Damage[] = [
     what: 'the manifest of another cluster',
     times: 2,
     codes: ['BACKUP_DAMAGED'],
-    remedy: /is the manifest of another backup: restore team\/demo\/\S+$/,
+    remedy: /\brestore team\/demo\/\S+/,
     apply: ({ manifest }, _random, other) => writeFileSync(manifest, readFileSync(other.manifest)),
   },
   {
-    what: 'a segment that was cut off',
+    what: 'a truncated segment',
     times: 7,
     ...IN_SEGMENT,
     apply: ({ segments }, random) => truncate(random.pick(segments), random),
   },
   {
-    what: 'a segment with another bit',
+    what: 'a segment with a flipped bit',
     times: 8,
     ...IN_SEGMENT,
     apply: ({ segments }, random) => flip(random.pick(segments), random, HEADER_BYTES),
@@ -125,7 +125,7 @@ export const DAMAGES: readonly Damage[] = [
     apply: ({ segments }, random) => writeFileSync(random.pick(segments), ''),
   },
   {
-    what: 'two segments that were swapped',
+    what: 'two swapped segments',
     times: 3,
     ...IN_SEGMENT,
     apply: ({ segments: [first = '', second = ''] }) => {
@@ -142,10 +142,10 @@ export const DAMAGES: readonly Damage[] = [
       writeFileSync(random.pick(segments), readFileSync(random.pick(other.segments))),
   },
   {
-    what: 'a segment that is gone',
+    what: 'a missing segment',
     times: 2,
     codes: ['POINT_MISSING'],
-    remedy: /; restore revision \d+/,
+    remedy: /\brestore revision \d+/,
     isAtRevision: true,
     apply: ({ segments }, random) => rmSync(random.pick(segments)),
   },
@@ -160,7 +160,7 @@ export function filesIn(folder: string): StoredFiles {
   return { manifest, snapshot, segments: paths(/\.changes\.zst(\.enc)?$/) };
 }
 
-/** At least what ends the text goes, and not only the end of the line behind it. */
+/** Removes at least two bytes, so that more than the final newline is lost. */
 function truncate(path: string, random: Prng): void {
   const bytes = readFileSync(path);
   writeFileSync(path, bytes.subarray(0, random.below(bytes.length - 1)));

@@ -11,25 +11,25 @@ import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import { type EtcdId, learnersOf } from '../../src/model/member.ts';
 import { until } from '../support/until-given.ts';
 
-/** A cluster that the two ports are tried on: ordinal 0 runs alone, as a new cluster. */
+/** A new cluster for testing MemberApi and MaintenanceApi. Initially, only ordinal 0 runs. */
 export type EtcdUnderContract = {
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;
   readonly clientUrl: (ordinal: number) => string;
   readonly peerUrl: (ordinal: number) => string;
-  /** Of ordinal 0. */
+  /** The member name of ordinal 0. */
   readonly name: string;
   /** Starts the registered member of `ordinal` and waits until its process is up. */
   readonly join: (ordinal: number) => Promise<void>;
-  /** From now on the process of `ordinal` accepts and says nothing, until it is thawed. */
+  /** Suspends the process of `ordinal` until `thaw`. It accepts connections but does not respond. */
   readonly freeze: (ordinal: number) => void;
   readonly thaw: (ordinal: number) => void;
 };
 
-/** What every etcd does, whichever way it is asked. */
+/** Defines the tests that every MemberApi and MaintenanceApi must pass. */
 export function etcdApiContract(label: string, start: (t: TestContext) => Promise<EtcdUnderContract>): void {
-  describe(`${label} keeps the contract of MemberApi and MaintenanceApi: it`, () => {
-    it('says who it is and whom it lists, under one cluster ID', async (t) => {
+  describe(`${label} satisfies the MemberApi and MaintenanceApi contract`, () => {
+    it('reports its status and member list with the same cluster ID', async (t) => {
       const etcd = await start(t);
       const list = await listOf(t, etcd, 0);
       const status = await statusOf(t, etcd, 0);
@@ -52,7 +52,7 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       assert.deepEqual(local, { kind: 'answered', value: list });
     });
 
-    it('registers one learner, and refuses what cannot be', async (t) => {
+    it('adds one learner, and rejects invalid changes', async (t) => {
       const etcd = await start(t);
       const { members } = etcd;
       const url = etcd.clientUrl(0);
@@ -72,7 +72,7 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       assert.equal((await listOf(t, etcd, 0)).members.length, 1);
     });
 
-    it('promotes a learner that is in sync, and lets leadership move to it', async (t) => {
+    it('promotes a learner that is in sync, and transfers leadership to it', async (t) => {
       const etcd = await start(t);
       const { members } = etcd;
       const first = (await statusOf(t, etcd, 0)).memberId;
@@ -83,17 +83,21 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       assert.equal(
         (await members.listMembers(etcd.clientUrl(1), true, t.signal)).kind,
         'unknown',
-        'a learner answers no linearizable list',
+        'a learner does not serve a linearizable member list',
       );
       await promoted(t, etcd, second);
-      const door = await members.addLearner(etcd.clientUrl(0), etcd.peerUrl(2), t.signal);
-      assert.equal(refusalOf(door), 'unhealthy-cluster', 'the door is shut for 5 s');
+      const tooSoon = await members.addLearner(etcd.clientUrl(0), etcd.peerUrl(2), t.signal);
+      assert.equal(
+        refusalOf(tooSoon),
+        'unhealthy-cluster',
+        'etcd rejects additions for 5 s after a member connects',
+      );
       assert.deepEqual(await members.moveLeader(etcd.clientUrl(0), second, t.signal), { kind: 'done' });
       assert.equal((await statusOf(t, etcd, 0)).leaderId, second);
       assert.equal(refusalOf(await members.moveLeader(etcd.clientUrl(0), first, t.signal)), 'not-leader');
     });
 
-    it('gives a member another peer URL, and the same again, but nobody else’s', async (t) => {
+    it('changes a peer URL idempotently, and rejects the URL of another member', async (t) => {
       const etcd = await start(t);
       const { members } = etcd;
       const self = (await statusOf(t, etcd, 0)).memberId;
@@ -112,7 +116,7 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       assert.equal(refusalOf(await update(second, etcd.peerUrl(2))), 'not-found');
     });
 
-    it('says unknown of a change that no quorum confirms, within its own deadline', async (t) => {
+    it('returns unknown within its deadline for a change that no quorum confirms', async (t) => {
       const etcd = await start(t);
       const second = await joinedLearner(t, etcd, 1);
       await promoted(t, etcd, second);
@@ -122,14 +126,14 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       const local = await etcd.members.listMembers(etcd.clientUrl(0), false, t.signal);
       assert.equal(local.kind, 'answered');
       const moved = await etcd.members.moveLeader(etcd.clientUrl(0), second, t.signal);
-      assert.equal(moved.kind, 'unknown', 'a time-out is no refusal');
+      assert.equal(moved.kind, 'unknown', 'a timeout is not a rejection');
       etcd.thaw(1);
       await until(
         async () => (await etcd.members.listMembers(etcd.clientUrl(0), true, t.signal)).kind === 'answered',
       );
     });
 
-    it('says unknown of a member that is silent or gone, however often it is asked', async (t) => {
+    it('returns unknown for every call to a frozen or absent member', async (t) => {
       const etcd = await start(t);
       etcd.freeze(0);
       assert.equal((await etcd.maintenance.status(etcd.clientUrl(0), t.signal)).kind, 'unknown');
@@ -145,16 +149,16 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       );
     });
 
-    it('says unknown at once when it is aborted', async (t) => {
+    it('returns unknown immediately if the call is aborted', async (t) => {
       const etcd = await start(t);
       etcd.freeze(0);
-      const givenUp = new AbortController();
+      const abort = new AbortController();
       const pending = [
-        etcd.members.listMembers(etcd.clientUrl(0), true, givenUp.signal),
-        etcd.members.addLearner(etcd.clientUrl(0), etcd.peerUrl(1), givenUp.signal),
-        etcd.maintenance.hashKv(etcd.clientUrl(0), 0n, givenUp.signal),
+        etcd.members.listMembers(etcd.clientUrl(0), true, abort.signal),
+        etcd.members.addLearner(etcd.clientUrl(0), etcd.peerUrl(1), abort.signal),
+        etcd.maintenance.hashKv(etcd.clientUrl(0), 0n, abort.signal),
       ];
-      givenUp.abort();
+      abort.abort();
       for (const answer of await Promise.all(pending)) {
         assert.equal(answer.kind, 'unknown');
       }
@@ -163,7 +167,7 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       etcd.thaw(0);
     });
 
-    it('hashes what it holds, equal on all members at one revision', async (t) => {
+    it('returns the same hash on all members at the same revision', async (t) => {
       const etcd = await start(t);
       await promoted(t, etcd, await joinedLearner(t, etcd, 1));
       const first = await etcd.maintenance.hashKv(etcd.clientUrl(0), 0n, t.signal);
@@ -174,7 +178,7 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       const second = await etcd.maintenance.hashKv(etcd.clientUrl(1), revision, t.signal);
       assert.deepEqual(second, first);
       const future = await etcd.maintenance.hashKv(etcd.clientUrl(0), revision + 1_000n, t.signal);
-      assert.equal(future.kind, 'unknown', 'nobody has a hash of a revision that is yet to come');
+      assert.equal(future.kind, 'unknown', 'a future revision has no hash');
     });
 
     it('defragments', async (t) => {
@@ -205,7 +209,7 @@ export async function joinedLearner(
   return found;
 }
 
-/** Promotes `learner` as soon as etcd finds it in sync. */
+/** Promotes `learner` as soon as etcd considers it in sync. */
 export async function promoted(t: TestContext, etcd: EtcdUnderContract, learner: EtcdId): Promise<void> {
   await until(async () => {
     const outcome = await etcd.members.promote(etcd.clientUrl(0), learner, t.signal);
@@ -231,7 +235,7 @@ export async function statusOf(
   return answer.value;
 }
 
-/** What etcd refused for; everything else in its own words, which are equal to no refusal. */
+/** Returns the reason of a rejection. Any other outcome is returned as text that matches no reason. */
 export function refusalOf(outcome: ChangeOutcome): string {
   return outcome.kind === 'refused' ? outcome.refusal : inspect(outcome);
 }

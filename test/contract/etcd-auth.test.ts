@@ -1,4 +1,4 @@
-/** What agents may do, and what others may, where etcd asks clients who they are. */
+/** What agents and other clients are allowed to do when etcd requires authentication. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { Etcd3 } from 'etcd3';
@@ -11,17 +11,17 @@ import { etcdApiContract, listOf, statusOf } from './etcd-api-contract.ts';
 import { type RealEtcd, startRealEtcd } from './real-etcd.ts';
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  etcdApiContract(`etcd ${version} with authentication, asked by the name root,`, (t) =>
+  etcdApiContract(`etcd ${version} with authentication, called as root,`, (t) =>
     startEnabledEtcd(t, version),
   );
 
   describe(`etcd ${version} with authentication`, { timeout: 120_000 }, () => {
-    for (const who of ['app', 'nobody']) {
-      it(`lets nobody called ${who} change its membership or read all of its data`, async (t) => {
+    for (const commonName of ['app', 'stranger']) {
+      it(`does not let the client ${commonName} change the membership or read all data`, async (t) => {
         const etcd = await startEnabledEtcd(t, version);
         const url = etcd.clientUrl(0);
         await etcd.auth.change(url, { kind: 'add-user', user: 'app' }, undefined, t.signal);
-        const { members, maintenance, auth } = await etcd.as(who);
+        const { members, maintenance, auth } = await etcd.as(commonName);
         const self = (await statusOf(t, etcd, 0)).memberId;
         const changes = await Promise.all([
           members.addLearner(url, etcd.peerUrl(1), t.signal),
@@ -43,10 +43,10 @@ for (const version of TRIED_ETCD_VERSIONS) {
       });
     }
 
-    it('tells nobody without a name who is a member, and stays ready; its peer port tells', async (t) => {
+    it('denies the member list to anonymous clients, but serves it on the peer port and stays ready', async (t) => {
       const etcd = await startRealEtcd(t, version);
       const url = etcd.clientUrl(0);
-      await enablePlainly(t, etcd);
+      await enableAuthWithoutTls(t, etcd);
       for (const linearizable of [true, false]) {
         const list = await etcd.members.listMembers(url, linearizable, t.signal);
         assert.ok(list.kind === 'unknown');
@@ -67,8 +67,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-/** As a human would, in plain text. */
-async function enablePlainly(t: TestContext, etcd: RealEtcd): Promise<void> {
+/** Enables authentication without TLS, as a user would do manually. */
+async function enableAuthWithoutTls(t: TestContext, etcd: RealEtcd): Promise<void> {
   const client = new Etcd3({ hosts: etcd.clientUrl(0) });
   t.after(() => client.close());
   await client.user(ROOT).create('secret');

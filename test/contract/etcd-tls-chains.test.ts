@@ -1,4 +1,4 @@
-/** Which certificates etcd takes from whom, where CAs were signed by others: what `chainsTo` says, and our own clients. */
+/** etcd, `chainsTo` and quorate's clients must agree on which certificate chains with intermediate CAs are valid. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
@@ -19,47 +19,47 @@ import { aTlsCluster, type TlsCluster } from './tls-cluster.ts';
 const LIFE_OF_FOREIGN_CAS_MS = 1_000 * 86_400_000;
 
 type Chain = {
-  /** Signs what etcd and its clients show. */
+  /** Signs the certificates of etcd and its clients. */
   readonly signer: KeyPair;
-  /** Shown after the certificate itself. */
-  readonly brought: string;
+  /** The intermediate certificates that are presented after the leaf. */
+  readonly intermediates: string;
   readonly trusted: string;
-  readonly isTaken: boolean;
+  readonly isAccepted: boolean;
 };
 
 async function someChains(): Promise<Readonly<Record<string, Chain>>> {
   const nowMs = Date.now();
   const root = await aForeignCa('root', 'P-256', nowMs);
-  const between = await aForeignCa('between', 'P-256', nowMs, root);
-  const lowest = await aForeignCa('lowest', 'RSA', nowMs, between);
-  const signer = { certificate: between.certificate, key: between.key };
+  const intermediate = await aForeignCa('between', 'P-256', nowMs, root);
+  const lowest = await aForeignCa('lowest', 'RSA', nowMs, intermediate);
+  const signer = { certificate: intermediate.certificate, key: intermediate.key };
   const low = { certificate: lowest.certificate, key: lowest.key };
   const expired = await aForeignCa('expired', 'P-256', nowMs - LIFE_OF_FOREIGN_CAS_MS);
   const orphan = await aForeignCa('orphan', 'P-256', nowMs, expired);
   return {
-    'by an intermediate CA that is trusted, whose root nobody has': {
+    'signed by a trusted intermediate CA whose root is unknown': {
       signer,
-      brought: '',
-      trusted: between.certificate,
-      isTaken: true,
+      intermediates: '',
+      trusted: intermediate.certificate,
+      isAccepted: true,
     },
-    'by a CA under an intermediate one that is trusted': {
+    'signed by a CA below a trusted intermediate CA': {
       signer: low,
-      brought: lowest.certificate,
-      trusted: between.certificate,
-      isTaken: true,
+      intermediates: lowest.certificate,
+      trusted: intermediate.certificate,
+      isAccepted: true,
     },
-    'by an intermediate CA that nobody brings along': {
+    'signed by an intermediate CA that is missing from the chain': {
       signer,
-      brought: '',
+      intermediates: '',
       trusted: root.certificate,
-      isTaken: false,
+      isAccepted: false,
     },
-    'over a CA that has expired': {
+    'that chains to an expired CA': {
       signer: { certificate: orphan.certificate, key: orphan.key },
-      brought: orphan.certificate,
+      intermediates: orphan.certificate,
       trusted: expired.certificate,
-      isTaken: false,
+      isAccepted: false,
     },
   };
 }
@@ -67,42 +67,42 @@ async function someChains(): Promise<Readonly<Record<string, Chain>>> {
 for (const version of TRIED_ETCD_VERSIONS) {
   const maxLearners = maxLearnersOf(versionOf(version));
 
-  describe(`etcd ${version} shown a certificate`, { timeout: 120_000 }, async () => {
+  describe(`etcd ${version} with a certificate`, { timeout: 120_000 }, async () => {
     for (const [what, chain] of Object.entries(await someChains())) {
-      const { signer, brought, trusted, isTaken } = chain;
-      it(`${what}, ${isTaken ? 'takes it' : 'refuses it'}, on both ports, and so do clients`, async (t) => {
+      const { signer, intermediates, trusted, isAccepted } = chain;
+      it(`${what}: etcd ${isAccepted ? 'accepts' : 'rejects'} it on both ports, and so do clients`, async (t) => {
         const cluster = await aTlsCluster(t, version);
-        const leaf = await cluster.putLeaf({}, signer, Date.now(), brought);
+        const leaf = await cluster.putLeaf({}, signer, Date.now(), intermediates);
         await cluster.putTrust(trusted);
         await cluster.start(0, { kind: 'seed', token: 'chains', maxLearners }, { until: 'live' });
         const { certificate, key } = await cluster.client({ usages: ['server', 'client'] }, signer);
-        const shown = { certificate: certificate + brought, key, ca: trusted };
-        assert.deepEqual(await answersOf(t, cluster, shown), isTaken ? TAKEN : REFUSED);
+        const identity = { certificate: certificate + intermediates, key, ca: trusted };
+        assert.deepEqual(await answersOf(t, cluster, identity), isAccepted ? ACCEPTED : REJECTED);
         const trustedNow = validCertificatesIn(trusted, Date.now());
-        assert.equal(chainsTo(leaf.certificate + brought, trustedNow), isTaken);
+        assert.equal(chainsTo(leaf.certificate + intermediates, trustedNow), isAccepted);
       });
     }
 
-    it('that has signed itself, takes it where it is trusted itself', async (t) => {
+    it('that is self-signed: etcd accepts it if the certificate itself is trusted', async (t) => {
       const cluster = await aTlsCluster(t, version);
-      // Peers are dialled from the second one.
+      // Peer connections originate from the second address.
       const pair = await aSelfSigned([hostOf(cluster.names, 0), '127.0.0.1'], Date.now());
       await cluster.putPair(pair);
       await cluster.putTrust(pair.certificate);
       await cluster.start(0, { kind: 'seed', token: 'chains', maxLearners });
-      assert.deepEqual(await answersOf(t, cluster, { ...pair, ca: pair.certificate }), TAKEN);
+      assert.deepEqual(await answersOf(t, cluster, { ...pair, ca: pair.certificate }), ACCEPTED);
       assert.ok(chainsTo(pair.certificate, pair.certificate));
     });
   });
 }
 
-const TAKEN = { client: 'answered', peer: 'answers' };
-const REFUSED = { client: 'unknown', peer: 'silent' };
+const ACCEPTED = { client: 'answered', peer: 'answers' };
+const REJECTED = { client: 'unknown', peer: 'silent' };
 
-/** What member 0 answers on each port to who shows this. */
-async function answersOf(t: TestContext, { names }: TlsCluster, shown: TlsMaterial) {
-  const clients = createEtcd3Clients(undefined, () => shown);
-  const http = createHttpClient({ identity: () => shown });
+/** Returns how member 0 responds on each port to a client with this identity. */
+async function answersOf(t: TestContext, { names }: TlsCluster, identity: TlsMaterial) {
+  const clients = createEtcd3Clients(undefined, () => identity);
+  const http = createHttpClient({ identity: () => identity });
   t.after(async () => {
     clients.close();
     await http.close();

@@ -1,4 +1,4 @@
-/** How real etcd takes the certificates we issue, and what it does when they change. */
+/** How real etcd handles the certificates that quorate issues, and what happens when they change. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
@@ -23,11 +23,11 @@ for (const version of TRIED_ETCD_VERSIONS) {
   const seed: EtcdStart = { kind: 'seed', token: 'tls', maxLearners };
 
   describe(`etcd ${version} over TLS`, { timeout: 120_000 }, () => {
-    it('forms, takes a learner in and promotes it; its peer port shows and asks for certificates', async (t) => {
+    it('forms, adds and promotes a learner, and uses mutual TLS on the peer port', async (t) => {
       const cluster = await aTlsCluster(t, version);
       await cluster.start(0, seed);
-      const shown = await cluster.client();
-      const { members, maintenance, peers } = apisOf(t, () => shown);
+      const clientIdentity = await cluster.client();
+      const { members, maintenance, peers } = apisOf(t, () => clientIdentity);
       const [first, second] = [clientUrlOf(cluster.names, 0), peerUrlOf(cluster.names, 1)];
       assert.equal((await members.addLearner(first, second, t.signal)).kind, 'done');
       await cluster.start(1, joining(cluster, [0, 1], maxLearners), { until: 'live' });
@@ -45,25 +45,28 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal((await apisOf(t, () => undefined).peers.contact(second, t.signal)).kind, 'silent');
     });
 
-    it('refuses who shows nothing, shows a stranger’s certificate, or speaks plain text', async (t) => {
+    it('rejects clients with no certificate, an untrusted certificate or plain HTTP', async (t) => {
       const cluster = await aTlsCluster(t, version);
       await cluster.start(0, seed);
       const url = clientUrlOf(cluster.names, 0);
-      const strangers = await issueCa('etcd-ca-test', Date.now(), DAY_MS);
-      const stranger = await cluster.client({}, strangers);
+      const otherCa = await issueCa('etcd-ca-test', Date.now(), DAY_MS);
+      const untrustedClient = await cluster.client({}, otherCa);
       for (const [what, clientUrl] of [
-        [stranger, url],
+        [untrustedClient, url],
         [undefined, url],
         [undefined, url.replace('https', 'http')],
       ] as const) {
         const answer = await apisOf(t, () => what).members.listMembers(clientUrl, true, t.signal);
         assert.equal(answer.kind, 'unknown');
       }
-      const friend = await cluster.client();
-      assert.equal((await apisOf(t, () => friend).members.listMembers(url, true, t.signal)).kind, 'answered');
+      const trustedClient = await cluster.client();
+      assert.equal(
+        (await apisOf(t, () => trustedClient).members.listMembers(url, true, t.signal)).kind,
+        'answered',
+      );
     });
 
-    it('opens its peer port to peers alone, and to no client of the same CA', async (t) => {
+    it('accepts only peers on the peer port, and not clients of the same CA', async (t) => {
       const cluster = await aTlsCluster(t, version);
       const { files } = cluster;
       await cluster.putLeaf({ commonName: 'etcd-peer' });
@@ -77,34 +80,34 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal((await apisOf(t, () => peer).peers.contact(url, t.signal)).kind, 'answers');
     });
 
-    it('is not believed where its certificate is for other names, or by a CA nobody trusts', async (t) => {
+    it('is not trusted if its certificate is for other names or from an untrusted CA', async (t) => {
       const cluster = await aTlsCluster(t, version);
       await cluster.putLeaf({ dnsNames: ['other.invalid'], ipAddresses: [] });
       await cluster.start(0, seed);
-      const shown = await cluster.client();
+      const clientIdentity = await cluster.client();
       const url = clientUrlOf(cluster.names, 0);
-      const misnamed = await apisOf(t, () => shown).members.listMembers(url, true, t.signal);
+      const misnamed = await apisOf(t, () => clientIdentity).members.listMembers(url, true, t.signal);
       assert.equal(misnamed.kind, 'unknown');
       await cluster.putLeaf({}, await issueCa('etcd-ca-test', Date.now(), DAY_MS));
-      const untrusted = await apisOf(t, () => shown).members.listMembers(url, true, t.signal);
+      const untrusted = await apisOf(t, () => clientIdentity).members.listMembers(url, true, t.signal);
       assert.equal(untrusted.kind, 'unknown');
       await cluster.putLeaf();
-      const right = await apisOf(t, () => shown).members.listMembers(url, true, t.signal);
+      const right = await apisOf(t, () => clientIdentity).members.listMembers(url, true, t.signal);
       assert.equal(right.kind, 'answered', 'the files are read at each handshake');
     });
 
-    it('takes up a new certificate with the next handshake, and what it trusts only with the next start', async (t) => {
+    it('reloads its certificate at the next handshake, but its trusted CAs only at the next start', async (t) => {
       const cluster = await aTlsCluster(t, version);
       const etcd = await cluster.start(0, seed);
       const next = await issueCa('etcd-ca-next', Date.now(), DAY_MS);
-      const shown = {
+      const clientIdentity = {
         ...(await cluster.client({}, next)),
         ca: cluster.ca.certificate + next.certificate,
       };
       const url = clientUrlOf(cluster.names, 0);
-      const ask = () => apisOf(t, () => shown).members.listMembers(url, true, t.signal);
+      const ask = () => apisOf(t, () => clientIdentity).members.listMembers(url, true, t.signal);
       await cluster.putTrust(cluster.ca.certificate + next.certificate);
-      assert.equal((await ask()).kind, 'unknown', 'it trusts what it has read at its start');
+      assert.equal((await ask()).kind, 'unknown', 'etcd trusts only the CAs that it read at startup');
       await etcd.stop();
       const again = await cluster.start(0, { kind: 'resume', maxLearners, initialCorruptCheck: false });
       assert.equal((await ask()).kind, 'answered');
@@ -113,14 +116,14 @@ for (const version of TRIED_ETCD_VERSIONS) {
       await again.stop();
     });
 
-    it('serves clients of both kinds on one port on the way to TLS', async (t) => {
+    it('serves TLS and plain clients on one port during the migration to TLS', async (t) => {
       const cluster = await aTlsCluster(t, version);
       const { files } = cluster;
       const names = { clientScheme: 'http', peerScheme: 'http' } as const;
       await cluster.start(0, seed, { names, tls: { client: files, peer: files, takesPlainClients: false } });
-      const shown = await cluster.client();
+      const clientIdentity = await cluster.client();
       const url = clientUrlOf(cluster.names, 0);
-      const { members } = apisOf(t, () => shown);
+      const { members } = apisOf(t, () => clientIdentity);
       assert.equal((await members.listMembers(url, true, t.signal)).kind, 'answered');
       const plain = await members.listMembers(url.replace('https', 'http'), true, t.signal);
       assert.equal(plain.kind, 'answered');

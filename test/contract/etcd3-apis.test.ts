@@ -3,5 +3,5 @@ import { etcdApiContract } from './etcd-api-contract.ts';
 import { startRealEtcd } from './real-etcd.ts';
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  etcdApiContract(`etcd ${version} behind etcd3`, (t) => startRealEtcd(t, version));
+  etcdApiContract(`etcd ${version} through the etcd3 client`, (t) => startRealEtcd(t, version));
 }

@@ -3,7 +3,7 @@ import { authApiContract } from './auth-api-contract.ts';
 import { startAuthEtcd } from './auth-etcd.ts';
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  authApiContract(`etcd ${version} behind etcd3`, async (t) => {
+  authApiContract(`etcd ${version} through the etcd3 client`, async (t) => {
     const etcd = await startAuthEtcd(t, version);
     return { api: etcd.auth, clientUrl: etcd.clientUrl(0) };
   });

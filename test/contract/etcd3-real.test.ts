@@ -10,7 +10,7 @@ import { startRealEtcd } from './real-etcd.ts';
 
 describe('a real etcd', () => {
   for (const version of TRIED_ETCD_VERSIONS) {
-    it(`${version} lifts its NOSPACE alarm when it is told to`, async (t) => {
+    it(`${version} disarms its NOSPACE alarm on request`, async (t) => {
       const etcd = await startRealEtcd(t, version, { 'quota-backend-bytes': 65_536 });
       const client = new Etcd3({ hosts: etcd.clientUrl(0) });
       t.after(() => client.close());
@@ -25,15 +25,15 @@ describe('a real etcd', () => {
           );
         return !written && (await statusOf(t, etcd, 0)).errors.some((error) => error.includes('NOSPACE'));
       });
-      const lifted = await etcd.maintenance.disarmAlarms(etcd.clientUrl(0), 'NOSPACE', t.signal);
-      assert.deepEqual(lifted, { kind: 'answered', value: undefined });
+      const disarmed = await etcd.maintenance.disarmAlarms(etcd.clientUrl(0), 'NOSPACE', t.signal);
+      assert.deepEqual(disarmed, { kind: 'answered', value: undefined });
       assert.deepEqual((await statusOf(t, etcd, 0)).errors, []);
       const again = await etcd.maintenance.disarmAlarms(etcd.clientUrl(0), 'NOSPACE', t.signal);
-      assert.equal(again.kind, 'answered', 'no alarm is nothing to lift');
+      assert.equal(again.kind, 'answered', 'disarming succeeds if there is no alarm');
     });
   }
 
-  it('refuses to remove a started voter beside one that never started', async (t) => {
+  it('rejects the removal of a started voter if the other voter never started', async (t) => {
     const etcd = await startRealEtcd(t, DEFAULT_ETCD_VERSION);
     const client = new Etcd3({ hosts: etcd.clientUrl(0) });
     t.after(() => client.close());
@@ -45,13 +45,13 @@ describe('a real etcd', () => {
     );
   });
 
-  it('that drops a change is given up at our deadline', async (t) => {
+  it('causes a timeout at our deadline if it drops a change', async (t) => {
     const etcd = await startRealEtcd(t, DEFAULT_ETCD_VERSION, { 'strict-reconfig-check': false });
     await promoted(t, etcd, await joinedLearner(t, etcd, 1));
     etcd.freeze(1);
     const outcome = await etcd.members.addLearner(etcd.clientUrl(0), etcd.peerUrl(2), t.signal);
     assert.ok(outcome.kind === 'unknown');
-    // Both sides of gRPC and etcd itself watch the deadline; each may be the first to say so.
+    // The gRPC client, the gRPC server and etcd all enforce the deadline. Any of them can report it first.
     assert.match(outcome.why, /Deadline exceeded|Call cancelled|request timed out/i);
     etcd.thaw(1);
     await until(async () => {
@@ -60,7 +60,7 @@ describe('a real etcd', () => {
     });
   });
 
-  it('without a quorum knows no leader', async (t) => {
+  it('reports no leader without a quorum', async (t) => {
     const etcd = await startRealEtcd(t, DEFAULT_ETCD_VERSION);
     await promoted(t, etcd, await joinedLearner(t, etcd, 1));
     await etcd.process(1).stop('SIGKILL');
@@ -69,16 +69,16 @@ describe('a real etcd', () => {
     assert.equal(list.kind, 'unknown');
   });
 
-  it('is asked again at once after many time-outs: no circuit breaker stands between', async (t) => {
+  it('can be called immediately after many timeouts, because there is no circuit breaker', async (t) => {
     const etcd = await startRealEtcd(t, DEFAULT_ETCD_VERSION);
     etcd.freeze(0);
-    const asked = Array.from({ length: 20 }, () => etcd.maintenance.status(etcd.clientUrl(0), t.signal));
-    assert.ok((await Promise.all(asked)).every((answer) => answer.kind === 'unknown'));
+    const calls = Array.from({ length: 20 }, () => etcd.maintenance.status(etcd.clientUrl(0), t.signal));
+    assert.ok((await Promise.all(calls)).every((answer) => answer.kind === 'unknown'));
     etcd.thaw(0);
     assert.equal((await etcd.maintenance.status(etcd.clientUrl(0), t.signal)).kind, 'answered');
   });
 
-  it('is found again after its port was dead', async (t) => {
+  it('is reachable again after its port was closed', async (t) => {
     const etcd = await startRealEtcd(t, DEFAULT_ETCD_VERSION);
     const dead = `http://${etcd.address(1)}:2379`;
     for (let attempt = 0; attempt < 20; attempt++) {

@@ -1,4 +1,4 @@
-/** Backups and restores over a real S3 server whose connections break, and that answers badly or not at all. */
+/** Backups and restores against a real S3 server that drops connections, returns errors or does not respond. */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -17,30 +17,30 @@ import { type FaultyStage, STAGE_BYTES, startFaultyStage } from './a-faulty-stag
 const SEED = Number(process.env['QUORATE_FAULT_SEED'] ?? TEST_SEED);
 const SIGNAL = AbortSignal.timeout(240_000);
 const CUTS = 8;
-/** A backup of two parts: their upload takes four, reading it back one, and the manifest two. */
+/** For a backup of two parts: four requests to upload, one to read it back, and two for the manifest. */
 const REQUESTS_OF_A_BACKUP = 7;
-/** A restore: a list, the manifest and the snapshot. */
+/** One request each for the listing, the manifest and the snapshot. */
 const REQUESTS_OF_A_RESTORE = 3;
 const REQUESTS_OF = { backUp: REQUESTS_OF_A_BACKUP, restore: REQUESTS_OF_A_RESTORE };
-/** For stores that say nothing: short enough to be waited for. */
+/** A short idle timeout, for the tests in which the store does not respond. */
 const IDLE_MS_MAX = 1_000;
 
 type Work = 'backUp' | 'restore';
 
-type FaultOf = (seen: SeenRequest) => Fault;
+type FaultOf = (label: SeenRequest) => Fault;
 
 const NONE: Fault = { kind: 'none' };
 
-const FOR_GOOD: readonly (readonly [what: string, fault: Fault, code: StoreErrorCode])[] = [
+const PERMANENT_FAULTS: readonly (readonly [what: string, fault: Fault, code: StoreErrorCode])[] = [
   ['answers 403', anAnswer(403, errorXml('AccessDenied')), 'STORE_FORBIDDEN'],
   ['answers 500', anAnswer(500, errorXml('InternalError')), 'STORE_BUSY'],
   ['answers 503 SlowDown', anAnswer(503, errorXml('SlowDown')), 'STORE_BUSY'],
-  ['has a proxy that answers 502 in plain text', anAnswer(502, 'Bad Gateway'), 'STORE_BUSY'],
-  ['never answers', { kind: 'silence' }, 'STORE_UNREACHABLE'],
+  ['has a proxy that returns 502 in plain text', anAnswer(502, 'Bad Gateway'), 'STORE_BUSY'],
+  ['never responds', { kind: 'silence' }, 'STORE_UNREACHABLE'],
   ['breaks every connection', { kind: 'cut-answer', afterBytes: 0 }, 'STORE_UNREACHABLE'],
-  ['sends the beginning of each answer', { kind: 'stuck-answer', afterBytes: 10 }, 'STORE_UNREACHABLE'],
+  ['sends only the start of each response', { kind: 'stuck-answer', afterBytes: 10 }, 'STORE_UNREACHABLE'],
 ];
-/** At once; in the middle of the upload; and when the snapshot is there and its manifest is not. */
+/** When the faults begin: immediately, during the upload, before the manifest is written, and at the download. */
 const FROM: readonly (readonly [what: Work, number: number])[] = [
   ['backUp', 0],
   ['backUp', 2],
@@ -48,48 +48,62 @@ const FROM: readonly (readonly [what: Work, number: number])[] = [
   ['restore', REQUESTS_OF_A_RESTORE - 1],
 ];
 
-test('over a store that fails', { concurrency: true }, async (t) => {
-  const stage = await startFaultyStage(t);
+test('with a failing store', { concurrency: true }, async (t) => {
+  const fixture = await startFaultyStage(t);
   const cutOnce = [
-    t.test('a backup succeeds although an answer was lost, whichever that is', async () => {
+    t.test('a backup succeeds if any one response is lost', async () => {
       for (let number = 0; number < REQUESTS_OF_A_BACKUP; number++) {
         const lost = fromRequest(number, { kind: 'cut-answer', afterBytes: 0 }, 1);
-        assert.equal(await tried(stage, 'backUp', lost.faultOf), undefined, `request ${number}`);
+        assert.equal(await runWithFaults(fixture, 'backUp', lost.faultOf), undefined, `request ${number}`);
         assert.equal(lost.isMet(), true);
       }
     }),
-    t.test('backups and restores succeed although a connection breaks, wherever that is', async () => {
+    t.test('backups and restores succeed if a connection breaks at any point', async () => {
       for (let cut = 0; cut < CUTS; cut++) {
         const random = createPrng(SEED * 1_000 + cut);
         const what = random.pick(['backUp', 'restore'] as const);
         const fault = aCut(random);
         const number = random.below(REQUESTS_OF[what]);
-        const seen = `seed ${SEED}, ${what}, request ${number}, ${JSON.stringify(fault)}`;
-        assert.equal(await tried(stage, what, fromRequest(number, fault, 1).faultOf), undefined, seen);
+        const label = `seed ${SEED}, ${what}, request ${number}, ${JSON.stringify(fault)}`;
+        assert.equal(
+          await runWithFaults(fixture, what, fromRequest(number, fault, 1).faultOf),
+          undefined,
+          label,
+        );
       }
     }),
   ];
-  const forGood = FOR_GOOD.map(([what, fault, code]) =>
-    t.test(`that ${what}, they end with ${code} and leave no half of a backup`, async () => {
+  const permanent = PERMANENT_FAULTS.map(([what, fault, code]) =>
+    t.test(`that ${what}, backups and restores fail with ${code} and leave no partial backup`, async () => {
       const trials = FROM.map(async ([work, number]) => {
-        const failure = await tried(stage, work, fromRequest(number, fault).faultOf, idleMsMaxFor(fault));
-        assertTold(failure, code, `${work} from request ${number}`);
+        const failure = await runWithFaults(
+          fixture,
+          work,
+          fromRequest(number, fault).faultOf,
+          idleMsMaxFor(fault),
+        );
+        assertStoreError(failure, code, `${work} from request ${number}`);
       });
       await Promise.all(trials);
     }),
   );
-  await Promise.all([...cutOnce, ...forGood]);
+  await Promise.all([...cutOnce, ...permanent]);
 });
 
-/** How a backup or a restore fails, if it does, whose requests meet these faults. What is left of it is checked. */
-async function tried(stage: FaultyStage, what: Work, faultOf: FaultOf, idleMsMax?: number): Promise<unknown> {
-  const place = stage.openPlace();
-  const straight = createS3Store(place.straight);
+/** Runs a backup or restore with these faults, checks what it leaves behind, and returns its error, if any. */
+async function runWithFaults(
+  fixture: FaultyStage,
+  what: Work,
+  faultOf: FaultOf,
+  idleMsMax?: number,
+): Promise<unknown> {
+  const place = fixture.openPlace();
+  const direct = createS3Store(place.direct);
   const faulty = createS3Store(place.faulty, idleMsMax);
   if (what === 'restore') {
-    await place.backUp(straight);
+    await place.backUp(direct);
   }
-  place.meet(faultOf);
+  place.injectFaults(faultOf);
   const failure = await place[what](faulty).then(
     () => undefined,
     (error: unknown) => error,
@@ -98,15 +112,15 @@ async function tried(stage: FaultyStage, what: Work, faultOf: FaultOf, idleMsMax
   if (what === 'restore') {
     assert.equal(place.isDataThere(), failure === undefined);
   }
-  // Nobody may have heard that it was complete, but what is called a backup is one.
-  if (failure === undefined || (await manifestsIn(straight)) > 0) {
-    await place.restore(straight);
+  // Even if the backup reported a failure, a backup that has a manifest must be restorable.
+  if (failure === undefined || (await manifestsIn(direct)) > 0) {
+    await place.restore(direct);
   }
-  // The server may still be at work on a request that nobody awaits any more.
+  // The server may still be processing a request that the client has abandoned.
   do {
-    await straight.removeIncompleteWrites({ prefix: '', isOwn: isBackupObject, olderThanMs: 0 }, SIGNAL);
-  } while ((await uploadsIn(place.straight)) > 0);
-  await straight.close();
+    await direct.removeIncompleteWrites({ prefix: '', isOwn: isBackupObject, olderThanMs: 0 }, SIGNAL);
+  } while ((await uploadsIn(place.direct)) > 0);
+  await direct.close();
   return failure;
 }
 
@@ -114,12 +128,12 @@ function idleMsMaxFor({ kind }: Fault): number | undefined {
   return kind === 'silence' || kind === 'stuck-answer' ? IDLE_MS_MAX : undefined;
 }
 
-function assertTold(failure: unknown, code: StoreErrorCode, seen: string): void {
-  assert.ok(failure instanceof StoreError, `${seen}: ${failure instanceof Error ? failure.stack : failure}`);
-  assert.equal(failure.code, code, `${seen}: ${failure.message}`);
+function assertStoreError(failure: unknown, code: StoreErrorCode, label: string): void {
+  assert.ok(failure instanceof StoreError, `${label}: ${failure instanceof Error ? failure.stack : failure}`);
+  assert.equal(failure.code, code, `${label}: ${failure.message}`);
 }
 
-/** Lets `number` requests pass; the next ones, so many of them, meet `fault`. */
+/** Lets `number` requests pass, and applies `fault` to the next `times` requests. */
 function fromRequest(number: number, fault: Fault, times = Number.POSITIVE_INFINITY) {
   let count = 0;
   return {
@@ -149,7 +163,7 @@ async function manifestsIn(store: BackupStore): Promise<number> {
   return objects.filter(({ name }) => name.endsWith('.json')).length;
 }
 
-/** Parts that no list shows, and that cost money. */
+/** Counts incomplete multipart uploads, which cost money but do not appear in an object listing. */
 async function uploadsIn({ bucket, path, endpoint = '', credentials }: S3Settings): Promise<number> {
   assert.ok(credentials !== undefined);
   const client = new S3Client({ region: 'us-east-1', endpoint, credentials, forcePathStyle: true });

@@ -8,7 +8,7 @@ import { behindProxy } from './server-process.ts';
 
 const NEVER = new AbortController().signal;
 
-describe('a bucket of Google Cloud Storage', () => {
+describe('a Google Cloud Storage bucket', () => {
   itSatisfiesStoreContract(async (t) => createGcsStore(await startGcsServer(t)));
 
   it('reports a wrong endpoint and a missing bucket', async (t) => {

@@ -15,25 +15,25 @@ import { until, untilGiven } from '../support/until-given.ts';
 import { refusalOf } from './etcd-api-contract.ts';
 
 const PEER_PORT = 2380;
-/** etcd's `HealthInterval` is 5 s: a link that is older counts. */
+/** etcd counts a peer connection as healthy after `HealthInterval`, which is 5 s. */
 const HEALTHY_MS = 6_000;
 const MEMBERS = [0, 1, 2] as const;
-/** The last one restarts; its peers know it by the address of a proxy. */
+/** The member that restarts. Its peers reach it through a proxy. */
 const RESTARTED = 2;
 const PROXY = 7;
 
-describe('a peer that restarts while its leader has a message for it under way (etcd-io/etcd#14523)', () => {
+describe('a peer that restarts while a message from the leader is in flight (etcd-io/etcd#14523)', () => {
   for (const version of TRIED_ETCD_VERSIONS) {
-    it(`of ${version}: the leader refuses additions from then on, and any other voter takes them`, async (t) => {
+    it(`on ${version}: the leader then rejects member additions, but another voter accepts them`, async (t) => {
       const cluster = await startBehindProxy(t, version);
       const { members, urlOf, proxy } = cluster;
       const leader = cluster.processOf(0);
       const logs = [leader.log, cluster.processOf(1).log];
-      const leaderId = await leadBy(t, cluster, 0);
-      // A quorum has a leader before the third member is connected.
+      const leaderId = await makeLeader(t, cluster, 0);
+      // A quorum can elect a leader before the third member is connected.
       await until(() => logs.every((log) => streamsUpIn(log()) === 2 * STREAMS_OF_A_PEER));
 
-      // A message that gets through would make the peer active again, and so would a stream that comes up later.
+      // A delivered message, or a stream that connects later, would make the peer active again.
       proxy.hold(new RegExp(`^POST /raft .*X-Server-From: ${leaderId}\r`, 's'));
       const killed = logs.map((log) => log().length);
       await cluster.kill(RESTARTED);
@@ -54,10 +54,10 @@ describe('a peer that restarts while its leader has a message for it under way (
   }
 });
 
-/** etcd dials its peer for two streams, and is dialled for two. */
+/** etcd opens two streams to each peer, and accepts two from it. */
 const STREAMS_OF_A_PEER = 4;
 
-/** One that came up twice counts once. */
+/** Counts the established streams in the log. A stream that was established twice counts once. */
 function streamsUpIn(log: string): number {
   return new Set(log.match(/(?<="established TCP streaming connection with remote peer",).*\n/g)).size;
 }
@@ -123,15 +123,15 @@ async function startBehindProxy(t: TestContext, version: string): Promise<Cluste
   };
 }
 
-/** Has `member` lead, and returns its ID. */
-function leadBy(t: TestContext, cluster: Cluster, member: number): Promise<string> {
+/** Makes `member` the leader, and returns its ID. */
+function makeLeader(t: TestContext, cluster: Cluster, member: number): Promise<string> {
   const { maintenance, members, urlOf } = cluster;
   return untilGiven(async () => {
-    const wanted = await maintenance.status(urlOf(member), t.signal);
-    if (wanted.kind !== 'answered') {
+    const status = await maintenance.status(urlOf(member), t.signal);
+    if (status.kind !== 'answered') {
       return undefined;
     }
-    const { memberId, leaderId } = wanted.value;
+    const { memberId, leaderId } = status.value;
     if (leaderId === memberId) {
       return memberId;
     }

@@ -1,4 +1,6 @@
-/** Whoever restores is killed at any instant: there is right data or none, and the next one ends with right data. */
+/**
+ * Kills a restore at random times. The data must be correct or absent, and the next attempt must produce correct data.
+ */
 
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -22,9 +24,9 @@ import { openClients, storeCluster } from './a-stored-cluster.ts';
 import { BEGUN, type BuildOrder, type TakeOrder } from './restoring-process.ts';
 
 const SEED = Number(process.env['QUORATE_KILL_SEED'] ?? TEST_SEED);
-/** Of each of the two; `make soak` kills each 50 times. */
+/** Kills per test. `make soak` uses 50. */
 const KILLS = Number(process.env['QUORATE_KILLS'] ?? 5);
-/** Of those that follow a killed one. */
+/** The probability that a killed run is followed by a run to completion. */
 const FINISHED_SHARE = 0.3;
 const PROGRAM = join(import.meta.dirname, 'restoring-process.ts');
 const VERSION = TRIED_ETCD_VERSIONS.at(-1) ?? '';
@@ -34,7 +36,7 @@ after(() => rmSync(folder, { recursive: true, force: true }));
 const place = join(folder, 'job');
 const volume = join(folder, 'volume');
 
-test(`the Job that makes data is killed ${KILLS} times`, async (t) => {
+test(`the Job that builds the data is killed ${KILLS} times`, async (t) => {
   await using addresses = await claimLoopbackAddresses();
   const clients = openClients();
   t.after(() => clients.close());
@@ -42,13 +44,13 @@ test(`the Job that makes data is killed ${KILLS} times`, async (t) => {
   const address = addresses.of(0);
   await using original = await startEtcd({ version: VERSION, address, dataDirectory, signal: t.signal });
   const store = createFolderStore(join(folder, 'store'));
-  const packing = { store, key: undefined, compression: 'zstd' } as const;
-  const { revision, hash } = await storeCluster(clients, original.clientUrl, [packing], t.signal);
+  const target = { store, key: undefined, compression: 'zstd' } as const;
+  const { revision, hash } = await storeCluster(clients, original.clientUrl, [target], t.signal);
   await original.stop();
 
   mkdirSync(place);
   const hasher = await installedHasher(t.signal);
-  const order: BuildOrder = {
+  const config: BuildOrder = {
     store: join(folder, 'store'),
     place,
     version: VERSION,
@@ -59,24 +61,24 @@ test(`the Job that makes data is killed ${KILLS} times`, async (t) => {
     },
     revision: Number(revision),
   };
-  await killedAgainAndAgain(t, { work: 'build', order, folder: place }, async () => {
+  await killRepeatedly(t, { work: 'build', config, folder: place }, async () => {
     const copy = join(folder, 'copy.db');
-    // The hash is made in the file.
+    // Hashing modifies the file, so use a copy.
     copyFileSync(join(place, 'data', 'member', 'snap', 'db'), copy);
     assert.equal((await hashDatabase(hasher, copy, revision, t.signal)).hash, hash);
   });
 });
 
-test(`the agent that takes it is killed ${KILLS} times, and etcd starts on what it has`, async (t) => {
+test(`the agent that fetches the data is killed ${KILLS} times, and etcd starts on the result`, async (t) => {
   await using addresses = await claimLoopbackAddresses();
   const address = addresses.of(0);
   const served = await serveData(join(place, 'data'), { host: address, port: 2384, identity: undefined });
   t.after(() => served.server.close());
   mkdirSync(volume);
   const source = { generation: 2, url: `http://${address}:2384`, listSha256: served.listSha256 };
-  const given = contentOf(join(place, 'data'));
-  await killedAgainAndAgain(t, { work: 'take', order: { volume, source }, folder: volume }, async () => {
-    assert.deepEqual(contentOf(join(volume, 'data')), given);
+  const expected = contentOf(join(place, 'data'));
+  await killRepeatedly(t, { work: 'take', config: { volume, source }, folder: volume }, async () => {
+    assert.deepEqual(contentOf(join(volume, 'data')), expected);
   });
   const dataDirectory = join(volume, 'data');
   await using restored = await startEtcd({ version: VERSION, address, dataDirectory, signal: t.signal });
@@ -87,19 +89,19 @@ test(`the agent that takes it is killed ${KILLS} times, and etcd starts on what 
 
 type Restoring = {
   readonly work: 'build' | 'take';
-  readonly order: BuildOrder | TakeOrder;
-  /** Everything that it starts has this in its arguments. */
+  readonly config: BuildOrder | TakeOrder;
+  /** Every process of this restore has this path in its arguments. */
   readonly folder: string;
 };
 
-/** After each kill `data` is there whole, which `check` asserts, or not at all; and whole after each run that may end. */
-async function killedAgainAndAgain(
+/** Asserts that `data` is complete (`check`) or absent after each kill, and complete after each finished run. */
+async function killRepeatedly(
   t: TestContext,
   restoring: Restoring,
   check: () => Promise<void>,
 ): Promise<void> {
   const data = join(restoring.folder, 'data');
-  const { beganAtMs, ended } = await started(t, restoring);
+  const { beganAtMs, ended } = await startRestore(t, restoring);
   assert.deepEqual(await ended, [0, null]);
   const undisturbedMs = performance.now() - beganAtMs;
   await check();
@@ -107,44 +109,48 @@ async function killedAgainAndAgain(
   for (let kill = 0; kill < KILLS; kill++) {
     const random: Prng = createPrng(SEED * 1_000 + kill);
     rmSync(data, { recursive: true, force: true });
-    const killed = await started(t, restoring);
+    const killed = await startRestore(t, restoring);
     await delay(random.next() * undisturbedMs);
     killed.child.kill('SIGKILL');
     await killed.ended;
-    endOthers(restoring.folder);
+    killChildren(restoring.folder);
     if (existsSync(data)) {
       await check();
     } else {
       left += 1;
     }
-    // Some are killed again before they are done.
+    // Some runs are killed several times in a row.
     if (kill === KILLS - 1 || random.chance(FINISHED_SHARE)) {
-      assert.deepEqual(await (await started(t, restoring)).ended, [0, null], `seed ${SEED}, kill ${kill}`);
+      assert.deepEqual(
+        await (await startRestore(t, restoring)).ended,
+        [0, null],
+        `seed ${SEED}, kill ${kill}`,
+      );
       await check();
     }
   }
   t.diagnostic(
-    `${restoring.work}: ${left} of ${KILLS} were killed before the data was there, which takes ${undisturbedMs.toFixed(0)} ms`,
+    `${restoring.work}: ${left} of ${KILLS} runs were killed before the data was complete, which takes ${undisturbedMs.toFixed(0)} ms`,
   );
-  assert.ok(left > 0, 'nothing was disturbed');
+  assert.ok(left > 0, 'no kill interrupted a run');
 }
 
-async function started(t: TestContext, { work, order }: Restoring) {
-  const child: ChildProcess = spawn(process.execPath, [PROGRAM, work, JSON.stringify(order)], {
+async function startRestore(t: TestContext, { work, config }: Restoring) {
+  const child: ChildProcess = spawn(process.execPath, [PROGRAM, work, JSON.stringify(config)], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    // It starts twice as fast.
+    // The compile cache halves the startup time.
     env: { ...process.env, NODE_COMPILE_CACHE: join(tmpdir(), 'quorate-compile-cache') },
     signal: t.signal,
     killSignal: 'SIGKILL',
   });
   const ended = once(child, 'exit');
-  const [said] = await once(child.stdout ?? child, 'data');
-  assert.equal(String(said), BEGUN);
+  const [output] = await once(child.stdout ?? child, 'data');
+  assert.equal(String(output), BEGUN);
   return { child, ended, beganAtMs: performance.now() };
 }
 
-/** What it has started ends with it, as in a container. */
-function endOthers(folder: string): void {
+/** Kills the child processes of the restore, as the exit of a container would. */
+function killChildren(folder: string): void {
   for (const pid of readdirSync('/proc').filter((name) => /^\d+$/.test(name))) {
     if (Number(pid) !== process.pid && argumentsOf(pid).includes(folder)) {
       process.kill(Number(pid), 'SIGKILL');
@@ -156,7 +162,7 @@ function argumentsOf(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
   } catch {
-    // It has ended meanwhile.
+    // The process has already exited.
     return '';
   }
 }

@@ -1,4 +1,4 @@
-/** What real etcd says as it ends on data that it cannot use, as far as a kubelet keeps it. */
+/** The termination message of a real etcd that exits on unusable data, truncated as the kubelet does. */
 import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,13 +14,13 @@ import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 
 /** `MaxContainerTerminationMessageLogLength` of the kubelet. */
-const KEPT_BYTES = 2_048;
-/** Addresses and paths in a stack are longer at times, which leaves less of what it begins with. */
+const MESSAGE_BYTES_MAX = 2_048;
+/** Addresses and paths in a stack trace can be longer, which cuts more from the start of the message. */
 const LONGER_BYTES = 100;
 const PAGE_BYTES = 4_096;
 
-const HARMS = {
-  'a wrong record in the log': (data: string) => {
+const DAMAGES = {
+  'a corrupt WAL record': (data: string) => {
     const folder = join(data, 'member', 'wal');
     const [name = ''] = readdirSync(folder).filter((each) => each.endsWith('.wal'));
     edit(join(folder, name), (log) => log.write('VALUE', log.indexOf('value of w/')));
@@ -34,18 +34,21 @@ const HARMS = {
 } as const satisfies Record<string, (data: string) => void>;
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`etcd ${version} says that its data is damaged, and nothing of the kind where it is not`, async (t) => {
+  test(`etcd ${version} reports damaged data only if its data is damaged`, async (t) => {
     const data = await someData(t, version);
-    for (const [what, harm] of Object.entries(HARMS)) {
+    for (const [what, damage] of Object.entries(DAMAGES)) {
       const copy = join(temporaryFolder(t), 'data');
       cpSync(data, copy, { recursive: true });
-      harm(copy);
-      const words = await lastWords(t, version, copy);
-      assert.ok(indicatesDamagedData(words), what);
-      assert.ok(indicatesDamagedData(words.slice(LONGER_BYTES)), `${what}, with a longer stack`);
+      damage(copy);
+      const message = await readTerminationMessage(t, version, copy);
+      assert.ok(indicatesDamagedData(message), what);
+      assert.ok(indicatesDamagedData(message.slice(LONGER_BYTES)), `${what}, with a longer stack`);
     }
-    const ofOption = await lastWords(t, version, data, { 'heartbeat-interval': 5_000 });
-    assert.ok(!indicatesDamagedData(ofOption) && !indicatesEtcdTooOld(ofOption), ofOption);
+    const badOptionMessage = await readTerminationMessage(t, version, data, { 'heartbeat-interval': 5_000 });
+    assert.ok(
+      !indicatesDamagedData(badOptionMessage) && !indicatesEtcdTooOld(badOptionMessage),
+      badOptionMessage,
+    );
   });
 }
 
@@ -53,13 +56,13 @@ for (const [older, newer] of [
   ['3.5.35', '3.6.16'],
   ['3.6.16', '3.7.3'],
 ] as const) {
-  test(`etcd ${older} says that ${newer} wrote its data, and does not call that damaged`, async (t) => {
-    const words = await lastWords(t, older, await someData(t, newer));
-    assert.ok(indicatesEtcdTooOld(words) && !indicatesDamagedData(words), words);
+  test(`etcd ${older} reports that ${newer} wrote its data, and does not report the data as damaged`, async (t) => {
+    const message = await readTerminationMessage(t, older, await someData(t, newer));
+    assert.ok(indicatesEtcdTooOld(message) && !indicatesDamagedData(message), message);
   });
 }
 
-/** Written by an etcd that has told its data which version it is of. */
+/** Returns a data directory in which etcd has recorded its storage version. */
 async function someData(t: TestContext, version: string): Promise<string> {
   const data = join(temporaryFolder(t), 'data');
   await using addresses = await claimLoopbackAddresses();
@@ -72,7 +75,7 @@ async function someData(t: TestContext, version: string): Promise<string> {
   const clients = createEtcd3Clients();
   t.after(() => clients.close());
   await clients.of(etcd.clientUrl).put('w/1').value('value of w/1');
-  // 3.5 notes no version in its database, and later ones do right after the first election.
+  // etcd 3.5 records no storage version. Later versions record it right after the first election.
   while (
     !version.startsWith('3.5.') &&
     !etcd.log().includes(`"new-storage-version":"${minorOf(version)}.0"`)
@@ -83,7 +86,7 @@ async function someData(t: TestContext, version: string): Promise<string> {
   return data;
 }
 
-async function lastWords(
+async function readTerminationMessage(
   t: TestContext,
   version: string,
   dataDirectory: string,
@@ -100,7 +103,7 @@ async function lastWords(
   });
   const { code } = await etcd.exited;
   assert.notEqual(code, 0);
-  return Buffer.from(etcd.log()).subarray(-KEPT_BYTES).toString();
+  return Buffer.from(etcd.log()).subarray(-MESSAGE_BYTES_MAX).toString();
 }
 
 function minorOf(version: string): string {

@@ -1,4 +1,4 @@
-/** A real etcd member whose data directory can be rolled back, and restores of what was stored from it. */
+/** A real etcd member whose data directory can be rolled back, and a helper that restores its backups. */
 
 import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync } from 'node:fs';
@@ -29,7 +29,7 @@ export async function startLoneMember(t: TestContext, version: string) {
     await etcd.stop('SIGKILL');
     await addresses[Symbol.asyncDispose]();
   });
-  // The HTTP gateway keeps no connection that a restart would break.
+  // Uses the HTTP gateway, so that there is no open connection that a restart would break.
   const call = async (path: string, body: object) => {
     const response = await fetch(`${url}/v3/${path}`, {
       method: 'POST',

@@ -1,9 +1,9 @@
-/** Action lists on a cluster's membership that the model of etcd and real etcd must answer alike. */
+/** Scripts of membership changes, for which the model of etcd and real etcd must give the same results. */
 import type { Refusal } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { isStarted, type Member } from '../../src/model/member.ts';
 
-/** One thing done to the cluster; members are numbered by their URLs. */
+/** One action on the cluster. Members are numbered by their URLs. */
 export type Step =
   | { readonly do: 'start'; readonly member: number; readonly as: 'seed' | 'joiner' }
   | { readonly do: 'kill' | 'wipe' | 'exits'; readonly member: number }
@@ -13,7 +13,7 @@ export type Step =
       readonly via?: number;
     }
   | { readonly do: 'move-leader'; readonly to: number; readonly via?: number }
-  /** The member gets the peer URL of `to`, and goes by that number from then on. */
+  /** The member gets the peer URL of `to`, and has that number afterwards. */
   | { readonly do: 'update-url'; readonly member: number; readonly to: number; readonly via?: number }
   | { readonly do: 'wait'; readonly ms: number };
 
@@ -22,47 +22,47 @@ export type Change = Extract<
   { readonly do: 'add-learner' | 'add-voter' | 'promote' | 'remove' | 'move-leader' | 'update-url' }
 >;
 
-/** What came of a change; `unknown` when no answer came. */
+/** The result of a change; `unknown` if there was no response. */
 export type Outcome = 'done' | 'unknown' | Refusal;
 
-/** What both clusters can do. */
+/** The interface of both the real cluster and the model. */
 export type ContractCluster = AsyncDisposable & {
-  /** Starts etcd on the member's directory as it is, and waits a few seconds for it to serve clients or end. */
+  /** Starts etcd on the member's existing directory, and waits a few seconds for it to serve clients or exit. */
   start(member: number, as: 'seed' | 'joiner'): Promise<'serves' | 'exits' | 'waits'>;
-  /** SIGKILL. */
+  /** Sends SIGKILL. */
   kill(member: number): Promise<void>;
-  /** SIGKILL, and the data directory is gone. */
+  /** Sends SIGKILL and deletes the data directory. */
   wipe(member: number): Promise<void>;
-  /** Whether the process ends by itself within a few seconds. */
+  /** Returns whether the process exits on its own within a few seconds. */
   exits(member: number): Promise<boolean>;
   change(step: Change, via: number): Promise<Outcome>;
-  /** Such as `0 1L 2L?`: voters, learners, and those that never started. Undefined without a quorum. */
+  /** Returns the member list, such as `0 1L 2L?` (`L`: learner, `?`: never started), or undefined without a quorum. */
   list(): Promise<string | undefined>;
   leader(): Promise<number>;
   wait(ms: number): Promise<void>;
 };
 
-/** A change that raft dropped without a word is made again so often. */
+/** Raft can drop a change silently, so each change is attempted up to this many times. */
 const ATTEMPTS_MAX = 6;
 const RETRY_MS = 400;
-/** An election takes 1 to 2 s, and a look without an answer 1 s. */
-const LOOKS_MAX = 4;
+/** An election takes 1 to 2 s, and a poll without a response takes 1 s. */
+const POLLS_MAX = 4;
 
-/** Does `steps` one after another and writes down what came of each. */
+/** Runs `steps` in order, and returns a line with the result of each. */
 export async function transcribe(
   cluster: ContractCluster,
   steps: readonly Step[],
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const step of steps) {
-    const outcome = await take(cluster, step);
+    const outcome = await runStep(cluster, step);
     const list = step.do === 'wait' ? undefined : await settledList(cluster);
     lines.push(`${nameOf(step)}: ${outcome}; ${list ?? 'no quorum'}`);
   }
   return lines;
 }
 
-async function take(cluster: ContractCluster, step: Step): Promise<string> {
+async function runStep(cluster: ContractCluster, step: Step): Promise<string> {
   switch (step.do) {
     case 'start':
       return cluster.start(step.member, step.as);
@@ -73,17 +73,17 @@ async function take(cluster: ContractCluster, step: Step): Promise<string> {
       await cluster.wipe(step.member);
       return 'wiped';
     case 'exits':
-      return (await cluster.exits(step.member)) ? 'ended' : 'runs on';
+      return (await cluster.exits(step.member)) ? 'ended' : 'keeps running';
     case 'wait':
       await cluster.wait(step.ms);
       return 'waited';
     default:
-      return insist(cluster, step);
+      return changeWithRetries(cluster, step);
   }
 }
 
-/** Asks again after no answer, as whoever looks at the list first would. */
-async function insist(cluster: ContractCluster, step: Change): Promise<Outcome> {
+/** Retries a change that got no response, unless the member list shows that it was applied. */
+async function changeWithRetries(cluster: ContractCluster, step: Change): Promise<Outcome> {
   for (let attempt = 1; ; attempt++) {
     const before = await cluster.list();
     const outcome = await cluster.change(step, step.via ?? (await cluster.leader()));
@@ -97,10 +97,10 @@ async function insist(cluster: ContractCluster, step: Change): Promise<Outcome> 
   }
 }
 
-/** The list once two looks in a row agree: elections and names take their time. */
+/** Returns the member list once two consecutive polls agree, because elections and member names take time. */
 async function settledList(cluster: ContractCluster): Promise<string | undefined> {
   let before = await cluster.list();
-  for (let attempt = 1; attempt < LOOKS_MAX; attempt++) {
+  for (let attempt = 1; attempt < POLLS_MAX; attempt++) {
     await cluster.wait(RETRY_MS);
     const now = await cluster.list();
     if (now !== undefined && now === before) {
@@ -123,7 +123,7 @@ export type Script = {
 };
 
 const SEED: Step = { do: 'start', member: 0, as: 'seed' };
-/** etcd counts a link only once it is this old (`HealthInterval`). */
+/** etcd counts a peer connection as healthy only after `HealthInterval`. */
 const HEALTHY: Step = { do: 'wait', ms: 5_500 };
 
 function joined(member: number): readonly Step[] {
@@ -134,9 +134,9 @@ function joined(member: number): readonly Step[] {
   ];
 }
 
-/** What etcd before 3.5.31 and 3.6.12 gets wrong: it lists a learner as a voter from then on (F33). */
+/** Reproduces a bug of etcd before 3.5.31 and 3.6.12: a learner is listed as a voter after its URL changes (F33). */
 export const URLS_CHANGE: Script = {
-  name: 'peer URLs change, those of voters and of learners, and stay what they were made',
+  name: 'peer URLs of voters and learners change, and the members keep their roles',
   steps: [
     SEED,
     { do: 'update-url', member: 0, to: 3 },
@@ -158,7 +158,7 @@ export const URLS_CHANGE: Script = {
 
 export const SCRIPTS: readonly Script[] = [
   {
-    name: 'learners are registered, refused, promoted and removed',
+    name: 'learners are added, rejected, promoted and removed',
     steps: [
       SEED,
       { do: 'add-learner', member: 1 },
@@ -175,7 +175,7 @@ export const SCRIPTS: readonly Script[] = [
     ],
   },
   {
-    name: 'young links refuse an add and not the removal of a learner',
+    name: 'new peer connections block an addition, but not the removal of a learner',
     steps: [
       SEED,
       ...joined(1),
@@ -193,7 +193,7 @@ export const SCRIPTS: readonly Script[] = [
     ],
   },
   {
-    name: 'a dead voter holds up adds until it is removed',
+    name: 'a dead voter blocks additions until it is removed',
     steps: [
       SEED,
       ...joined(1),
@@ -209,7 +209,7 @@ export const SCRIPTS: readonly Script[] = [
     ],
   },
   {
-    name: 'the leader moves, is removed and the last member stays',
+    name: 'leadership moves, the leader is removed, and the last member cannot be removed',
     steps: [
       SEED,
       ...joined(1),
@@ -223,7 +223,7 @@ export const SCRIPTS: readonly Script[] = [
     ],
   },
   {
-    name: 'a wiped member starts under its old ID and nobody minds',
+    name: 'a wiped member starts under its old ID, and etcd does not detect it',
     steps: [
       SEED,
       ...joined(1),
@@ -235,7 +235,7 @@ export const SCRIPTS: readonly Script[] = [
     ],
   },
   {
-    name: 'a dead learner is promoted, and of two voters the dead one stays',
+    name: 'a dead learner is promoted, and the dead one of two voters cannot be removed',
     steps: [
       SEED,
       { do: 'add-learner', member: 1 },
@@ -247,7 +247,7 @@ export const SCRIPTS: readonly Script[] = [
     ],
   },
   {
-    name: 'an unstarted voter stops everything until it starts',
+    name: 'an unstarted voter blocks all changes until it starts',
     steps: [
       SEED,
       { do: 'add-voter', member: 1 },
@@ -256,7 +256,7 @@ export const SCRIPTS: readonly Script[] = [
     ],
   },
   {
-    name: 'members come back with their data',
+    name: 'members restart with their data',
     steps: [
       SEED,
       ...joined(1),
@@ -269,7 +269,7 @@ export const SCRIPTS: readonly Script[] = [
   URLS_CHANGE,
 ];
 
-/** The list in short words, ordered by number. */
+/** Formats the member list in short form, ordered by number. */
 export function describeList(
   members: readonly Member[] | undefined,
   numberOf: (member: Member) => number,

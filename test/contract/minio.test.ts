@@ -1,4 +1,4 @@
-/** What the manual says about permissions, object lock, versioning and encryption, on MinIO. */
+/** Verifies on MinIO what the manual says about permissions, object lock, versioning and encryption. */
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -99,7 +99,7 @@ describe('MinIO with exactly the documented policy', () => {
     const { mc, open } = await startMinio(t, '--with-lock');
     mc('retention', 'set', '--default', 'COMPLIANCE', '1d', `m/${Bucket}`);
     const { world, refused, revisions } = await backUpAndPrune(open());
-    assert.match(refused ?? '', /an object lock protects the object until/);
+    assert.match(refused ?? '', /\bobject lock\b.* \d{4}-\d\d-\d\dT/);
     assert.deepEqual([revisions, await world.names({ untilRevision: 2 })], [[2, 3, 4], 'a']);
   });
 

@@ -18,7 +18,7 @@ import { createNetwork } from '../simulation/network.ts';
 import { createPrng } from '../simulation/prng.ts';
 import { type Change, type ContractCluster, describeList, type Outcome } from './membership-script.ts';
 
-/** Patience with a start and with a call, in virtual ms. */
+/** Timeouts of a start and of a call, in virtual milliseconds. */
 const START_MS = 6_000;
 const CALL_MS = 1_000;
 
@@ -29,7 +29,7 @@ type Slot = {
   hasEnded: boolean;
 };
 
-/** A cluster of modelled etcds of `version`, in virtual time. */
+/** Creates a cluster of modeled etcd processes of `version` that runs in virtual time. */
 export function createModelCluster(version: EtcdVersion, seed: number): ContractCluster {
   const world: EtcdWorld = {
     nowMs: 0,
@@ -165,7 +165,7 @@ function askModel(world: EtcdWorld, proc: EtcdProc, change: Change): Outcome {
 
 function callOf(world: EtcdWorld, change: Change): MembershipCall {
   const idOf = (member: number): EtcdId =>
-    listOf(world)?.find((candidate) => memberNumber(candidate) === member)?.id ?? memberIdOf('nobody', '');
+    listOf(world)?.find((candidate) => memberNumber(candidate) === member)?.id ?? memberIdOf('unlisted', '');
   switch (change.do) {
     case 'add-learner':
     case 'add-voter':
@@ -182,7 +182,7 @@ function callOf(world: EtcdWorld, change: Change): MembershipCall {
 
 function runUntil(world: EtcdWorld, isOver: () => boolean, forMs: number): void {
   const deadlineMs = world.nowMs + forMs;
-  // Something due at the deadline itself, so that time does not run past it.
+  // Schedule an event at the deadline, so that virtual time does not skip past it.
   world.queue.push(deadlineMs, 'deadline', () => {});
   while (!isOver() && world.nowMs < deadlineMs && step(world)) {
     if (world.etcd.isDisturbed) {

@@ -12,13 +12,13 @@ import { startRealEtcd } from './real-etcd.ts';
 
 for (const version of TRIED_ETCD_VERSIONS) {
   describe(`the peer port of etcd ${version}`, () => {
-    it('says its version, and the list of its members under the same IDs as gRPC', async (t) => {
+    it('reports its version, and lists its members with the same IDs as gRPC', async (t) => {
       const http = createHttpClient();
       t.after(() => http.close());
       const etcd = await startRealEtcd(t, version);
       const peers = createPeerHttp(http);
       const { major, minor } = versionOf(version);
-      // The leader decides it once it has asked everybody.
+      // The leader sets the cluster version after it has queried all members.
       await until(async () => (await peers.clusterVersion(etcd.peerUrl(0), t.signal)) !== undefined);
       assert.deepEqual(await peers.contact(etcd.peerUrl(0), t.signal), {
         kind: 'answers',
@@ -28,15 +28,15 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.deepEqual(await peers.contact(etcd.peerUrl(1), t.signal), { kind: 'refuses' });
       assert.deepEqual(await peers.clusterVersion(etcd.peerUrl(0), t.signal), { major, minor, patch: 0 });
       assert.equal(await peers.clusterVersion(etcd.peerUrl(1), t.signal), undefined);
-      const pace = await createEtcdPerformanceApi(http, etcd.process(0).metricsUrl).read(t.signal);
-      assert.ok(pace !== undefined && pace.syncs > 0 && pace.syncSeconds > 0, 'each write is synced');
-      assert.equal(pace.lateHeartbeats, 0, 'there is nobody to send them to');
+      const stats = await createEtcdPerformanceApi(http, etcd.process(0).metricsUrl).read(t.signal);
+      assert.ok(stats !== undefined && stats.syncs > 0 && stats.syncSeconds > 0, 'each write is synced');
+      assert.equal(stats.lateHeartbeats, 0, 'a single member sends no heartbeats');
       const learner = await joinedLearner(t, etcd, 1);
       const overHttp = await peers.localMembers(etcd.peerUrl(0), t.signal);
       assert.deepEqual(overHttp, { kind: 'answered', value: await listOf(t, etcd, 0) });
       const boot = createBootStatusApi(http, peers, etcd.process(1).metricsUrl, etcd.peerUrl(1));
       const seen = await boot.read(t.signal);
-      assert.ok(seen.kind === 'learner', 'its metrics say that it is a learner');
+      assert.ok(seen.kind === 'learner', 'the metrics identify the member as a learner');
       const { memberId, clusterId, isLearner, raftAppliedIndex } = seen.status;
       assert.deepEqual([memberId, isLearner], [learner, true]);
       assert.equal(clusterId, (await statusOf(t, etcd, 0)).clusterId);
@@ -46,9 +46,9 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal(
         (await peers.localMembers(etcd.peerUrl(1), t.signal)).kind,
         'answered',
-        'without a quorum it still answers',
+        'the peer port responds without a quorum',
       );
-      assert.equal((await boot.read(t.signal)).kind, 'alive', 'a voter is not taken for a learner');
+      assert.equal((await boot.read(t.signal)).kind, 'alive', 'a voter is not reported as a learner');
       await etcd.process(1).stop('SIGKILL');
       assert.equal((await boot.read(t.signal)).kind, 'silent');
     });

@@ -30,7 +30,7 @@ type Real = {
   readonly ended: Set<number>;
 };
 
-/** A cluster of real etcds of `version` on loopback. */
+/** Creates a cluster of real etcd processes of `version` on loopback addresses. */
 export async function createRealCluster(version: EtcdVersion, signal: AbortSignal): Promise<ContractCluster> {
   const clients = createEtcd3Clients();
   const real: Real = {
@@ -129,7 +129,7 @@ async function until(real: Real, isOver: () => Promise<boolean>, forMs: number):
   }
 }
 
-/** The members that still run, in turn. */
+/** Returns the members that are still running. */
 function running(real: Real): readonly number[] {
   return [...real.processes.keys()].filter((member) => !real.ended.has(member));
 }
@@ -167,23 +167,23 @@ async function askReal(real: Real, change: Change, via: number): Promise<Outcome
   const url = clientUrlOf(real, via);
   switch (change.do) {
     case 'add-learner':
-      return wordOf(await real.members.addLearner(url, peerUrlOf(real, change.member), real.signal));
+      return outcomeOf(await real.members.addLearner(url, peerUrlOf(real, change.member), real.signal));
     case 'add-voter':
       return addVoter(real, url, peerUrlOf(real, change.member));
     case 'promote':
-      return wordOf(await real.members.promote(url, await idOf(real, change.member), real.signal));
+      return outcomeOf(await real.members.promote(url, await idOf(real, change.member), real.signal));
     case 'remove':
-      return wordOf(await real.members.remove(url, await idOf(real, change.member), real.signal));
+      return outcomeOf(await real.members.remove(url, await idOf(real, change.member), real.signal));
     case 'update-url': {
       const id = await idOf(real, change.member);
-      return wordOf(await real.members.updatePeerUrl(url, id, peerUrlOf(real, change.to), real.signal));
+      return outcomeOf(await real.members.updatePeerUrl(url, id, peerUrlOf(real, change.to), real.signal));
     }
     case 'move-leader':
-      return wordOf(await real.members.moveLeader(url, await idOf(real, change.to), real.signal));
+      return outcomeOf(await real.members.moveLeader(url, await idOf(real, change.to), real.signal));
   }
 }
 
-/** The product never adds voters, so its adapter cannot. */
+/** Uses the etcd3 client directly, because quorate never adds voters and its adapter has no such call. */
 async function addVoter(real: Real, url: string, peerUrl: string): Promise<Outcome> {
   try {
     await real.clients.of(url).cluster.memberAdd({ peerURLs: [peerUrl], isLearner: false });
@@ -193,16 +193,16 @@ async function addVoter(real: Real, url: string, peerUrl: string): Promise<Outco
   }
 }
 
-function wordOf(outcome: ChangeOutcome): Outcome {
+function outcomeOf(outcome: ChangeOutcome): Outcome {
   return outcome.kind === 'refused' ? outcome.refusal : outcome.kind;
 }
 
-/** The ID of a member, or of nobody. */
+/** Returns the ID of a member, or an unused ID if the member is not listed. */
 async function idOf(real: Real, member: number): Promise<EtcdId> {
   const listed = (await listOf(real, true))?.find((candidate) => numberOf(real, candidate) === member);
-  const nobody = etcdIdOfHex('f00');
-  if (nobody === undefined) {
-    throw new Error('f00 is an ID');
+  const unusedId = etcdIdOfHex('f00');
+  if (unusedId === undefined) {
+    throw new Error('f00 is not a valid etcd ID');
   }
-  return listed?.id ?? nobody;
+  return listed?.id ?? unusedId;
 }

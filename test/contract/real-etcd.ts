@@ -15,7 +15,7 @@ export type RealEtcd = EtcdUnderContract & {
   readonly process: (ordinal: number) => EtcdProcess;
 };
 
-/** A new cluster of one real etcd of `version`, to which more can be joined; it ends with the test. */
+/** Starts a new cluster of one real etcd of `version`, which more members can join. It stops when the test ends. */
 export async function startRealEtcd(
   t: TestContext,
   version: string,

@@ -1,4 +1,4 @@
-/** What real etcd makes of the configuration: of every key, and of each of the three ways to start. */
+/** How real etcd handles the rendered configuration: every key, and each of the three start modes. */
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -30,19 +30,19 @@ for (const version of TRIED_ETCD_VERSIONS) {
   describe(`etcd ${version}`, { timeout: 120_000 }, () => {
     const etcdVersion = versionOf(version);
 
-    it('knows every key that is rendered', async (context) => {
+    it('recognizes every rendered key', async (context) => {
       const cluster = await aCluster(context, etcdVersion);
       for (const key of keysFor(cluster.input(0, { kind: 'seed', token: 't', maxLearners: 1 }))) {
         assert.match(await cluster.probe(key), /cannot unmarshal/, key);
       }
     });
 
-    it('drops a key it does not know without a word, which is why the keys are asked for', async (context) => {
+    it('silently ignores an unknown key, which is why each key is probed', async (context) => {
       const cluster = await aCluster(context, etcdVersion);
       assert.doesNotMatch(await cluster.probe('nonsense'), /cannot unmarshal/);
     });
 
-    it('takes up every value', async (context) => {
+    it('applies every value', async (context) => {
       const cluster = await aCluster(context, etcdVersion);
       const seed = {
         kind: 'seed',
@@ -50,7 +50,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
         maxLearners: maxLearnersOf(etcdVersion),
       } as const;
       await using etcd = await cluster.start(0, seed, { options: OPTIONS });
-      const said = JSON.parse(await etcd.line('starting an etcd server'));
+      const logged = JSON.parse(await etcd.line('starting an etcd server'));
       const url = (port: number): string => `http://${cluster.host(0)}:${port}`;
       const expected = {
         name: 'demo-0',
@@ -77,13 +77,13 @@ for (const version of TRIED_ETCD_VERSIONS) {
           ? { 'initial-corrupt-check': true, 'compact-check-time-enabled': true }
           : { 'max-learners': 8, 'feature-gates': 'CompactHashCheck=true,InitialCorruptCheck=true' }),
       };
-      const taken = Object.fromEntries(Object.keys(expected).map((key) => [key, said[key]]));
-      assert.deepEqual(taken, expected);
+      const applied = Object.fromEntries(Object.keys(expected).map((key) => [key, logged[key]]));
+      assert.deepEqual(applied, expected);
       await etcd.line('ready to serve client requests');
       assert.equal((await fetch(`${url(2381)}/livez`)).ok, true);
     });
 
-    it('resumes on its data, and does not start anew where the data is gone', async (context) => {
+    it('resumes on its data, and does not start a new cluster if the data is gone', async (context) => {
       const cluster = await aCluster(context, etcdVersion);
       const maxLearners = maxLearnersOf(etcdVersion);
       const first = await cluster.start(0, { kind: 'seed', token: 'resumed', maxLearners });
@@ -102,7 +102,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.match(third.log(), /error validating peerURLs|cannot fetch cluster info/);
     });
 
-    it('writes its database anew as it resumes, where that gives back what was asked for', async (context) => {
+    it('defragments at startup if that frees at least the configured space', async (context) => {
       const cluster = await aCluster(context, etcdVersion);
       const maxLearners = maxLearnersOf(etcdVersion);
       const first = await cluster.start(0, { kind: 'seed', token: 'large', maxLearners });
@@ -123,7 +123,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       }
     });
 
-    it('joins as a learner, beside as many as were asked for', async (context) => {
+    it('joins as a learner, and allows the configured number of learners', async (context) => {
       const cluster = await aCluster(context, etcdVersion);
       const maxLearners = maxLearnersOf(etcdVersion);
       await using seed = await cluster.start(0, { kind: 'seed', token: 'joined', maxLearners });
@@ -144,7 +144,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.deepEqual(await cluster.memberNames(), ['demo-0', 'demo-1', ''].slice(0, listed.length));
     });
 
-    it('does not start with a value it refuses', async (context) => {
+    it('does not start with an invalid value', async (context) => {
       const cluster = await aCluster(context, etcdVersion);
       const options = { extraArgs: { 'auth-token': 'nonsense' } };
       const start = { kind: 'seed', token: 't', maxLearners: 1 } as const;
@@ -170,7 +170,7 @@ async function leaveFreeSpace(clientUrl: string): Promise<void> {
   await ask('compaction', { revision: header.revision, physical: true });
 }
 
-/** Every key that can be rendered for the version of `input`. */
+/** Returns every key that can be rendered for the version of `input`. */
 function keysFor(input: RenderInput): readonly string[] {
   const { minor } = input.etcdVersion;
   const plain: Record<string, unknown> = JSON.parse(renderConfig({ ...input, options: OPTIONS }));
@@ -192,10 +192,10 @@ type ClusterUnderTest = {
   input(ordinal: number, start: EtcdStart, changes?: Partial<RenderInput>): RenderInput;
   start(ordinal: number, start: EtcdStart, changes?: Partial<RenderInput>): Promise<EtcdFromFile>;
   listing(ordinal: number): { name: string; peerUrl: string };
-  /** `added`, or etcd's refusal. */
+  /** Returns `added`, or etcd's error message. */
   addLearner(ordinal: number): Promise<string>;
   memberNames(): Promise<readonly string[]>;
-  /** What etcd says to an object where `key` takes none; it never gets further than that. */
+  /** Starts etcd with an object as the value of `key`, and returns its log. etcd always exits during this start. */
   probe(key: string): Promise<string>;
 };
 
@@ -242,7 +242,7 @@ async function aCluster(context: TestContext, etcdVersion: EtcdVersion): Promise
     probe: async (key) => {
       const [outer = '', inner] = key.split('/');
       const value = inner === undefined ? {} : { [inner]: {} };
-      // The URL ends every start that gets past the key.
+      // The invalid URL makes etcd exit even if it accepts the key.
       const etcd = await run(
         'probe.yaml',
         JSON.stringify({ [outer]: value, 'listen-client-http-urls': 'no-url' }),

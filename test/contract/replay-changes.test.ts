@@ -16,7 +16,7 @@ import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`changes are added to a backup of an etcd ${version} with users, and never to one that is too new`, async (t) => {
+  test(`replays changes onto a snapshot of etcd ${version} with users, and rejects a snapshot that is too new`, async (t) => {
     await using member = await aMember(t, version);
     const { folder, dataDirectory, etcd, client } = member;
     await client.put('key').value('2');
@@ -43,7 +43,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await assert.rejects(replayed(2n), BackupUnfitError);
   });
 
-  test(`the database of an etcd ${version} that nobody wrote to is at the revision that etcd names`, async (t) => {
+  test(`reads the revision that etcd ${version} reports from a database without writes`, async (t) => {
     await using member = await aMember(t, version);
     const { dataDirectory, etcd, client } = member;
     const { header } = await client.get('key').exec();
@@ -57,7 +57,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-/** An etcd that runs alone, with its data in a folder that goes with the test. */
+/** Starts a single etcd member, with its data in a directory that is removed after the test. */
 async function aMember(t: TestContext, version: string, extraConfig: EtcdOptions['extraConfig'] = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-replay-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
@@ -89,10 +89,10 @@ async function* changesAfter(from: bigint): AsyncGenerator<Change, void, undefin
   }
 }
 
-test('changes are never added to a backup of an etcd that refused writes', async (t) => {
+test('never replays changes onto a snapshot of an etcd that rejected writes', async (t) => {
   const [version] = TRIED_ETCD_VERSIONS;
   assert.ok(version !== undefined);
-  // etcd knows its size only as of its last commit, and by default all of these writes may come before the next one.
+  // etcd updates its size only at a commit, and by default all of these writes could precede the next commit.
   await using member = await aMember(t, version, {
     'quota-backend-bytes': 400_000,
     'backend-batch-limit': 1,
@@ -117,7 +117,7 @@ test('changes are never added to a backup of an etcd that refused writes', async
   );
 });
 
-/** What a member would send: its database, and the hash of that. */
+/** Writes a snapshot as a member would send it: the database, followed by its hash. */
 async function snapshotOf(dataDirectory: string, folder: string): Promise<string> {
   const file = join(folder, 'snapshot.db');
   const database = await readFile(join(dataDirectory, 'member', 'snap', 'db'));

@@ -25,12 +25,12 @@ import { writeBusily } from './busy-writes.ts';
 
 const SIGNAL = AbortSignal.timeout(240_000);
 const CLUSTER = 'cdf818194e3a8c32' as EtcdId;
-/** Whoever watches may go when it is written. */
+/** The watcher stops when this key is written. */
 const LAST_KEY = 'the end';
 
-describe('a history that is replayed through the log', () => {
+describe('a history that is replayed through the WAL', () => {
   for (const version of TESTED_ETCD_VERSIONS) {
-    it(`is the one that was watched, revision by revision, on etcd ${version}`, async (t) => {
+    it(`matches the watched history at every revision on etcd ${version}`, async (t) => {
       const folder = mkdtempSync(join(tmpdir(), 'quorate-replay-'));
       t.after(() => rmSync(folder, { recursive: true, force: true }));
       await using addresses = await claimLoopbackAddresses();
@@ -97,7 +97,7 @@ describe('a history that is replayed through the log', () => {
   }
 });
 
-/** The changes from `first` to the last one as they are stored. */
+/** Returns the changes from revision `first` to the end, in their stored format. */
 async function watched(
   api: ReturnType<typeof createEtcd3ChangesApi>,
   url: string,
@@ -108,7 +108,7 @@ async function watched(
   const known = new Set<bigint>();
   let next = first;
   for await (const { revision, events } of api.changes(url, first, SIGNAL)) {
-    assert.equal(revision, next, 'no revision is missing, and none comes in parts');
+    assert.equal(revision, next, 'no revision is missing or split');
     next += 1n;
     const leases: Change['leases'][number][] = [];
     for (const event of events) {

@@ -10,18 +10,18 @@ export const PUBLISHED = [
 
 export const SERVICE_NAME = 'demo-peer.default.svc.cluster.local';
 
-/** What a resolver under contract is tried on. */
+/** The resolver under test, and controls for its name servers. */
 export type ResolverUnderContract = {
   readonly resolver: Resolver;
-  /** The same, but it gives up soon; for what nobody will answer. */
+  /** The same resolver with a short timeout, for queries that get no response. */
   readonly impatient: Resolver;
-  /** From now on the servers refuse to say anything, as CoreDNS does without the API. */
+  /** Makes the servers fail all later queries, as CoreDNS does without the Kubernetes API. */
   failServers(): void;
-  /** From now on nobody answers. */
+  /** Makes the servers stop responding. */
   silenceServers(): void;
 };
 
-/** What every resolver does, given servers where `PUBLISHED` is published. */
+/** Defines the tests that every resolver must pass, with servers that publish `PUBLISHED`. */
 export function resolverContract(
   label: string,
   start: (t: TestContext) => Promise<ResolverUnderContract>,
@@ -29,14 +29,14 @@ export function resolverContract(
   const never = new AbortController().signal;
   const pod = `demo-1.${SERVICE_NAME}`;
 
-  describe(`${label} keeps the contract of Resolver: it`, () => {
+  describe(`${label} satisfies the Resolver contract`, () => {
     it('finds the address of a Pod', async (t) => {
       const { resolver } = await start(t);
       const found = await resolver.addressesOf(pod, never);
       assert.deepEqual(found, { kind: 'found', addresses: ['127.80.9.11'], ttlSeconds: 5 });
     });
 
-    it('takes every spelling of a name for the same name', async (t) => {
+    it('ignores case and a trailing dot', async (t) => {
       const { resolver } = await start(t);
       for (const name of [`${pod}.`, pod.toUpperCase()]) {
         assert.equal((await resolver.addressesOf(name, never)).kind, 'found');
@@ -52,14 +52,14 @@ export function resolverContract(
       );
     });
 
-    it('takes an address for its own answer', async (t) => {
+    it('resolves an IP address to itself', async (t) => {
       const { resolver, silenceServers } = await start(t);
       silenceServers();
       const found = await resolver.addressesOf('127.80.9.77', never);
       assert.deepEqual(found.kind === 'found' && found.addresses, ['127.80.9.77']);
     });
 
-    it('says no-such-name of what nobody has published', async (t) => {
+    it('returns no-such-name for an unpublished name', async (t) => {
       const { resolver } = await start(t);
       const absent = { kind: 'no-such-name' };
       assert.deepEqual(await resolver.addressesOf(`demo-2.${SERVICE_NAME}`, never), absent);
@@ -72,32 +72,32 @@ export function resolverContract(
       }
     });
 
-    it('says no-data of a name that has other records', async (t) => {
+    it('returns no-data for a name that has only other record types', async (t) => {
       const { resolver } = await start(t);
       assert.deepEqual(await resolver.addressesOf('default.svc.cluster.local', never), { kind: 'no-data' });
     });
 
-    it('says unknown when the servers fail', async (t) => {
+    it('returns unknown if the servers fail', async (t) => {
       const { resolver, failServers } = await start(t);
       failServers();
       assert.equal((await resolver.addressesOf(pod, never)).kind, 'unknown');
     });
 
-    it('says unknown when nobody answers, also for names that do not exist', async (t) => {
+    it('returns unknown if the servers do not respond, even for names that do not exist', async (t) => {
       const { impatient, silenceServers } = await start(t);
       silenceServers();
       assert.equal((await impatient.addressesOf(pod, never)).kind, 'unknown');
       assert.equal((await impatient.addressesOf(`demo-2.${SERVICE_NAME}`, never)).kind, 'unknown');
     });
 
-    it('says unknown of what cannot be a name or an address', async (t) => {
+    it('returns unknown for an invalid name', async (t) => {
       const { resolver } = await start(t);
       for (const name of ['', '.', 'a..b', `${'a'.repeat(64)}.b`, 'ä.b', 'a b', `${'a.'.repeat(127)}aa`]) {
         assert.equal((await resolver.addressesOf(name, never)).kind, 'unknown', name);
       }
     });
 
-    it('says unknown at once when it is aborted', async (t) => {
+    it('returns unknown immediately if the lookup is aborted', async (t) => {
       const { resolver, silenceServers } = await start(t);
       silenceServers();
       const controller = new AbortController();

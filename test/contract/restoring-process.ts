@@ -1,4 +1,7 @@
-/** What the Job of a restore does, or the agent that takes its data, as a process that can be killed: `build ORDER` or `take ORDER`. */
+/**
+ * A process that tests can kill. `build CONFIG` does the work of a restore Job, and `take CONFIG` does the work of the
+ * agent that fetches the restored data.
+ */
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +25,7 @@ export type BuildOrder = {
 
 export type TakeOrder = { readonly volume: string; readonly source: RestoreSource };
 
-/** Written once all is loaded, and work begins. */
+/** Printed when all modules are loaded and the work begins. */
 export const BEGUN = 'begun\n';
 
 const NEVER = new AbortController().signal;
@@ -32,7 +35,7 @@ async function build({ store, place, version, programs, revision }: BuildOrder):
   rmSync(dataDirectory, { recursive: true, force: true });
   const { etcd, ...tools } = programs;
   const deps = { store: createFolderStore(store), key: undefined, ...tools };
-  const wish = {
+  const buildOptions = {
     version: versionOf(version),
     dataDirectory,
     memberName: 'm0',
@@ -41,11 +44,17 @@ async function build({ store, place, version, programs, revision }: BuildOrder):
     bumpsRevision: false,
   };
   const pick = { kind: 'newest', folder: folderOf(NAMED), untilRevision: revision } as const;
-  await buildSelectedData({ ...deps, etcd: createPrivateEtcd(etcd) }, pick, wish, join(place, 'work'), NEVER);
+  await buildSelectedData(
+    { ...deps, etcd: createPrivateEtcd(etcd) },
+    pick,
+    buildOptions,
+    join(place, 'work'),
+    NEVER,
+  );
 }
 
 async function take({ volume, source }: TakeOrder): Promise<void> {
-  // An agent whose volume has data does not take any.
+  // An agent does not fetch data if its volume already has data.
   if (existsSync(join(volume, 'data'))) {
     return;
   }
@@ -56,8 +65,8 @@ async function take({ volume, source }: TakeOrder): Promise<void> {
   }
 }
 
-const [, program, work, order = ''] = process.argv;
+const [, program, work, config = ''] = process.argv;
 if (program === import.meta.filename) {
   process.stdout.write(BEGUN);
-  await (work === 'build' ? build(JSON.parse(order)) : take(JSON.parse(order)));
+  await (work === 'build' ? build(JSON.parse(config)) : take(JSON.parse(config)));
 }

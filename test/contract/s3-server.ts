@@ -1,4 +1,4 @@
-/** A real S3 server over a folder; it ends with the test. */
+/** A real S3 server that is backed by a directory, and stops when the test ends. */
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const PORT = 7070;
 const CREDENTIALS = { accessKeyId: 'tester', secretAccessKey: 'tester-secret' };
 const BUCKET = 'backups';
 
-/** The settings of an empty bucket. */
+/** Returns the settings of an empty bucket. */
 export async function startS3Server(t: Pick<TestContext, 'after' | 'signal'>): Promise<S3Settings> {
   const program = await ensureGoTool(VERSITYGW);
   const { address } = await startServer(t, PORT, ({ address, folder }) => {
@@ -33,7 +33,7 @@ export async function startS3Server(t: Pick<TestContext, 'after' | 'signal'>): P
   };
 }
 
-/** Returns a client for what the store's interface does not offer. */
+/** Returns a client for operations that the store interface does not offer. */
 export function s3ClientOf(
   t: Pick<TestContext, 'after'>,
   { endpoint = '', credentials = CREDENTIALS }: S3Settings,

@@ -10,14 +10,14 @@ import { behindProxy, xmlError } from './server-process.ts';
 
 const NEVER = new AbortController().signal;
 
-describe('a bucket of S3', () => {
+describe('an S3 bucket', () => {
   let opened = 0;
   itSatisfiesStoreContract(async (t) => {
     opened += 1;
     return createS3Store({ ...(await startS3Server(t)), path: `etcd/${opened}` });
   });
 
-  it('names what is wrong, with what to do', async (t) => {
+  it('reports a missing bucket, wrong credentials and a wrong endpoint with distinct codes', async (t) => {
     const right = await startS3Server(t);
     const wrongs: Readonly<Record<string, Partial<S3Settings>>> = {
       STORE_PLACE_MISSING: { bucket: 'nowhere' },

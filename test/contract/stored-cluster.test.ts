@@ -1,4 +1,4 @@
-/** The database of a real etcd is read without etcd. */
+/** Reads the database of a real etcd without running etcd. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';

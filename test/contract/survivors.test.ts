@@ -1,4 +1,4 @@
-/** All members of a cluster are killed under writes, and one of them is all that is left: nothing that it had is lost. */
+/** Kills all members during writes, and recovers from one survivor. No data that the survivor had may be lost. */
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -19,7 +19,7 @@ import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses, type LoopbackAddresses } from '../support/loopback-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 
-/** Of each version; `make soak` makes 100 of all three. */
+/** Recoveries per etcd version. `make soak` runs 100 across all three versions. */
 const RECOVERIES = Number(process.env['QUORATE_RECOVERIES'] ?? 2);
 const MEMBERS = [0, 1, 2] as const;
 const WRITERS = 12;
@@ -28,7 +28,7 @@ const REVISIONS_ADDED = 1_000_000_000n;
 
 for (const version of TRIED_ETCD_VERSIONS) {
   for (let round = 1; round <= RECOVERIES; round++) {
-    test(`an etcd ${version} that lost its cluster gives all it had to a new one (${round})`, (t) =>
+    test(`recovers all data of a surviving etcd ${version} member into a new cluster (${round})`, (t) =>
       recoverOnce(t, version));
   }
 }
@@ -62,7 +62,7 @@ async function assertDialsProxy(t: TestContext, version: string): Promise<void> 
   t.after(() => proxy.close());
   const address = addresses.of(0);
   const member = await startEtcd({ version, address, dataDirectory: folder, signal: t.signal });
-  // A second voter that never starts: from then on there is no quorum.
+  // Add a second voter that never starts, so that the cluster loses its quorum.
   const lost = { peerURLs: ['http://lost.invalid:2380'], isLearner: false };
   await clients.of(member.clientUrl).cluster.memberAdd(lost);
   await member.stop('SIGKILL');
@@ -77,7 +77,7 @@ async function assertDialsProxy(t: TestContext, version: string): Promise<void> 
   await alone.stop();
 }
 
-/** As of a cluster that nobody has told anything else. */
+/** Returns the limits of a cluster with default settings. */
 function limitsOf(version: string): Parameters<typeof createSurvivorEtcd>[1] {
   return { minor: Number(version.split('.')[1]), maxLearners: 1 };
 }
@@ -92,7 +92,7 @@ async function recoverOnce(t: TestContext, version: string): Promise<void> {
     const acknowledged = await killUnderWrites(clients, members);
 
     const survivor = await newestOf(folder, t.signal);
-    const wish = {
+    const options = {
       dataDirectory: join(folder, 'new'),
       memberName: 'm0',
       peerUrl: `http://${addresses.of(4)}:2380`,
@@ -102,14 +102,14 @@ async function recoverOnce(t: TestContext, version: string): Promise<void> {
     const etcdutl = await etcdutlOf(version, t.signal);
     const etcd = createSurvivorEtcd(await installedEtcd(version, t.signal), limitsOf(version));
     const work = join(folder, 'work');
-    const bring = (to: string): Promise<void> => cp(join(folder, `m${survivor}`), to, { recursive: true });
-    await buildFromSurvivor({ etcdutl, etcd }, bring, wish, work, t.signal);
+    const copyData = (to: string): Promise<void> => cp(join(folder, `m${survivor}`), to, { recursive: true });
+    await buildFromSurvivor({ etcdutl, etcd }, copyData, options, work, t.signal);
 
     const address = addresses.of(4);
     await using etcdAgain = await startEtcd({
       version,
       address,
-      dataDirectory: wish.dataDirectory,
+      dataDirectory: options.dataDirectory,
       signal: t.signal,
     });
     const found = new Set(await clients.of(etcdAgain.clientUrl).getAll().keys());
@@ -144,7 +144,7 @@ async function startThree(
   return Promise.all([start(0), start(1), start(2)]);
 }
 
-/** All are killed at once, right after a write was acknowledged. Gives what was acknowledged. */
+/** Kills all members at once, right after a write was acknowledged. Returns the acknowledged keys. */
 async function killUnderWrites(
   clients: Etcd3Clients,
   members: readonly EtcdProcess[],

@@ -15,24 +15,24 @@ import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 const DAY_MS = 86_400_000;
 const ORDINALS = [0, 1, 2];
 
-/** Real etcds on addresses of their own, with certificates issued by the product's own issuer. */
+/** Real etcd processes on separate addresses, with certificates from quorate's own issuer. */
 export type TlsCluster = {
   readonly names: ClusterNames;
   readonly ca: KeyPair;
-  /** Paths for the configuration of etcd. */
+  /** Paths for the etcd configuration. */
   readonly files: TlsFiles;
   readonly start: (ordinal: number, start: EtcdStart, how?: Partial<Settings>) => Promise<EtcdProcess>;
-  /** What a client shows and trusts; `fields` change what its certificate is for. */
+  /** Returns a client's certificate and trusted CA. `fields` override the certificate request. */
   readonly client: (fields?: Partial<LeafRequest>, ca?: KeyPair) => Promise<TlsMaterial>;
-  /** Puts another certificate into the place of the one that every member shows. */
+  /** Issues a new certificate, and replaces the certificate that all members present. */
   readonly putLeaf: (
     fields?: Partial<LeafRequest>,
     ca?: KeyPair,
     nowMs?: number,
-    /** CAs between, which it shows as well. */
-    brought?: string,
+    /** Intermediate CAs to append to the certificate. */
+    intermediates?: string,
   ) => Promise<KeyPair>;
-  /** The same with one that is made already. */
+  /** Replaces the members' certificate with an existing key pair. */
   readonly putPair: (pair: KeyPair) => Promise<void>;
   readonly putTrust: (bundle: string) => Promise<void>;
 };
@@ -59,7 +59,7 @@ export async function aTlsCluster(t: TestContext, version: string): Promise<TlsC
   const request: LeafRequest = {
     commonName: 'etcd',
     dnsNames: [],
-    // etcd takes a peer's certificate only for the address that it dials from: on loopback the first one.
+    // etcd accepts a peer certificate only for the connection's source address, which is 127.0.0.1 on loopback.
     ipAddresses: [...ORDINALS.map(addresses.of), '127.0.0.1'],
     usages: ['server', 'client'],
     lifeMs: DAY_MS,
@@ -68,9 +68,14 @@ export async function aTlsCluster(t: TestContext, version: string): Promise<TlsC
     await replace(files.certFile, certificate);
     await replace(files.keyFile, key);
   };
-  const putLeaf: TlsCluster['putLeaf'] = async (fields = {}, by = ca, nowMs = Date.now(), brought = '') => {
+  const putLeaf: TlsCluster['putLeaf'] = async (
+    fields = {},
+    by = ca,
+    nowMs = Date.now(),
+    intermediates = '',
+  ) => {
     const leaf = await issueLeaf(by, { ...request, ...fields }, nowMs);
-    await putPair({ certificate: leaf.certificate + brought, key: leaf.key });
+    await putPair({ certificate: leaf.certificate + intermediates, key: leaf.key });
     return leaf;
   };
   const putTrust = (bundle: string): Promise<void> => replace(files.trustedCaFile, bundle);

@@ -1,13 +1,13 @@
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
-/** Resolves once somebody listens there. */
+/** Resolves when the address accepts connections. */
 export async function untilAccepted(host: string, port: number, signal: AbortSignal): Promise<void> {
   while (!(await accepts(host, port))) {
     signal.throwIfAborted();
-    await delay(LOOK_MS);
+    await delay(POLL_MS);
   }
 }
 

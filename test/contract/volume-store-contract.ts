@@ -5,30 +5,30 @@ import type { EtcdId } from '../../src/model/member.ts';
 import type { ManualClock } from '../support/a-clock.ts';
 import { aMarker, CLUSTER, memberId } from '../support/a-member-view.ts';
 
-/** A new, empty volume, and what may happen to it. */
+/** A new, empty volume, and ways to change it. */
 export type VolumeUnderContract = {
   readonly store: VolumeStore;
   readonly clock: ManualClock;
-  /** etcd ran: there is data of this member, in `data/` or where a plain etcd had it. */
+  /** Writes the data of this member, in `data/` or at the path that a plain etcd used. */
   readonly putData: (clusterId: EtcdId, memberId: EtcdId, place?: string) => void;
-  /** Somebody wrote this in the marker's place. */
+  /** Overwrites the marker with this text. */
   readonly putMarkerText: (text: string) => void;
-  /** From now on the volume has no space left for a marker. */
+  /** Fills the volume, so that no marker can be written. */
   readonly fill: () => void;
-  /** From now on the volume cannot be read. */
+  /** Makes the volume unreadable. */
   readonly takeAway: () => void;
 };
 
 const { volumeId: _unused, ...FIELDS } = aMarker();
 const EARLIER = memberId(7);
 
-/** What every volume store does. */
+/** Defines the tests that every VolumeStore must pass. */
 export function volumeStoreContract(
   label: string,
   start: (t: TestContext) => Promise<VolumeUnderContract>,
 ): void {
-  describe(`${label} keeps the contract of VolumeStore: it`, () => {
-    it('finds a new volume readable and empty', async (t) => {
+  describe(`${label} satisfies the VolumeStore contract`, () => {
+    it('reports a new volume as readable and empty', async (t) => {
       const { store } = await start(t);
       assert.partialDeepStrictEqual(await store.read(t.signal), {
         kind: 'readable',
@@ -38,7 +38,7 @@ export function volumeStoreContract(
       });
     });
 
-    it('names a volume once, and keeps the name through every later marker', async (t) => {
+    it('assigns a volume ID once, and preserves it in later markers', async (t) => {
       const { store } = await start(t);
       const first = await store.writeMarker(FIELDS);
       assert.notEqual(first.volumeId, '');
@@ -49,13 +49,13 @@ export function volumeStoreContract(
       assert.deepEqual(volume.marker, { kind: 'present', marker: second });
     });
 
-    it('gives every volume another name', async (t) => {
+    it('assigns a different ID to each volume', async (t) => {
       const [one, other] = await Promise.all([start(t), start(t)]);
       const names = [await one.store.writeMarker(FIELDS), await other.store.writeMarker(FIELDS)];
       assert.notEqual(names[0]?.volumeId, names[1]?.volumeId);
     });
 
-    it('finds whose data there is', async (t) => {
+    it('reports the cluster and member that the data belongs to', async (t) => {
       const { store, putData } = await start(t);
       putData(CLUSTER, memberId(1));
       const volume = await store.read(t.signal);
@@ -63,11 +63,11 @@ export function volumeStoreContract(
       assert.deepEqual(volume.wal, { kind: 'present', clusterId: CLUSTER, memberId: memberId(1) });
     });
 
-    it('does not know what there is to replay where there is no log', async (t) => {
+    it('returns unknown for the WAL tail if there is no WAL', async (t) => {
       const { store, putData } = await start(t);
       assert.equal((await store.readLog(6, t.signal)).kind, 'unknown');
       putData(CLUSTER, memberId(1), 'default.etcd');
-      assert.equal((await store.readLog(6, t.signal)).kind, 'unknown', 'only data/ is ever started');
+      assert.equal((await store.readLog(6, t.signal)).kind, 'unknown', 'etcd only starts on data/');
       putData(CLUSTER, memberId(1));
       assert.deepEqual(await store.readLog(6, t.signal), {
         kind: 'read',
@@ -77,7 +77,7 @@ export function volumeStoreContract(
       });
     });
 
-    it('sets data aside and keeps the marker, so that the volume is empty but not new', async (t) => {
+    it('quarantines data and keeps the marker, so that the volume is empty but not new', async (t) => {
       const { store, putData } = await start(t);
       const marker = await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
@@ -102,7 +102,7 @@ export function volumeStoreContract(
       ] as const) {
         clock.advance(1_000);
         putData(CLUSTER, memberId(1));
-        await store.quarantineData(reason, 'It had to go.');
+        await store.quarantineData(reason, 'It was quarantined.');
       }
       const before = await store.read(t.signal);
       assert.equal(before.kind === 'readable' && before.prunable, 3);
@@ -113,7 +113,7 @@ export function volumeStoreContract(
       assert.equal(await store.pruneQuarantine(0), 2);
     });
 
-    it('keeps what an earlier cluster on this volume had set aside: it may be its last copy', async (t) => {
+    it('keeps the quarantined data of an earlier cluster, which may be its last copy', async (t) => {
       const { store, clock, putData } = await start(t);
       await store.writeMarker({ ...FIELDS, clusterId: EARLIER });
       for (const clusterId of [EARLIER, EARLIER, CLUSTER]) {
@@ -131,21 +131,24 @@ export function volumeStoreContract(
     });
 
     for (const place of ['.', 'default.etcd', 'demo']) {
-      it(`finds what a plain etcd left at ${place}, and takes it in as it is`, async (t) => {
+      it(`finds the data of a plain etcd at ${place}, and adopts it unchanged`, async (t) => {
         const { store, putData } = await start(t);
         putData(CLUSTER, memberId(1), place);
-        const whose = { kind: 'present', clusterId: CLUSTER, memberId: memberId(1) } as const;
+        const present = { kind: 'present', clusterId: CLUSTER, memberId: memberId(1) } as const;
         const before = await store.read(t.signal);
-        assert.deepEqual(before.kind === 'readable' && before.wal, { ...whose, place });
+        assert.deepEqual(before.kind === 'readable' && before.wal, { ...present, place });
         await store.adoptData(place);
         const after = await store.read(t.signal);
-        assert.deepEqual(after.kind === 'readable' && after.wal, whose);
+        assert.deepEqual(after.kind === 'readable' && after.wal, present);
       });
 
-      it(`sets aside what a plain etcd left at ${place}`, async (t) => {
+      it(`quarantines the data of a plain etcd at ${place}`, async (t) => {
         const { store, putData } = await start(t);
         putData(CLUSTER, memberId(1), place);
-        assert.notEqual(await store.quarantineData('ForeignData', 'It is somebody else’s.', place), '');
+        assert.notEqual(
+          await store.quarantineData('ForeignData', 'It belongs to another cluster.', place),
+          '',
+        );
         assert.partialDeepStrictEqual(await store.read(t.signal), {
           kind: 'readable',
           marker: { kind: 'none' },
@@ -155,39 +158,39 @@ export function volumeStoreContract(
       });
     }
 
-    it('looks at data/ first, and nowhere else where there is data or an agent has been', async (t) => {
+    it('checks only data/ if that directory has data or the volume has a marker', async (t) => {
       const { store, putData } = await start(t);
       putData(CLUSTER, memberId(1), 'default.etcd');
       putData(CLUSTER, memberId(2));
-      const whose = { kind: 'present', clusterId: CLUSTER, memberId: memberId(2) } as const;
+      const present = { kind: 'present', clusterId: CLUSTER, memberId: memberId(2) } as const;
       const found = await store.read(t.signal);
-      assert.deepEqual(found.kind === 'readable' && found.wal, whose);
+      assert.deepEqual(found.kind === 'readable' && found.wal, present);
       await store.writeMarker(FIELDS);
       await store.quarantineData('RemovedData', 'It was removed.');
       const left = await store.read(t.signal);
       assert.deepEqual(left.kind === 'readable' && left.wal, { kind: 'none' });
     });
 
-    it('is unreadable, and says where, while data lies in several places', async (t) => {
+    it('reports the volume as unreadable, with the paths, if several directories have data', async (t) => {
       const { store, putData } = await start(t);
       putData(CLUSTER, memberId(1), 'old.etcd');
       putData(CLUSTER, memberId(1), 'default.etcd');
       const volume = await store.read(t.signal);
       assert.ok(volume.kind === 'unreadable' && volume.holdsData === true);
-      assert.match(volume.why, /several places: default\.etcd, old\.etcd$/);
+      assert.match(volume.why, /: default\.etcd, old\.etcd$/);
     });
 
-    it('prunes nothing that a human has discarded', async (t) => {
+    it('does not prune data that a user discarded', async (t) => {
       const { store, putData } = await start(t);
       await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
-      await store.quarantineData('DataDiscarded', 'A human has discarded it.');
+      await store.quarantineData('DataDiscarded', 'A user discarded it.');
       const volume = await store.read(t.signal);
       assert.equal(volume.kind === 'readable' && volume.prunable, 0);
       assert.equal(await store.pruneQuarantine(0), 0);
     });
 
-    it('finds what a restore has set aside with all that was known of it, and takes it back as it was', async (t) => {
+    it('lists data that a restore quarantined with its metadata, and moves it back unchanged', async (t) => {
       const { store, clock, putData } = await start(t);
       const marker = await store.writeMarker({ ...FIELDS, released: true, removedMember: memberId(7) });
       putData(CLUSTER, memberId(1));
@@ -195,7 +198,7 @@ export function volumeStoreContract(
       clock.advance(1_000);
       await store.writeMarker({ ...FIELDS, clusterId: EARLIER, generation: 2 });
       putData(EARLIER, memberId(2));
-      await store.quarantineData('ForeignData', 'The restore was given up.');
+      await store.quarantineData('ForeignData', 'The restore was rolled back.');
       const volume = await store.read(t.signal);
       assert.ok(volume.kind === 'readable');
       const [copy, ...others] = volume.discarded ?? [];
@@ -211,7 +214,7 @@ export function volumeStoreContract(
       await assert.rejects(store.restoreDiscardedData(place), VolumeUnwritableError);
     });
 
-    it('finds what was set aside beside a marker that did not parse, too', async (t) => {
+    it('lists data that was quarantined while the marker was invalid', async (t) => {
       const { store, putData, putMarkerText } = await start(t);
       putMarkerText('{"volumeId":');
       putData(CLUSTER, memberId(1));
@@ -222,7 +225,7 @@ export function volumeStoreContract(
       assert.deepEqual(copy, { clusterId: CLUSTER, memberId: memberId(1), generation: 2 });
     });
 
-    it('takes such a copy for removed data once it is set aside as that', async (t) => {
+    it('makes a discarded copy prunable once it is quarantined as RemovedData', async (t) => {
       const { store, putData } = await start(t);
       await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
@@ -235,7 +238,7 @@ export function volumeStoreContract(
       assert.deepEqual([after.discarded, after.prunable], [undefined, 1]);
     });
 
-    it('prunes nothing that a restore has set aside, however little room there is', async (t) => {
+    it('never prunes data that a restore quarantined', async (t) => {
       const { store, putData } = await start(t);
       await store.writeMarker(FIELDS);
       putData(CLUSTER, memberId(1));
@@ -245,34 +248,34 @@ export function volumeStoreContract(
       assert.equal(volume.kind === 'readable' && volume.discarded?.length, 1);
     });
 
-    it('calls a marker invalid that does not parse, and replaces it under a new name', async (t) => {
+    it('reports a marker that cannot be parsed as invalid, and replaces it with a new volume ID', async (t) => {
       const { store, putMarkerText } = await start(t);
       const lost = await store.writeMarker(FIELDS);
       putMarkerText('{"volumeId":');
       const found = await store.read(t.signal);
       assert.ok(found.kind === 'readable' && found.marker.kind === 'invalid');
-      assert.equal(found.marker.why, 'it is not JSON');
+      assert.match(found.marker.why, /\bJSON\b/);
       const next = await store.writeMarker(FIELDS);
       assert.notEqual(next.volumeId, lost.volumeId);
       const volume = await store.read(t.signal);
       assert.deepEqual(volume.kind === 'readable' && volume.marker, { kind: 'present', marker: next });
     });
 
-    it('refuses a marker when the volume is full, and keeps the one it has', async (t) => {
+    it('fails to write a marker if the volume is full, and keeps the existing marker', async (t) => {
       const { store, fill } = await start(t);
       const marker = await store.writeMarker(FIELDS);
       fill();
       await assert.rejects(store.writeMarker({ ...FIELDS, released: true }), (error) => {
         assert.ok(error instanceof VolumeUnwritableError);
         assert.equal(error.code, 'VOLUME_UNWRITABLE');
-        assert.match(error.message, /ENOSPC.*free or enlarge it/);
+        assert.match(error.message, /ENOSPC.*\bfree\b.*\bexpand\b/);
         return true;
       });
       const volume = await store.read(t.signal);
       assert.deepEqual(volume.kind === 'readable' && volume.marker, { kind: 'present', marker });
     });
 
-    it('never takes a volume it cannot read for an empty one', async (t) => {
+    it('never reports an unreadable volume as empty', async (t) => {
       const { store, takeAway } = await start(t);
       takeAway();
       const volume = await store.read(t.signal);

@@ -9,7 +9,7 @@ import { aFakeVolume } from '../support/fake-volume-store.ts';
 import { encodeSegment } from '../support/wal-segment.ts';
 import { type VolumeUnderContract, volumeStoreContract } from './volume-store-contract.ts';
 
-volumeStoreContract('a folder', async (t: TestContext): Promise<VolumeUnderContract> => {
+volumeStoreContract('a directory', async (t: TestContext): Promise<VolumeUnderContract> => {
   const root = mkdtempSync(join(tmpdir(), 'quorate-volume-'));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   t.after(() => rmSync(`${root}-away`, { recursive: true, force: true }));
@@ -23,15 +23,15 @@ volumeStoreContract('a folder', async (t: TestContext): Promise<VolumeUnderContr
       writeFileSync(join(directory, '0000000000000000-0000000000000000.wal'), walOf(clusterId, memberId));
     },
     putMarkerText: (text) => writeFileSync(join(root, 'quorate.json'), text),
-    // Whoever writes to this device is told that no space is left, on every Linux and without privileges.
+    // Writes to this device fail with ENOSPC on any Linux, and need no privileges.
     fill: () => symlinkSync('/dev/full', join(root, 'quorate.json.tmp')),
     takeAway: () => renameSync(root, `${root}-away`),
   };
 });
 
 function walOf(clusterId: EtcdId, memberId: EtcdId): Uint8Array {
-  const whose = { clusterId: BigInt(`0x${clusterId}`), memberId: BigInt(`0x${memberId}`) };
-  return encodeSegment([{ snapshot: 0n, term: 0n }], 0, whose).bytes;
+  const ids = { clusterId: BigInt(`0x${clusterId}`), memberId: BigInt(`0x${memberId}`) };
+  return encodeSegment([{ snapshot: 0n, term: 0n }], 0, ids).bytes;
 }
 
 volumeStoreContract('the fake volume', async () => ({ ...aFakeVolume(), clock: aManualClock() }));
