@@ -19,7 +19,7 @@ const inTest = (fields: Partial<AuditedCall>): AuditedCall =>
 const byAgent = (fields: Partial<AuditedCall>): AuditedCall =>
   inTest({ account: 'system:serviceaccount:e2e-a:my-etcd-agent', verb: 'get', ...fields });
 
-/** All that agents do, and the Job that defragments as one of them. */
+/** Every call that the agents make, including the defragmentation Job, which uses their ServiceAccount. */
 const AGENTS = [
   byAgent({ group: 'apps', resource: 'statefulsets', name: 'my-etcd' }),
   byAgent({ resource: 'configmaps', name: 'my-etcd-formation' }),
@@ -38,14 +38,22 @@ function problems(calls: readonly AuditedCall[], run: Partial<AuditedRun> = {}):
   }).problems;
 }
 
-describe('a run of tests', () => {
-  it('shows that everybody did what he may, and nothing else', () => {
+/** Asserts that there is exactly one problem for each pattern, in this order. */
+function assertProblems(actual: readonly string[], ...patterns: readonly RegExp[]): void {
+  assert.equal(actual.length, patterns.length, actual.join('\n'));
+  for (const [index, pattern] of patterns.entries()) {
+    assert.match(actual[index] ?? '', pattern);
+  }
+}
+
+describe('the permission check of a test run', () => {
+  it('passes if every account used exactly its permissions', () => {
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS]), []);
     assert.equal(Object.keys(OPERATOR_EXCEPTIONS).length, 3);
   });
 
-  it('shows what nobody did, unless only a part of it was run', () => {
-    assert.deepEqual(problems(AGENTS), ['the operator never used a granted permission: list pods']);
+  it('reports unused permissions, but only for a full run', () => {
+    assertProblems(problems(AGENTS), /operator.*never used.*: list pods$/);
     assert.match(
       problems([anAuditedCall()])[0] ?? '',
       /^the agents never used .*: get statefulsets\.apps called demo$/,
@@ -53,7 +61,7 @@ describe('a run of tests', () => {
     assert.deepEqual(problems([], { isFullRun: false }), []);
   });
 
-  it('holds the Jobs of backups and restores against what they may do', () => {
+  it('checks the calls of backup and restore Jobs against their permissions', () => {
     const account = 'system:serviceaccount:e2e-a:nightly';
     const status = { group: 'etcd.etcd.io', verb: 'patch' };
     const calls = [
@@ -70,55 +78,55 @@ describe('a run of tests', () => {
     });
     assert.deepEqual(problems([...calls, shared]), []);
     const more = inTest({ account: `${account}-restore`, resource: 'secrets', verb: 'get', name: 'any' });
-    assert.deepEqual(problems([...calls, more]), [
-      'the restore Jobs used a permission that the manifests do not grant: get secrets called any',
-    ]);
+    assertProblems(problems([...calls, more]), /restore Jobs.*not grant.*: get secrets .*any$/);
   });
 
-  it('shows what was done by a right from elsewhere', () => {
+  it('reports calls that the manifests do not grant', () => {
     const more = [anAuditedCall({ verb: 'watch' }), byAgent({ resource: 'pods', verb: 'list' })];
-    assert.deepEqual(problems([anAuditedCall(), ...AGENTS, ...more]), [
-      'the agents used a permission that the manifests do not grant: list pods',
-      'the operator used a permission that the manifests do not grant: watch pods',
-    ]);
+    assertProblems(
+      problems([anAuditedCall(), ...AGENTS, ...more]),
+      /agents.*not grant.*: list pods$/,
+      /operator.*not grant.*: watch pods$/,
+    );
   });
 
-  it('shows an agent that touches another cluster', () => {
+  it('reports an agent that accesses another cluster', () => {
     const other = byAgent({ resource: 'configmaps', name: 'other-formation' });
-    assert.deepEqual(problems([anAuditedCall(), ...AGENTS, other]), [
-      'the agents used a permission that the manifests do not grant: get configmaps called other-formation',
-    ]);
+    assertProblems(
+      problems([anAuditedCall(), ...AGENTS, other]),
+      /agents.*not grant.*: get configmaps .*other-formation$/,
+    );
   });
 
-  it('asks for all of what the operator is given where it is let in, once it was let in', () => {
+  it('requires the operator to use all optional permissions once it has used any', () => {
     const secret = inTest({ resource: 'secrets', verb: 'get', name: 'demo-ca' });
-    assert.deepEqual(problems([anAuditedCall(), ...AGENTS, secret]), [
-      'the operator never used a granted permission: create secrets',
-    ]);
+    assertProblems(problems([anAuditedCall(), ...AGENTS, secret]), /operator.*never used.*: create secrets$/);
   });
 
-  it('shows what was refused, but not what a test provokes', () => {
+  it('reports denied calls, except those that a test provokes', () => {
     const secret = inTest({ resource: 'secrets', verb: 'get', name: 'demo-ca', isAllowed: false });
     const pods = byAgent({ resource: 'pods', verb: 'list', isAllowed: false });
-    assert.deepEqual(problems([anAuditedCall(), ...AGENTS, secret, pods, pods]), [
-      'system:serviceaccount:e2e-a:my-etcd-agent was denied: list pods',
-    ]);
+    assertProblems(
+      problems([anAuditedCall(), ...AGENTS, secret, pods, pods]),
+      /e2e-a:my-etcd-agent.*denied.*: list pods$/,
+    );
     assert.equal(problems([anAuditedCall(), ...AGENTS, { ...secret, account: pods.account }]).length, 1);
   });
 
-  it('takes no offence at who loses his rights with his namespace, after that was deleted', () => {
+  it('ignores calls that are denied after their namespace was deleted', () => {
     const gone = anAuditedCall({ account: 'admin', resource: 'namespaces', verb: 'delete', name: 'e2e-a' });
     const late = byAgent({ resource: 'pods', name: 'my-etcd-0', isAllowed: false });
     assert.deepEqual(problems([anAuditedCall(), ...AGENTS, gone, late]), []);
     assert.equal(problems([anAuditedCall(), ...AGENTS, late, gone]).length, 1);
   });
 
-  it('shows another account of Pods that calls', () => {
+  it('reports calls by any other ServiceAccount', () => {
     const account = 'system:serviceaccount:e2e-a:default';
-    const stranger = inTest({ account, resource: 'secrets', name: 's' });
-    assert.deepEqual(problems([anAuditedCall(), ...AGENTS, stranger]), [
-      `${account} made an unexpected call: list secrets called s`,
-    ]);
-    assert.deepEqual(problems([anAuditedCall(), ...AGENTS, { ...stranger, account: 'admin' }]), []);
+    const unexpected = inTest({ account, resource: 'secrets', name: 's' });
+    assertProblems(
+      problems([anAuditedCall(), ...AGENTS, unexpected]),
+      /e2e-a:default.*unexpected.*: list secrets .*\bs$/,
+    );
+    assert.deepEqual(problems([anAuditedCall(), ...AGENTS, { ...unexpected, account: 'admin' }]), []);
   });
 });

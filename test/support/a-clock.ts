@@ -1,9 +1,9 @@
 import { type Clock, systemClock } from '../../src/runtime/clock.ts';
 
-/** A clock that moves only when it is told to. */
+/** A clock that moves only when `advance` is called. */
 export type ManualClock = Clock & { readonly advance: (ms: number) => void };
 
-/** A clock that stands at `startMs`; pauses and bounds take the time they take. */
+/** Returns a clock that is stopped at `startMs`. Pauses and timeouts still use real time. */
 export function aManualClock(startMs = 1_000_000): ManualClock {
   let nowMs = startMs;
   return {

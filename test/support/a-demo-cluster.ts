@@ -1,4 +1,4 @@
-/** Stand-ins for what a tour moves: a cluster that only remembers, and etcds that say what they are told. */
+/** Fakes for the demo tour: a cluster that only records actions, and etcd APIs with fixed responses. */
 
 import type { MaintenanceApi, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
@@ -16,7 +16,7 @@ import { anAgentStatus } from './an-agent-status.ts';
 
 const BLOCK = addressBlockOf('127.80.7');
 if (BLOCK === undefined) {
-  throw new Error('127.80.7 is no block');
+  throw new Error('127.80.7 is not a valid address block');
 }
 export const NAMES = namesOf('demo', 'default', BLOCK);
 
@@ -24,19 +24,19 @@ function never(): never {
   throw new Error('not part of this test');
 }
 
-/** What was done to the cluster, in order, such as `scale 5` and `kill 0 etcd SIGKILL`. */
+/** `done` lists the actions on the cluster in order, such as `scale 5` and `kill 0 etcd SIGKILL`. */
 export type DemoCluster = LocalCluster & { readonly done: readonly string[] };
 
 type Hooks = {
-  /** Called for each action; what it does to the members happens before the action is over. */
+  /** Called synchronously for each action, so its effects are visible before the action completes. */
   readonly on?: (action: string) => void;
 };
 
-/** A cluster of `size` wanted members that does nothing by itself. */
+/** Returns a cluster with `size` desired members that only records actions. */
 export function aDemoCluster(size: number, hooks: Hooks = {}): DemoCluster {
   const done: string[] = [];
   let replicas = size;
-  const note = (action: string): void => {
+  const record = (action: string): void => {
     done.push(action);
     hooks.on?.(action);
   };
@@ -58,20 +58,20 @@ export function aDemoCluster(size: number, hooks: Hooks = {}): DemoCluster {
       environment: {},
     },
     replicas: () => replicas,
-    scale: (wanted) => {
-      replicas = wanted;
-      note(`scale ${wanted}`);
+    scale: (desired) => {
+      replicas = desired;
+      record(`scale ${desired}`);
     },
-    resize: (wanted) => {
-      replicas = wanted;
-      note(`resize ${wanted}`);
+    resize: (desired) => {
+      replicas = desired;
+      record(`resize ${desired}`);
     },
     killContainer: (ordinal, container, signal) => {
-      note(`kill ${ordinal} ${container} ${signal}`);
+      record(`kill ${ordinal} ${container} ${signal}`);
       return 200 + ordinal;
     },
-    deletePod: async (ordinal) => note(`delete ${ordinal}`),
-    wipeVolume: async (ordinal) => note(`wipe ${ordinal}`),
+    deletePod: async (ordinal) => record(`delete ${ordinal}`),
+    wipeVolume: async (ordinal) => record(`wipe ${ordinal}`),
     formWithout: never,
     deleteStatefulSet: never,
     snapshot: never,
@@ -86,7 +86,7 @@ export function aDemoCluster(size: number, hooks: Hooks = {}): DemoCluster {
   };
 }
 
-/** A watch that has seen `size` members come up and serve. */
+/** Returns a watch that has observed `size` serving members. */
 export function aServingWatch(size: number): MemberWatch {
   const watch = new MemberWatch();
   for (let ordinal = 0; ordinal < size; ordinal++) {
@@ -95,7 +95,7 @@ export function aServingWatch(size: number): MemberWatch {
   return watch;
 }
 
-/** A Pod of `ordinal` appears, replacing the one that was, and serves. */
+/** Records a new Pod for `ordinal` that replaces any earlier Pod and serves. */
 export function bringUp(watch: MemberWatch, ordinal: number): void {
   const pod = { ordinal, podUid: `uid-${ordinal}-${watch.states.size}` };
   const atMs = 0;
@@ -127,7 +127,7 @@ export function servingStatus(ordinal: number): AgentStatus {
   };
 }
 
-/** Member lists of `size` voters, whoever is asked. */
+/** Returns a MemberApi that lists `size` voters at every URL. */
 export function votersListed(size: () => number): MemberApi {
   const members = (): ReturnType<typeof Array.from<number>> =>
     Array.from({ length: size() }, (_, index) => index);
@@ -154,7 +154,7 @@ export function votersListed(size: () => number): MemberApi {
   };
 }
 
-/** etcds of which that of `leader` leads. */
+/** Returns a MaintenanceApi that reports `leader` as the leader. */
 export function ledBy(leader: () => number): MaintenanceApi {
   const idOf = (ordinal: number): EtcdId => id(`${ordinal + 1}`);
   return {
@@ -186,7 +186,7 @@ function etcdStatus(memberId: EtcdId, leaderId: EtcdId): EtcdStatus {
   };
 }
 
-/** A writer whose every put is acknowledged at once; run it with `writer.run(t.signal)`. */
+/** Returns a writer whose puts are acknowledged immediately. Start it with `writer.run(t.signal)`. */
 export function aHappyWriter(watch: MemberWatch): { readonly writer: Writer; readonly ledger: WriteLedger } {
   const api: KeyValueApi = {
     put: async () => ({ kind: 'acknowledged', clusterId: id('c1') }),

@@ -5,28 +5,28 @@ import type { TestContext } from 'node:test';
 import type { GateState } from '../../src/adapters/etcd/etcd-gate.ts';
 import { NamedPipeGate } from '../../src/adapters/etcd/named-pipe-gate.ts';
 
-/** A gate in a directory of its own, with what a test wants to know about it. */
+/** A gate in its own directory, with helpers to observe it. */
 export type GateUnderTest = {
   readonly gate: NamedPipeGate;
   readonly path: string;
   readonly directory: string;
   readonly warnings: readonly string[];
-  /** How often a start asked so far. */
+  /** Returns how often a starting etcd has requested its configuration. */
   asks(): number;
-  /** Resolves when a start has asked `count` times. */
+  /** Resolves when etcd has requested its configuration `count` times. */
   untilAsks(count: number): Promise<void>;
-  /** Resolves as soon as the gate is in a state of `kind`. */
+  /** Resolves when the gate is in a state of `kind`. */
   until<K extends GateState['kind']>(kind: K): Promise<Extract<GateState, { kind: K }>>;
 };
 
-/** Makes a gate that ends with the test; `start` it yourself, with the test's signal. */
+/** Creates a gate that is removed after the test. The caller must `start` it with the test's signal. */
 export async function aGate(context: TestContext, etcdMinor: number): Promise<GateUnderTest> {
   const directory = await mkdtemp(join(tmpdir(), 'gate-'));
-  // A mkfifo that was told to end may make its spare while the directory is emptied: then once more.
+  // A terminating mkfifo can still create the spare pipe while the directory is being removed, so retry.
   context.after(() => rm(directory, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 }));
   const path = join(directory, 'etcd.yaml');
   const warnings: string[] = [];
-  const news = new EventTarget();
+  const changes = new EventTarget();
   let asks = 0;
   const gate = new NamedPipeGate({
     path,
@@ -34,12 +34,12 @@ export async function aGate(context: TestContext, etcdMinor: number): Promise<Ga
     nowMs: () => performance.now(),
     onChange: () => {
       asks += gate.state().kind === 'asked' ? 1 : 0;
-      news.dispatchEvent(new Event('change'));
+      changes.dispatchEvent(new Event('change'));
     },
     onWarning: (message) => warnings.push(message),
   });
   const change = (): Promise<unknown> =>
-    new Promise((next) => news.addEventListener('change', next, { once: true }));
+    new Promise((next) => changes.addEventListener('change', next, { once: true }));
   const untilAsks = async (count: number): Promise<void> => {
     while (asks < count) {
       await change();

@@ -2,12 +2,12 @@ import type { LeaveView } from '../../src/agent/decide/leave/leave-verdict.ts';
 import type { ContactedMember, VotersReport } from '../../src/model/voters-report.ts';
 import { aMember, anIntent, aQuorum, aSelf, dataVolume, memberId, NOW_MS, running } from './a-member-view.ts';
 
-/** What a preStop hook may take. */
+/** The time limit of the preStop hook. */
 export const LEAVE_BUDGET_MS = 60_000;
 
 /**
- * Ordinal 2 of a cluster of three whose hook was just called because the cluster is scaled to 2; ordinal
- * 0 leads and all answer.
+ * Returns the view of ordinal 2, whose preStop hook was just called for a scale-down from 3 to 2 members. Ordinal 0 is
+ * the leader, and all members respond.
  */
 export function aLeaveView(fields: Partial<LeaveView> = {}): LeaveView {
   return {
@@ -26,7 +26,7 @@ export function aLeaveView(fields: Partial<LeaveView> = {}): LeaveView {
   };
 }
 
-/** The same quorum under the leader of `ordinal`. */
+/** Returns a quorum of `members` in which `ordinal` is the leader. */
 export function ledBy(ordinal: number, members: readonly ContactedMember[]): VotersReport {
   const { id, clientUrls } = aMember(ordinal);
   return aQuorum(members, {

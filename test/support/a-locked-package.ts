@@ -1,6 +1,6 @@
 import type { LockedPackage } from '../../scripts/supply/lock-file.ts';
 
-/** A package as it may be locked; tests say what is different. */
+/** Returns an acceptable lockfile entry, with `overrides` applied. */
 export function aLockedPackage(overrides: Partial<LockedPackage> = {}): LockedPackage {
   const name = overrides.name ?? 'a';
   return {

@@ -31,16 +31,16 @@ export const FOREIGN_CLUSTER = id('cf');
 export const VOLUME_ID = 'volume-1';
 export const NOW_MS = 1_000_000;
 
-/** An ID of the given hexadecimal digits. */
+/** Returns the etcd ID with these hexadecimal digits. */
 export function id(hex: string): EtcdId {
   const value = etcdIdOfHex(hex);
   if (value === undefined) {
-    throw new Error(`"${hex}" is no etcd ID`);
+    throw new Error(`"${hex}" is not an etcd ID`);
   }
   return value;
 }
 
-/** The ID of the member of `ordinal` in these tests. */
+/** Returns the member ID that the tests use for `ordinal`. */
 export function memberId(ordinal: number): EtcdId {
   return id(`a${ordinal}`);
 }
@@ -76,7 +76,7 @@ export function unformed(): FormationRecord {
   return { ...BASE, phase: 'Unformed' };
 }
 
-/** A human has said that old data may be set aside. */
+/** Returns a record in which a user has allowed old data to be quarantined. */
 export function discarding(): FormationRecord {
   return { ...BASE, phase: 'Unformed', discarding: true };
 }
@@ -101,7 +101,7 @@ export function blocked(): FormationRecord {
   return { ...BASE, phase: 'Blocked', reason: 'ForeignData', message: 'Foreign data was found.' };
 }
 
-/** What the seed is to take where a backup is restored. */
+/** The source from which the seed fetches its data during a restore. */
 export const RESTORE: RestoreSource = {
   generation: 1,
   url: 'http://10.1.2.3:2384',
@@ -129,7 +129,7 @@ export function anIntent(fields: Partial<Intent> = {}): Known<Intent> {
 
 export const ANSWERS: PeerContact = { kind: 'answers', etcdVersion: '3.6.16' };
 
-/** A started voter of `ordinal` that answers, unless said otherwise. */
+/** Returns a member of `ordinal`. By default, it is a started voter that responds. */
 export function aMember(ordinal: number, fields: Partial<ContactedMember> = {}): ContactedMember {
   return {
     id: memberId(ordinal),
@@ -152,7 +152,7 @@ export function anUnstartedLearner(ordinal: number, fields: Partial<ContactedMem
   });
 }
 
-/** A quorum that lists `members`, led by the first. */
+/** Returns a quorum that lists `members`. The first member is the leader. */
 export function aQuorum(
   members: readonly ContactedMember[],
   fields: Partial<Extract<VotersReport, { kind: 'linearizable' }>> = {},
@@ -171,7 +171,7 @@ export function aQuorum(
   };
 }
 
-/** Another Pod that runs, whose agent says nothing, unless said otherwise. */
+/** Returns another running Pod. By default, its agent does not respond. */
 export function aSibling(ordinal: number, fields: Partial<Sibling> = {}): Sibling {
   return {
     ordinal,
@@ -199,12 +199,12 @@ export function anAnsweringAgent(
   };
 }
 
-/** Another Pod that runs and whose agent says that its volume is empty. */
+/** Returns another running Pod whose agent reports an empty volume. */
 export function anEmptySibling(ordinal: number, fields: Partial<Sibling> = {}): Sibling {
   return aSibling(ordinal, { agent: anAnsweringAgent({ stage: 'forming', isEmpty: true }), ...fields });
 }
 
-/** A volume that holds no data and a marker of these fields. */
+/** Returns a volume without data, and with a marker that has these fields. */
 export function emptyVolume(marker: Partial<Marker> = {}): Volume {
   return {
     kind: 'readable',
@@ -214,7 +214,7 @@ export function emptyVolume(marker: Partial<Marker> = {}): Volume {
   };
 }
 
-/** A volume that holds the data of ordinal 1 and the marker of a member that has served. */
+/** Returns a volume with the data of ordinal 1, and the marker of a member that has served. */
 export function dataVolume(marker: Partial<Marker> = {}, clusterId: EtcdId = CLUSTER): Volume {
   return {
     kind: 'readable',
@@ -224,7 +224,7 @@ export function dataVolume(marker: Partial<Marker> = {}, clusterId: EtcdId = CLU
   };
 }
 
-/** What is remembered by a member that has been in `stage` for `waitedMs`. */
+/** Returns the history of a member that has been in `stage` for `waitedMs`. */
 export function aHistory(stage: Stage, waitedMs = 0, fields: Partial<History> = {}): History {
   return { ...emptyHistory(NOW_MS), stage, stageSinceMs: NOW_MS - waitedMs, ...fields };
 }
@@ -255,8 +255,8 @@ export function running(status: Partial<EtcdStatus> = {}): LocalEtcd {
 }
 
 /**
- * Ordinal 1 of a formed cluster of three, at the gate with an empty, named volume; the other two answer
- * and do not list it.
+ * Returns the view of ordinal 1 in a formed cluster of three. etcd waits at the gate, and the volume has a marker but
+ * no data. The other two members respond, and do not list ordinal 1.
  */
 export function aMemberView(fields: Partial<MemberView> = {}): MemberView {
   return {

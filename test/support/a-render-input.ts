@@ -2,16 +2,16 @@ import type { RenderInput } from '../../src/adapters/etcd/render-config.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../src/model/etcd-options.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../src/model/etcd-version.ts';
 
-/** The release written in `text`; throws for anything else. */
+/** Parses an etcd version, and throws if `text` is invalid. */
 export function versionOf(text: string): EtcdVersion {
   const version = parseEtcdVersion(text);
   if (version === undefined) {
-    throw new Error(`"${text}" is no etcd version`);
+    throw new Error(`"${text}" is not an etcd version`);
   }
   return version;
 }
 
-/** The seed of the cluster `demo` at `127.0.0.1ORDINAL`, unless `changes` say otherwise. */
+/** Returns the input for the seed of the cluster `demo` at `127.0.0.1ORDINAL`, with `changes` applied. */
 export function aRenderInput(changes: Partial<RenderInput> = {}): RenderInput {
   return {
     names: {
@@ -37,7 +37,7 @@ export function aRenderInput(changes: Partial<RenderInput> = {}): RenderInput {
   };
 }
 
-/** The same member of the cluster on the loopback network `prefix`, such as `127.141.7.`. */
+/** Returns the input for member `ordinal` on the loopback network `prefix`, such as `127.141.7.`. */
 export function aRenderInputAt(
   prefix: string,
   ordinal: number,

@@ -2,7 +2,7 @@ import type { AgentConfig } from '../../src/agent/config.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../src/model/etcd-options.ts';
 import { NAMES } from './a-member-view.ts';
 
-/** The configuration of ordinal 1's agent. */
+/** Returns the configuration of the agent of ordinal 1. */
 export function anAgentConfig(fields: Partial<AgentConfig> = {}): AgentConfig {
   return {
     names: NAMES,

@@ -9,7 +9,7 @@ type Fields = {
   readonly version?: string;
 };
 
-/** What the agent of an ordinal says that serves as a voter, unless said otherwise. */
+/** Returns an agent's status. By default, its member serves as a voter. */
 export function anAgentStatus(fields: Fields = {}): AgentStatus {
   const { ordinal = 0, stage = 'serving', hasData = true, version = '3.6.16' } = fields;
   const url = `http://demo-${ordinal}.demo-peer.default.svc.cluster.local`;

@@ -1,4 +1,4 @@
-/** A cluster of three that serves, as `kubectl etcd` sees it; tests say what is otherwise. */
+/** Fixtures for what `kubectl etcd` observes. The default is a healthy cluster of three members. */
 import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { Condition } from '../../src/api/types/kubernetes.ts';
@@ -8,7 +8,7 @@ import { PLAIN } from '../../src/resources/tls-mode.ts';
 
 export const NOW_MS = Date.parse('2026-03-01T12:00:00Z');
 
-/** So many seconds ago, as Kubernetes writes times. */
+/** Returns the Kubernetes timestamp of `seconds` ago. */
 export function ago(seconds: number): string {
   return new Date(NOW_MS - seconds * 1_000).toISOString();
 }

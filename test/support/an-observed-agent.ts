@@ -13,12 +13,12 @@ import { aFakeResolver } from './fake-resolver.ts';
 import { aFakeVolume } from './fake-volume-store.ts';
 import { noCertificates } from './no-certificates.ts';
 
-const NOBODY_LISTENS: AgentHttp = {
+const UNREACHABLE_AGENTS: AgentHttp = {
   status: async () => ({ kind: 'silent' }),
   canReach: async () => false,
 };
 
-/** The agent of `ordinal` and everything it looks at: fakes that obey the contracts of the real things. */
+/** Returns the observer of the agent of `ordinal`, with fakes that satisfy the contracts of its real dependencies. */
 export function anObservedAgent(ordinal: number, voters: number, fields: Partial<ObserverDeps> = {}) {
   const clock = aManualClock();
   const gate = aFakeGate();
@@ -63,7 +63,7 @@ export function anObservedAgent(ordinal: number, voters: number, fields: Partial
     peers: etcd.peers,
     addresses: createAddressBook(resolver, { host: '', address: '' }, new AbortController().signal),
     resolver,
-    agents: NOBODY_LISTENS,
+    agents: UNREACHABLE_AGENTS,
     etcdPace: { read: async () => undefined },
     ...fields,
   });

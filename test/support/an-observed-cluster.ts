@@ -26,21 +26,21 @@ export const SETTINGS: StatusSettings = {
   clientPort: 2379,
 };
 
-type Word = Partial<Omit<AgentStatus, 'etcd' | 'decision'>> & {
+type StatusOverrides = Partial<Omit<AgentStatus, 'etcd' | 'decision'>> & {
   readonly etcd?: Partial<AgentStatus['etcd']>;
   readonly decision?: Partial<AgentStatus['decision']>;
 };
 
-/** A version in the model's own terms. */
+/** Parses an etcd version, and throws if `text` is invalid. */
 export function version(text: string): NonNullable<ReturnType<typeof parseEtcdVersion>> {
   const parsed = parseEtcdVersion(text);
   if (parsed === undefined) {
-    throw new Error(`"${text}" is no version`);
+    throw new Error(`"${text}" is not an etcd version`);
   }
   return parsed;
 }
 
-/** A formed, whole and settled cluster called `demo` of that many members, which ordinal 0 leads. */
+/** Returns a formed, fully healthy cluster `demo` with `size` members. Ordinal 0 is the leader. */
 export function anObservedCluster(size = 3): AnObservedCluster {
   const ordinals = Array.from({ length: size }, (_, ordinal) => ordinal);
   return new AnObservedCluster({
@@ -59,12 +59,12 @@ export function anObservedCluster(size = 3): AnObservedCluster {
   }).listing(...ordinals.map((ordinal) => aRow(ordinal)));
 }
 
-/** A cluster of which there is nothing yet but its spec and a fresh record. */
+/** Returns a cluster that has only its spec and a new formation record. */
 export function aNewCluster(size = 3): AnObservedCluster {
   return anObservedCluster(size).withoutSet().withoutPods().unwritten().recorded(unformed()).claiming();
 }
 
-/** One row of an agent's member list. */
+/** Returns one entry of an agent's member list. */
 export function aRow(ordinal: number, role?: AgentStatusMember['role']): AgentStatusMember {
   const { name, peerUrl, clientUrl } = anAgentStatus({ ordinal });
   const known = role ?? (ordinal === 0 ? 'Leader' : 'Voter');
@@ -90,7 +90,7 @@ export function aPod(ordinal: number): ObservedPod {
   };
 }
 
-/** Just now, by an agent that answers. */
+/** Returns a recent report from an agent that responds. */
 export function heard(status: AgentStatus, reportedAtMs = NOW_MS - 1_000): AgentReport {
   return { kind: 'heard', status, reportedAtMs, reachable: true };
 }
@@ -108,8 +108,8 @@ function aStatefulSet(replicas: number): ObservedStatefulSet {
   };
 }
 
-/** The spec of a claim, as the API server has it. */
-const ASKED = {
+/** The spec of a PVC, as the API server stores it. */
+const CLAIM_SPEC = {
   accessModes: ['ReadWriteOnce'],
   volumeMode: 'Filesystem',
   storageClassName: 'standard',
@@ -130,7 +130,7 @@ function aClaim(ordinal: number): ObservedClaim {
   };
 }
 
-/** What is observed of a cluster, step by step away from all being well. Each step gives a new one. */
+/** An immutable builder for an observed cluster. Each method returns a copy that differs in one aspect. */
 export class AnObservedCluster {
   readonly observed: ObservedCluster;
 
@@ -146,7 +146,7 @@ export class AnObservedCluster {
     return clusterStatus(this.observed, this.plan, findingsOf(this.observed, this.plan), SETTINGS);
   }
 
-  /** The condition of a type, as `status reason`. */
+  /** Returns the condition of this type as `STATUS REASON`. */
   condition(type: string): string {
     const found = this.status.conditions?.find((condition) => condition.type === type);
     return `${found?.status} ${found?.reason}`;
@@ -162,12 +162,12 @@ export class AnObservedCluster {
     return this.#with({ cluster: { ...cluster, metadata: { ...cluster.metadata, ...metadata } } });
   }
 
-  /** With this status written last. */
+  /** Sets the status that was last written. */
   after(status: EtcdClusterStatus): AnObservedCluster {
     return this.#with({ cluster: { ...this.observed.cluster, status } });
   }
 
-  /** With other fields in the status that was written last. */
+  /** Overrides fields of the status that was last written. */
   remembering(status: Partial<EtcdClusterStatus>): AnObservedCluster {
     return this.after({ ...this.observed.cluster.status, ...status });
   }
@@ -177,7 +177,7 @@ export class AnObservedCluster {
     return this.#with({ cluster });
   }
 
-  /** With its status as it is now written, so that the next step starts from it. */
+  /** Stores the computed status, so that the next step starts from it. */
   written(): AnObservedCluster {
     return this.after(this.status);
   }
@@ -207,19 +207,19 @@ export class AnObservedCluster {
     return this.#with({ claims: ordinals.map(aClaim) });
   }
 
-  /** The claims of these ordinals have never got a volume. */
+  /** Makes the PVCs of these ordinals unbound. */
   unbound(...ordinals: readonly number[]): AnObservedCluster {
     return this.#with({
       claims: this.observed.claims.map((claim) => {
         const { capacityBytes: _, ...unbound } = claim;
         return ordinals.includes(claim.ordinal)
-          ? { ...unbound, capacityBytes: undefined, hasVolume: false, pendingSpec: ASKED }
+          ? { ...unbound, capacityBytes: undefined, hasVolume: false, pendingSpec: CLAIM_SPEC }
           : claim;
       }),
     });
   }
 
-  /** What an Event says of the claim of an ordinal. */
+  /** Adds a Warning Event to the PVC of an ordinal. */
   claimWarned(ordinal: number, reason: string, message: string): AnObservedCluster {
     const problem = { reason, message, warned: true } as const;
     return this.#with({
@@ -229,7 +229,7 @@ export class AnObservedCluster {
     });
   }
 
-  /** A Pod with these facts, whether or not there was one. */
+  /** Sets fields of a Pod, and creates the Pod if it does not exist. */
   pod(ordinal: number, fields: Partial<ObservedPod> = {}): AnObservedCluster {
     const { pods } = this.observed;
     const pod = pods.find((each) => each.ordinal === ordinal) ?? aPod(ordinal);
@@ -247,7 +247,7 @@ export class AnObservedCluster {
     return this.#with({ pods: [] });
   }
 
-  /** Pods that were just made, whose agents were not heard yet. */
+  /** Adds newly created Pods whose agents have not reported yet. */
   starting(...ordinals: readonly number[]): AnObservedCluster {
     let next: AnObservedCluster = this;
     for (const ordinal of ordinals) {
@@ -261,8 +261,8 @@ export class AnObservedCluster {
     return next;
   }
 
-  /** The agent of an ordinal says something else. */
-  word(ordinal: number, { etcd, decision, ...fields }: Word): AnObservedCluster {
+  /** Overrides fields in the status of an agent. */
+  word(ordinal: number, { etcd, decision, ...fields }: StatusOverrides): AnObservedCluster {
     const pod = this.observed.pods.find((each) => each.ordinal === ordinal) ?? aPod(ordinal);
     const before = pod.agent.kind === 'heard' ? pod.agent.status : anAgentStatus({ ordinal });
     const status = {
@@ -276,7 +276,7 @@ export class AnObservedCluster {
     return this.pod(ordinal, { agent });
   }
 
-  /** The agent of an ordinal has just said so again. */
+  /** Sets the time of an agent's last report to now. */
   heardNow(ordinal: number): AnObservedCluster {
     const agent = this.observed.pods.find((pod) => pod.ordinal === ordinal)?.agent;
     return agent?.kind === 'heard'
@@ -284,7 +284,7 @@ export class AnObservedCluster {
       : this;
   }
 
-  /** The agent of an ordinal has not said yet whether its log is clean. */
+  /** Removes the field from an agent's status that says whether its WAL is clean. */
   silentAboutLog(ordinal: number): AnObservedCluster {
     const agent = this.observed.pods.find((pod) => pod.ordinal === ordinal)?.agent;
     if (agent?.kind !== 'heard') {
@@ -294,7 +294,7 @@ export class AnObservedCluster {
     return this.pod(ordinal, { agent: { ...agent, status } });
   }
 
-  /** The agent of an ordinal does not answer any more; etcd beside it is as it was. */
+  /** Makes the agents of these ordinals unreachable. Their etcd processes are unchanged. */
   silent(...ordinals: readonly number[]): AnObservedCluster {
     let next: AnObservedCluster = this;
     for (const ordinal of ordinals) {
@@ -306,8 +306,8 @@ export class AnObservedCluster {
     return next;
   }
 
-  /** etcd of an ordinal has stopped, and its agent waits at the gate for this reason. */
-  gated(ordinal: number, reason: string, fields: Word = {}): AnObservedCluster {
+  /** Stops the etcd of an ordinal. Its agent holds it at the gate for this reason. */
+  gated(ordinal: number, reason: string, fields: StatusOverrides = {}): AnObservedCluster {
     return this.pod(ordinal, { ready: false }).word(ordinal, {
       ...fields,
       etcd: { state: 'at-gate', memberId: null, clusterId: null, leaderId: null, isLearner: false },
@@ -315,7 +315,7 @@ export class AnObservedCluster {
     });
   }
 
-  /** The agents of these ordinals register their members as learners. */
+  /** Makes the agents of these ordinals register their members as learners. */
   joining(...ordinals: readonly number[]): AnObservedCluster {
     let next: AnObservedCluster = this;
     for (const ordinal of ordinals) {
@@ -324,7 +324,7 @@ export class AnObservedCluster {
     return next;
   }
 
-  /** Kubernetes cannot run the Pod of an ordinal, and nothing is heard of it. */
+  /** Makes the Pod of an ordinal unable to run, so that its agent has never reported. */
   stuck(ordinal: number, reason: string): AnObservedCluster {
     return this.pod(ordinal, {
       ready: false,
@@ -334,7 +334,7 @@ export class AnObservedCluster {
     });
   }
 
-  /** A learner that is not ready, as etcd says. */
+  /** Makes a member a learner that is not ready. */
   learner(ordinal: number): AnObservedCluster {
     return this.pod(ordinal, { ready: false }).word(ordinal, {
       etcd: { isLearner: true },
@@ -342,7 +342,7 @@ export class AnObservedCluster {
     });
   }
 
-  /** What every agent that is heard says is the member list. */
+  /** Sets the member list of every agent that has reported. */
   listing(...members: readonly AgentStatusMember[]): AnObservedCluster {
     let next: AnObservedCluster = this;
     for (const pod of this.observed.pods) {

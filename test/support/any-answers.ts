@@ -1,16 +1,16 @@
-/** An API server that answers anything, and notes what it was asked. */
+/** A fake API server that responds to any request, and records the requests. */
 import { once } from 'node:events';
 import type { ApiRequest, ApiResponse, ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import fc from './fast-check.ts';
 import { resourceInPath } from './resource-in-path.ts';
 
-/** What becomes of a request; `new`: nothing is there yet, and everything can be made. */
+/** The outcome of a request. With `new`, no object exists yet, and any object can be created. */
 export type Fate = 'done' | 'new' | 'not-found' | 'conflict' | 'forbidden' | 'silent';
 
-/** A request, and the status that it was answered with; 0 where no answer came. */
+/** A request and the HTTP status of its response, or 0 if there was no response. */
 export type Asked = ApiRequest & { readonly status: number };
 
-/** One after another, over and over. */
+/** A sequence of outcomes, which is applied cyclically. */
 export const anyFates: fc.Arbitrary<readonly Fate[]> = fc.array(
   fc.oneof(
     { weight: 6, arbitrary: fc.constant<Fate>('done') },
@@ -21,30 +21,33 @@ export const anyFates: fc.Arbitrary<readonly Fate[]> = fc.array(
   { minLength: 1, maxLength: 20 },
 );
 
-/** What is in the metadata of every object that is answered with. */
+/** Metadata that every object in a response has. */
 type Known = {
   readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
 };
 
-/** Answers with these fates; what is done is answered with the object that was sent, else with one that is `known`. */
-export function answering(fates: readonly Fate[], known: Known, asked: Asked[]): ApiTransport {
+/**
+ * Returns a transport that responds with these outcomes. A successful response contains the object that was sent, or
+ * else an object with the `known` metadata.
+ */
+export function answering(outcomes: readonly Fate[], known: Known, requests: Asked[]): ApiTransport {
   return {
     exchange: async (request) => {
-      const fate = fates[asked.length % fates.length] ?? 'done';
-      const answer = answerTo(request, fate, known);
-      asked.push({ ...request, status: answer.kind === 'answered' ? answer.status : 0 });
+      const outcome = outcomes[requests.length % outcomes.length] ?? 'done';
+      const answer = answerTo(request, outcome, known);
+      requests.push({ ...request, status: answer.kind === 'answered' ? answer.status : 0 });
       return answer;
     },
     stream: async (request, signal) => {
-      asked.push({ ...request, status: 200 });
-      return { kind: 'streaming', chunks: silenceUntil(signal) };
+      requests.push({ ...request, status: 200 });
+      return { kind: 'streaming', chunks: emptyStreamUntil(signal) };
     },
     close: async () => {},
   };
 }
 
-function silenceUntil(signal: AbortSignal): AsyncIterable<Uint8Array> {
+function emptyStreamUntil(signal: AbortSignal): AsyncIterable<Uint8Array> {
   const next = async (): Promise<IteratorReturnResult<undefined>> => {
     if (!signal.aborted) {
       await once(signal, 'abort');
@@ -62,13 +65,13 @@ const REFUSALS = {
 
 function answerTo(request: ApiRequest, drawn: Fate, known: Known): ApiResponse {
   const isNew = drawn === 'new';
-  const fate = isNew ? (request.method === 'GET' ? 'not-found' : 'done') : drawn;
-  if (fate === 'silent') {
+  const outcome = isNew ? (request.method === 'GET' ? 'not-found' : 'done') : drawn;
+  if (outcome === 'silent') {
     return { kind: 'unknown', why: 'no answer in time' };
   }
-  if (fate !== 'done') {
-    const [status, reason] = REFUSALS[fate];
-    return { kind: 'answered', status, body: JSON.stringify({ kind: 'Status', reason, message: fate }) };
+  if (outcome !== 'done') {
+    const [status, reason] = REFUSALS[outcome];
+    return { kind: 'answered', status, body: JSON.stringify({ kind: 'Status', reason, message: outcome }) };
   }
   const { name, namespace, subresource } = resourceInPath(request.path);
   const sent = request.body === undefined ? {} : JSON.parse(request.body);
@@ -76,7 +79,7 @@ function answerTo(request: ApiRequest, drawn: Fate, known: Known): ApiResponse {
   const isList = name === undefined && request.method === 'GET';
   const item = { metadata: { ...metadata, name: 'one', namespace: namespace ?? 'anywhere' } };
   const body = isList ? { metadata, items: [item] } : { spec: {}, ...sent, metadata };
-  // What says a uid, or is about a part of an object, makes none.
-  const isMade = isNew && sent.metadata?.uid === undefined && subresource === undefined;
-  return { kind: 'answered', status: isMade ? 201 : 200, body: JSON.stringify(body) };
+  // A request that has a UID or targets a subresource does not create an object.
+  const isCreated = isNew && sent.metadata?.uid === undefined && subresource === undefined;
+  return { kind: 'answered', status: isCreated ? 201 : 200, body: JSON.stringify(body) };
 }

@@ -1,16 +1,16 @@
-/** What properties are held against. */
+/** Generators for property tests. */
 
 import type { FormationRecord } from '../../src/model/formation-record.ts';
 import { type EtcdId, etcdIdOfHex, etcdIdOfInteger } from '../../src/model/member.ts';
 import { id } from './a-member-view.ts';
 import fc from './fast-check.ts';
 
-/** Any etcd ID, those beyond the integers of a double included. */
+/** Any etcd ID, including IDs beyond the safe integer range of a double. */
 export const anEtcdId: fc.Arbitrary<EtcdId> = fc
   .bigInt({ min: 1n, max: 2n ** 64n - 1n })
   .map((value) => etcdIdOfInteger(value) ?? id('1'));
 
-/** Objects as JSON.parse makes them. */
+/** Generates objects with a prototype, as JSON.parse does. */
 const PLAIN = { noNullPrototype: true } as const;
 
 const base = {
@@ -48,14 +48,14 @@ export const aRecord: fc.Arbitrary<FormationRecord> = fc.oneof(
 /** Any JSON text. */
 export const anyJson: fc.Arbitrary<string> = fc.json();
 
-/** Any object as `JSON.parse` gives it, of the fields in `whole`, of which one says anything or is missing. */
-export function almost(whole: object): fc.Arbitrary<Readonly<Record<string, unknown>>> {
+/** Generates a JSON copy of `valid` in which one field has an arbitrary value or is missing. */
+export function almost(valid: object): fc.Arbitrary<Readonly<Record<string, unknown>>> {
   return fc
-    .tuple(fc.constantFrom(...Object.keys(whole)), fc.option(fc.jsonValue(), { nil: undefined }))
-    .map(([field, value]) => JSON.parse(JSON.stringify({ ...whole, [field]: value })));
+    .tuple(fc.constantFrom(...Object.keys(valid)), fc.option(fc.jsonValue(), { nil: undefined }))
+    .map(([field, value]) => JSON.parse(JSON.stringify({ ...valid, [field]: value })));
 }
 
-/** Whether everything that was `read` is in what was `written`; digits of an ID may be written in several ways. */
+/** Returns whether `written` contains everything in `read`. Different spellings of an etcd ID count as equal. */
 export function isIn(written: unknown, read: unknown): boolean {
   if (typeof read === 'object' && read !== null && typeof written === 'object' && written !== null) {
     return Object.entries(read).every(([field, value]) => isIn(Object(written)[field], value));

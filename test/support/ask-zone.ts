@@ -14,7 +14,7 @@ export const SERVICE = 'demo-peer.default.svc.cluster.local';
 export const POD = `demo-0.${SERVICE}`;
 export const NO_FAULT: DnsFault = { kind: 'none' };
 
-/** Two Pods, `demo-0` and `demo-1`, behind one Service with two ports. */
+/** Returns a zone with the Pods `demo-0` and `demo-1` behind one Service with two ports. */
 export function aLocalZone(overrides: Partial<LocalZone> = {}): LocalZone {
   return {
     domain: 'cluster.local',
@@ -33,12 +33,12 @@ export function aLocalZone(overrides: Partial<LocalZone> = {}): LocalZone {
   };
 }
 
-/** The query for `question`, with id 4711 and RD, and with what `more` says. */
+/** Encodes a query for `question` with ID 4711, the RD flag, and the fields in `more`. */
 export function aQuery(question: Question, more: Packet = {}): Buffer {
   return encode({ type: 'query', id: 4711, flags: RECURSION_DESIRED, questions: [question], ...more });
 }
 
-/** The response to `question`; there must be one. */
+/** Returns the response to `question`, and asserts that there is a response. */
 export function askZone(
   question: Question,
   zone = aLocalZone(),
@@ -51,7 +51,7 @@ export function askZone(
   return decode(response);
 }
 
-/** The answer section, one text for each record. */
+/** Returns the answer section, with one string per record. */
 export function briefOf(response: DecodedPacket): readonly string[] {
   return (response.answers ?? []).map((record) => {
     const data = 'data' in record ? record.data : '';
@@ -60,7 +60,7 @@ export function briefOf(response: DecodedPacket): readonly string[] {
   });
 }
 
-/** The response code in words. */
+/** Returns the name of the response code. */
 export function rcodeOf(response: DecodedPacket): string {
   const code = (response.flags ?? 0) & 0xf;
   return (

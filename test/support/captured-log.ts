@@ -1,10 +1,10 @@
 import { pino } from 'pino';
 import type { Logger } from '../../src/runtime/logger.ts';
 
-/** A logger whose lines are kept, parsed, instead of written. */
+/** A logger that collects its parsed lines instead of writing them. */
 export type CapturedLog = { readonly logger: Logger; readonly lines: Record<string, unknown>[] };
 
-/** Keeps everything from `debug` on. */
+/** Captures all lines of level `debug` and above. */
 export function captureLog(): CapturedLog {
   const lines: Record<string, unknown>[] = [];
   const logger = pino(

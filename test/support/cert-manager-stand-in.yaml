@@ -1,4 +1,4 @@
-# As much of cert-manager's definition as the operator's requests take; nobody issues anything.
+# The part of cert-manager's Certificate CRD that the operator's requests need. No controller issues certificates.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

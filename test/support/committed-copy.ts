@@ -3,12 +3,14 @@ import { cpSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-/** What is not in a repository. */
+/** Directories that are not committed. */
 const LEFT_OUT = new Set(['.git', 'node_modules', 'dist', '.cache', 'coverage']);
 
-/** Makes `folder`, which is absent, a repository with one commit: this checkout as it is now, changes included. */
+/**
+ * Creates a repository at `folder`, which must not exist, with one commit of this checkout and its uncommitted changes.
+ */
 export function commitCopy(folder: string): void {
-  // One by one, since a folder is not copied to below itself.
+  // Copy each entry separately, because a directory cannot be copied into itself.
   for (const name of readdirSync(ROOT).filter((each) => !LEFT_OUT.has(each))) {
     cpSync(join(ROOT, name), join(folder, name), { recursive: true });
   }
@@ -16,7 +18,7 @@ export function commitCopy(folder: string): void {
   commitAll(folder);
 }
 
-/** Commits whatever has changed in the repository `folder`. */
+/** Commits all changes in the repository at `folder`. */
 export function commitAll(folder: string): void {
   const author = ['-c', 'user.name=test', '-c', 'user.email=test@example.invalid'];
   execFileSync('git', ['add', '.'], { cwd: folder });

@@ -2,23 +2,23 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { installedEtcd } from './installed-etcd.ts';
 
-/** Of one etcd: enough for its boot and some thousand lines more. */
+/** Per etcd process: enough for its startup and several thousand more lines. */
 const LOG_LINES_MAX = 10_000;
 
 /** An etcd that reads its configuration from a file or a named pipe. */
 export type EtcdFromFile = AsyncDisposable & {
   readonly pid: number;
-  /** The exit code, or null where a signal ended it. */
+  /** The exit code, or null if a signal terminated the process. */
   readonly exited: Promise<number | null>;
-  /** Resolves with the first log line that contains `part`; rejects when etcd ends without one. */
+  /** Resolves with the first log line that contains `part`. Rejects if etcd exits without such a line. */
   line(part: string): Promise<string>;
   log(): string;
   kill(signal: NodeJS.Signals): Promise<number | null>;
 };
 
 /**
- * Starts `etcd --config-file=configFile` and does not wait for anything. `directory` is its working
- * directory, where an etcd that starts on built-in defaults would make `default.etcd`.
+ * Starts `etcd --config-file=configFile` without waiting for it. `directory` is the working directory, in which etcd
+ * would create `default.etcd` if it started with its built-in defaults.
  */
 export async function startEtcdFromFile(
   version: string,
@@ -35,12 +35,12 @@ export async function startEtcdFromFile(
   const killAtExit = (): void => void child.kill('SIGKILL');
   process.once('exit', killAtExit);
   const lines: string[] = [];
-  const news = new EventTarget();
+  const events = new EventTarget();
   const reader = createInterface({ input: child.stderr });
   reader.on('line', (text) => {
     lines.push(text);
     lines.splice(0, lines.length - LOG_LINES_MAX);
-    news.dispatchEvent(new Event('line'));
+    events.dispatchEvent(new Event('line'));
   });
   const { promise: exited, resolve } = Promise.withResolvers<number | null>();
   let isOver = false;
@@ -48,7 +48,7 @@ export async function startEtcdFromFile(
     isOver = true;
     process.off('exit', killAtExit);
     resolve(code);
-    news.dispatchEvent(new Event('line'));
+    events.dispatchEvent(new Event('line'));
   });
   const kill = (how: NodeJS.Signals): Promise<number | null> => {
     child.kill(how);
@@ -66,9 +66,9 @@ export async function startEtcdFromFile(
           return found;
         }
         if (isOver) {
-          throw new Error(`etcd ended without "${part}":\n${lines.join('\n')}`);
+          throw new Error(`etcd exited without logging "${part}":\n${lines.join('\n')}`);
         }
-        await new Promise((next) => news.addEventListener('line', next, { once: true }));
+        await new Promise((next) => events.addEventListener('line', next, { once: true }));
       }
     },
     [Symbol.asyncDispose]: async () => void (await kill('SIGKILL')),

@@ -15,7 +15,7 @@ async function someOptions(t: TestContext): Promise<Omit<EtcdOptions, 'signal'>>
   return { version: DEFAULT_ETCD_VERSION, address: addresses.of(0), dataDirectory: join(parent, 'data') };
 }
 
-test('starts etcd, ready to serve, and stops it', async (t) => {
+test('starts etcd, waits until it is ready, and stops it', async (t) => {
   await using etcd = await startEtcd({ ...(await someOptions(t)), signal: t.signal });
   const response = await fetch(`${etcd.clientUrl}/version`, { signal: t.signal });
   assert.match(await response.text(), new RegExp(DEFAULT_ETCD_VERSION));
@@ -24,12 +24,12 @@ test('starts etcd, ready to serve, and stops it', async (t) => {
   assert.deepEqual(await etcd.exited, { code: null, signal: 'SIGTERM' });
 });
 
-test('rejects with the last words of an etcd that ends before it is ready', async (t) => {
+test('rejects with the end of the log if etcd exits before it is ready', async (t) => {
   const options = { ...(await someOptions(t)), extraConfig: { 'no-such-flag': 1 }, signal: t.signal };
-  await assert.rejects(startEtcd(options), /etcd ended; its last words:\n[\s\S]*no-such-flag/);
+  await assert.rejects(startEtcd(options), /^Error: etcd exited\b.*\n[\s\S]*no-such-flag/);
 });
 
-test('waits only for life where readiness needs others', async (t) => {
+test('can wait for liveness only, if readiness requires other members', async (t) => {
   const options = await someOptions(t);
   const other = options.address.replace(/10$/, '11');
   const extraConfig = { 'initial-cluster': `m0=http://${options.address}:2380,m1=http://${other}:2380` };

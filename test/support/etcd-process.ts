@@ -7,9 +7,9 @@ const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 const METRICS_PORT = 2381;
 
-/** A seed serves after 0.1 to 1.5 s; the rest is for a machine that is busy with other tests. */
+/** A seed serves after 0.1 to 1.5 s. The rest is headroom for a machine that is busy with other tests. */
 const READY_TIMEOUT_MS = 60_000;
-/** What SIGTERM is given before SIGKILL; etcd needs up to 5 s when it hands over its leadership. */
+/** The time between SIGTERM and SIGKILL. etcd needs up to 5 s to transfer leadership. */
 const STOP_TIMEOUT_MS = 15_000;
 const POLL_INTERVAL_MS = 20;
 const POLL_TIMEOUT_MS = 2_000;
@@ -17,21 +17,21 @@ const LOG_CHARS_MAX = 4 * 1024 * 1024;
 const LOG_TAIL_CHARS = 2_000;
 
 export type EtcdOptions = {
-  /** Such as `3.6.16`; must be installed already (`quorate etcd install`). */
+  /** For example, `3.6.16`. It must already be installed (`quorate etcd install`). */
   readonly version: string;
-  /** A loopback address of its own, such as `(await claimLoopbackAddresses()).of(0)`. */
+  /** A dedicated loopback address, such as `(await claimLoopbackAddresses()).of(0)`. */
   readonly address: string;
   readonly dataDirectory: string;
-  /** The member's name; `m0` when left out. */
+  /** The member name. Defaults to `m0`. */
   readonly name?: string;
-  /** More flags, or other values, by etcd's names: `{ 'initial-cluster-state': 'existing' }`. */
+  /** Additional or overriding etcd flags, such as `{ 'initial-cluster-state': 'existing' }`. */
   readonly extraConfig?: Readonly<Record<string, string | number | boolean>>;
   /**
-   * What to wait for: `ready` (the default; `/readyz` is OK, which a learner or a member without quorum
-   * never says), `live` (`/livez` is OK), or only that the process is `spawned`.
+   * What to wait for: `ready` (the default; `/readyz` succeeds, which never happens on a learner or without a quorum),
+   * `live` (`/livez` succeeds), or `spawned` (the process exists).
    */
   readonly until?: 'ready' | 'live' | 'spawned';
-  /** When it aborts, etcd is killed. */
+  /** Aborting this signal kills etcd. */
   readonly signal: AbortSignal;
 };
 
@@ -42,17 +42,17 @@ type Urls = { readonly clientUrl: string; readonly peerUrl: string; readonly met
 export type EtcdProcess = AsyncDisposable &
   Urls & {
     readonly pid: number;
-    /** Sends `signal` (SIGTERM when left out) and waits for the end; a process that ended stays ended. */
+    /** Sends `signal` (default SIGTERM) and waits for the process to exit. Has no effect if it has already exited. */
     stop(signal?: NodeJS.Signals): Promise<EtcdExit>;
     readonly exited: Promise<EtcdExit>;
-    /** What etcd has written so far. */
+    /** Returns etcd's output so far. */
     log(): string;
   };
 
 /**
- * Starts a real etcd, by default as the only member of a new cluster, and waits until it is ready. Rejects
- * with the end of etcd's log when it ends before. `await using` kills it at the end of the block, and it
- * never outlives this process.
+ * Starts a real etcd, by default as the only member of a new cluster, and waits until it is ready. Rejects with the end
+ * of the log if etcd exits first. `await using` kills etcd at the end of the block, and etcd never outlives this
+ * process.
  */
 export async function startEtcd(options: EtcdOptions): Promise<EtcdProcess> {
   const etcd = spawnEtcd(await installedEtcd(options.version, options.signal), options);
@@ -73,7 +73,7 @@ function spawnEtcd(file: string, options: EtcdOptions): EtcdProcess {
     signal: options.signal,
     killSignal: 'SIGKILL',
   });
-  const log = keepLog(child);
+  const log = captureOutput(child);
   const { promise: exited, resolve } = Promise.withResolvers<EtcdExit>();
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
@@ -90,15 +90,15 @@ function spawnEtcd(file: string, options: EtcdOptions): EtcdProcess {
   return { pid: child.pid ?? 0, ...urls, stop, exited, log, [Symbol.asyncDispose]: dispose };
 }
 
-function keepLog(child: ChildProcessByStdio<null, Readable, Readable>): () => string {
+function captureOutput(child: ChildProcessByStdio<null, Readable, Readable>): () => string {
   let text = '';
-  const keep = (chunk: string): void => {
+  const append = (chunk: string): void => {
     text = (text + chunk).slice(-LOG_CHARS_MAX);
   };
-  child.stdout.setEncoding('utf8').on('data', keep);
-  child.stderr.setEncoding('utf8').on('data', keep);
+  child.stdout.setEncoding('utf8').on('data', append);
+  child.stderr.setEncoding('utf8').on('data', append);
   // Also emitted when the signal aborts; 'close' follows.
-  child.on('error', (error) => keep(`${error.message}\n`));
+  child.on('error', (error) => append(`${error.message}\n`));
   return () => text;
 }
 
@@ -135,19 +135,19 @@ async function untilReady(etcd: EtcdProcess, options: EtcdOptions): Promise<void
   if (outcome !== 'answered') {
     await etcd.stop('SIGKILL');
     signal.throwIfAborted();
-    const what = outcome === 'ended' ? 'ended' : `was not ${until} after ${READY_TIMEOUT_MS} ms`;
-    throw new Error(`etcd ${what}; its last words:\n${etcd.log().slice(-LOG_TAIL_CHARS)}`);
+    const what = outcome === 'ended' ? 'exited' : `was not ${until} after ${READY_TIMEOUT_MS} ms`;
+    throw new Error(`etcd ${what}; its log ends with:\n${etcd.log().slice(-LOG_TAIL_CHARS)}`);
   }
 }
 
-async function poll(url: string, signal: AbortSignal): Promise<'answered' | 'gave up'> {
+async function poll(url: string, signal: AbortSignal): Promise<'answered' | 'aborted'> {
   while (!signal.aborted) {
     if (await isOk(url, AbortSignal.any([signal, AbortSignal.timeout(POLL_TIMEOUT_MS)]))) {
       return 'answered';
     }
     await delay(POLL_INTERVAL_MS, undefined, { signal }).catch(() => {});
   }
-  return 'gave up';
+  return 'aborted';
 }
 
 async function isOk(url: string, signal: AbortSignal): Promise<boolean> {

@@ -1,7 +1,8 @@
 /**
- * Stands in for `quorate agent` where only what is around it is tested: it obeys the agent's contract but
- * decides nothing. It lets etcd start as a cluster of one, answers /status and /leave, and ends on SIGTERM.
- * FAKE_LEAVE=hang never answers /leave; FAKE_LINGER=yes ignores SIGTERM.
+ * A fake `quorate agent`, for tests of the code that runs agents. It implements the agent's interface but makes no
+ * decisions: it starts etcd as a cluster of one, serves /status and /leave, and exits on SIGTERM.
+ *
+ * With FAKE_LEAVE=hang, it never responds to /leave. With FAKE_LINGER=yes, it ignores SIGTERM.
  */
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -29,7 +30,7 @@ const status = {
   decision: {
     kind: 'settled',
     reason: 'Serving',
-    message: 'all is well',
+    message: 'Serving.',
     stage: 'serving',
     since: '2026-01-01T00:00:00Z',
   },
@@ -66,7 +67,9 @@ const server = createServer((request, response) => {
   response.end(JSON.stringify(status));
 });
 
-/** Answers every open of the gate with the same document, ended by `...` in case it is read again. */
+/**
+ * Writes the same document each time the gate is opened. The final `...` ends the document in case it is read twice.
+ */
 async function holdGate(): Promise<void> {
   const document = [
     `name: ${podName}`,
@@ -86,23 +89,23 @@ async function holdGate(): Promise<void> {
       closeSync(gate);
       log({ level: 30, msg: 'gate answered' });
     }
-    // The reader also needs a moment to close its end, or it would be answered again.
+    // Give the reader time to close its end of the pipe, so that it does not receive the document twice.
     await delay(20);
   }
 }
 
-/** Never blocks: a process with a thread in open(2) cannot end. */
+/** Opens the gate without blocking, because a process cannot exit while a thread is blocked in open(2). */
 function openIfAsked(): number | undefined {
   try {
     return openSync(variable('QUORATE_GATE'), constants.O_WRONLY | constants.O_NONBLOCK);
   } catch {
-    // ENXIO: nobody has opened it for reading.
+    // ENXIO: no process has opened the pipe for reading.
     return undefined;
   }
 }
 
 process.on('SIGTERM', () => {
-  log({ level: 30, msg: 'told to end' });
+  log({ level: 30, msg: 'received SIGTERM' });
   if (variable('FAKE_LINGER') !== 'yes') {
     process.exit(0);
   }

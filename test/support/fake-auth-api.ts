@@ -5,12 +5,12 @@ import type { EtcdId } from '../../src/model/member.ts';
 import { CLUSTER } from './a-member-view.ts';
 import { FakeAuthStore } from './fake-auth-store.ts';
 
-/** etcd's authentication in memory, asked as root; see the contract in `auth-api-contract.ts`. */
+/** An in-memory etcd auth API, called as root. See the contract in `auth-api-contract.ts`. */
 export type FakeAuthApi = AuthApi & {
   readonly store: FakeAuthStore;
-  /** Of whoever answers. */
+  /** The cluster ID in responses. */
   clusterId: EtcdId;
-  /** Why no call is answered; undefined: all are. */
+  /** If set, every call fails with this reason. */
   silence: string | undefined;
   /** Every call, such as `status` and `add-user app`. */
   readonly calls: string[];
@@ -20,7 +20,7 @@ export function fakeAuthApi(store = new FakeAuthStore()): FakeAuthApi {
   const ask = async <T>(what: string, signal: AbortSignal, act: () => Answer<T>): Promise<Answer<T>> => {
     fake.calls.push(what);
     if (signal.aborted) {
-      return { kind: 'unknown', why: 'given up before asking' };
+      return { kind: 'unknown', why: 'aborted before the request was sent' };
     }
     return fake.silence === undefined ? act() : { kind: 'unknown', why: fake.silence };
   };
@@ -63,7 +63,7 @@ function found<T>(names: Iterable<string>, of: (name: string) => T): Answer<Read
   return { kind: 'answered', value: new Map(Array.from(names, (name) => [name, of(name)])) };
 }
 
-/** Such as `add-user app`, `grant-role app reader`. */
+/** Formats a change, such as `add-user app` or `grant-role app reader`. */
 export function textOf(change: AuthChange): string {
   const names = ['user' in change ? [change.user] : [], 'role' in change ? [change.role] : []];
   return [change.kind, ...names.flat()].join(' ');

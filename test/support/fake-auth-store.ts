@@ -4,7 +4,7 @@ import { type AuthChange, type KeyRange, type Permission, ROOT } from '../../src
 export type FakeUser = {
   /** Sorted. */
   readonly roles: readonly string[];
-  /** Undefined: it has none. */
+  /** Undefined if the user has no password. */
   readonly password: string | undefined;
 };
 
@@ -14,17 +14,17 @@ type ChangeOfRole = Extract<
 >;
 type ChangeOfUser = Extract<AuthChange, { readonly user: string }>;
 
-/** bcrypt takes no more, and etcd says so. */
+/** The limit of bcrypt. etcd rejects longer passwords. */
 const PASSWORD_BYTES_MAX = 72;
-/** What etcd says of the role, whatever is stored. */
+/** The permission that etcd reports for the root role, regardless of what is stored. */
 const ROOT_PERMISSION: Permission = { key: '', rangeEnd: '00', access: 'ReadWrite' };
 
-/** What etcd keeps of users and roles, and how it takes changes; see the contract in `auth-api-contract.ts`. */
+/** Stores users and roles, and applies changes as etcd does. See the contract in `auth-api-contract.ts`. */
 export class FakeAuthStore {
   enabled = false;
   revision = 1n;
   readonly users = new Map<string, FakeUser>();
-  /** By key; in which order those of one key are is nobody's promise. */
+  /** Permissions are sorted by key. The order of permissions with the same key is unspecified. */
   readonly roles = new Map<string, readonly Permission[]>();
 
   permissionsOf(role: string): readonly Permission[] {
@@ -39,7 +39,7 @@ export class FakeAuthStore {
     return user?.password === password ? 'right' : 'wrong';
   }
 
-  /** Why it is refused, in etcd's words; undefined when it is done. */
+  /** Applies a change. Returns etcd's error message if the change is rejected, and undefined otherwise. */
   apply(change: AuthChange, password: string | undefined): string | undefined {
     switch (change.kind) {
       case 'enable':
@@ -107,7 +107,7 @@ export class FakeAuthStore {
       case 'revoke-role':
         return this.#revokeRole(change.user, user, change.role);
       case 'change-password':
-        // Who was made without one stays so, and nobody is told.
+        // etcd silently ignores a new password for a user that was created without a password.
         return (
           whyTooLong(password) ??
           this.#put(this.users, change.user, user.password === undefined ? user : { ...user, password })
@@ -161,7 +161,7 @@ export class FakeAuthStore {
   }
 }
 
-/** etcd finds the first permission of the key, and replaces the access only where that is of this very range. */
+/** Grants a permission as etcd does: it replaces the first permission of that key only if the range is identical. */
 function granting(permissions: readonly Permission[], granted: Permission): readonly Permission[] {
   const at = permissions.findIndex(({ key }) => key >= granted.key);
   const found = permissions[at];

@@ -4,7 +4,7 @@ import { type Known, known, unknown } from '../../src/model/known.ts';
 import type { SiblingPod } from '../../src/model/sibling.ts';
 import { UID, unformed } from './a-member-view.ts';
 
-/** Kubernetes in memory. It obeys the contract of `ClusterApi` as the real one does. */
+/** An in-memory Kubernetes API that satisfies the `ClusterApi` contract. */
 export type FakeClusterApi = {
   readonly api: ClusterApi;
   readonly scale: (replicas: number) => void;
@@ -23,7 +23,7 @@ export type FakeClusterApi = {
 type Failure = 'unreachable' | 'unavailable' | 'lose-acks' | 'not-at-all';
 type Pod = Extract<SiblingPod, { kind: 'present' }>;
 
-/** A set of size 3 with an Unformed record and no Pods. */
+/** Returns a fake with a StatefulSet of size 3, an Unformed record and no Pods. */
 export function aFakeClusterApi(): FakeClusterApi {
   const set = { uid: UID, replicas: 3, deleting: false };
   const pods = new Map<string, Pod>();
@@ -38,16 +38,16 @@ export function aFakeClusterApi(): FakeClusterApi {
     versions += 1;
     record = { text, version: versions };
   };
-  /** Why no answer comes back; undefined when one does. */
-  const trouble = (signal: AbortSignal): Known<never> | undefined => {
+  /** Returns why the call fails, or undefined if it succeeds. */
+  const checkFailure = (signal: AbortSignal): Known<never> | undefined => {
     if (signal.aborted) {
-      return unknown('the API server gave no answer (given up)');
+      return unknown('the API server did not respond (aborted)');
     }
     switch (failure) {
       case 'unreachable':
-        return unknown('the API server refuses connections');
+        return unknown('the API server is refusing connections');
       case 'unavailable':
-        return unknown('the API server answered 503');
+        return unknown('the API server returned HTTP 503');
       default:
         return undefined;
     }
@@ -55,26 +55,26 @@ export function aFakeClusterApi(): FakeClusterApi {
   const api: ClusterApi = {
     readStatefulSet: async (signal) => {
       calls.push('readStatefulSet');
-      return trouble(signal) ?? known({ ...set }, 0);
+      return checkFailure(signal) ?? known({ ...set }, 0);
     },
     readRecord: async (signal) => {
       calls.push('readRecord');
-      const missing = trouble(signal);
+      const missing = checkFailure(signal);
       if (missing !== undefined || record === undefined) {
         return missing ?? known('absent' as const, 0);
       }
       const parsed = parseFormationRecord(record.text);
       return 'invalid' in parsed
-        ? unknown(`the formation record does not parse (${parsed.invalid})`)
+        ? unknown(`the formation record cannot be parsed (${parsed.invalid})`)
         : known({ record: parsed, resourceVersion: String(record.version) }, 0);
     },
     swapRecord: async (next, resourceVersion, signal) => {
       calls.push(`swapRecord ${next.phase}`);
-      const missing = trouble(signal);
+      const missing = checkFailure(signal);
       if (missing?.known === false || record === undefined) {
         return {
           kind: 'unknown',
-          why: missing?.known === false ? missing.why : 'the API server answered 404',
+          why: missing?.known === false ? missing.why : 'the API server returned HTTP 404',
         };
       }
       if (String(record.version) !== resourceVersion) {
@@ -82,12 +82,12 @@ export function aFakeClusterApi(): FakeClusterApi {
       }
       write(formatFormationRecord(next));
       return failure === 'lose-acks'
-        ? { kind: 'unknown', why: 'the API server gave no answer (reset)' }
+        ? { kind: 'unknown', why: 'the API server did not respond (reset)' }
         : { kind: 'written' };
     },
     readPod: async (name, signal) => {
       calls.push(`readPod ${name}`);
-      return trouble(signal) ?? known<SiblingPod>(pods.get(name) ?? { kind: 'absent' }, 0);
+      return checkFailure(signal) ?? known<SiblingPod>(pods.get(name) ?? { kind: 'absent' }, 0);
     },
   };
   return {

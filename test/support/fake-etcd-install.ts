@@ -11,20 +11,20 @@ import type { InstallDeps, InstallEvent } from '../../src/playground/install/ins
 
 const run = promisify(execFile);
 
-/** What the fake programs and tar itself need of the system; above all not its go. */
+/** The system programs that the fake programs and tar need. The system's go is deliberately excluded. */
 const TOOLS = ['sh', 'tar', 'gzip', 'sed', 'cat', 'chmod', 'sleep', 'mkfifo'];
 
-/** One test's own surroundings: nothing of the machine's caches, etcd or go is seen. */
+/** An isolated environment for one test, which hides the machine's caches, etcd and go. */
 export type InstallFixture = {
   readonly directory: string;
-  /** A folder on the PATH, for a fake go. */
+  /** A directory on the PATH, for a fake go. */
   readonly bin: string;
   readonly environment: Record<string, string>;
   readonly events: InstallEvent[];
   readonly deps: InstallDeps;
 };
 
-/** Surroundings without ETCD_BIN, cache, go or network, removed after the test. */
+/** Creates an environment without ETCD_BIN, a cache, go or a network. It is removed after the test. */
 export async function anInstallFixture(t: TestContext): Promise<InstallFixture> {
   const directory = await mkdtemp(join(tmpdir(), 'quorate-install-'));
   t.after(() => rm(directory, { recursive: true }));
@@ -38,7 +38,7 @@ export async function anInstallFixture(t: TestContext): Promise<InstallFixture> 
   const deps: InstallDeps = {
     environment,
     cacheDirectory: join(directory, 'cache', 'quorate', 'etcd'),
-    // fetch refuses this port by itself (WHATWG Fetch, "port blocking").
+    // fetch rejects this port without connecting (WHATWG Fetch, "port blocking").
     releaseBaseUrl: 'http://127.0.0.1:1',
     platform: 'linux',
     arch: 'x64',
@@ -47,7 +47,7 @@ export async function anInstallFixture(t: TestContext): Promise<InstallFixture> 
   return { directory, bin, environment, events, deps };
 }
 
-/** The events as one line each: `go-build step building …`, `cache refused …`, `release found`. */
+/** Formats each event as a line, such as `go-build step building …`, `cache refused …` or `release found`. */
 export function linesOf(events: readonly InstallEvent[]): readonly string[] {
   return events.map((event) => {
     const detail = event.kind === 'step' ? ` ${event.text}` : event.kind === 'refused' ? ` ${event.why}` : '';
@@ -55,7 +55,7 @@ export function linesOf(events: readonly InstallEvent[]): readonly string[] {
   });
 }
 
-/** Writes three scripts that say they are `version`. */
+/** Writes etcd, etcdctl and etcdutl scripts that print `version`. */
 export async function writeFakeEtcd(directory: string, version: string): Promise<void> {
   await mkdir(directory, { recursive: true });
   await writeScript(join(directory, 'etcd'), `echo "etcd Version: ${version}"; echo "Go OS/Arch: fake"`);
@@ -64,8 +64,8 @@ export async function writeFakeEtcd(directory: string, version: string): Promise
 }
 
 /**
- * A go whose `build` does what it must: it puts scripts into the folder after `-o` that say the version
- * required by go.mod. Before that it runs `before`, in the folder of the build.
+ * Writes a fake go. Its `build` first runs `before` in the build directory, and then writes scripts to the `-o`
+ * directory that print the version that go.mod requires.
  */
 export async function writeFakeGo(fixture: InstallFixture, before = ''): Promise<void> {
   const lines = [
@@ -82,7 +82,7 @@ export async function writeFakeGo(fixture: InstallFixture, before = ''): Promise
   await writeScript(join(fixture.bin, 'go'), lines.join('\n'));
 }
 
-/** The argument lines the fake go was called with to build. */
+/** Returns the arguments of each build call to the fake go. */
 export async function goCallsOf(fixture: InstallFixture): Promise<readonly string[]> {
   const text = await readFile(join(fixture.directory, 'go-calls'), 'utf8').catch(() => '');
   return text.split('\n').filter((line) => line !== '');
@@ -93,26 +93,26 @@ export async function writeScript(path: string, body: string): Promise<void> {
   await chmod(path, 0o755);
 }
 
-/** The archive that a release of `version` would publish, with fake programs that say `saidVersion`. */
+/** Returns a release archive for `version`, with fake programs that print `printedVersion`. */
 export async function aReleaseArchive(
   fixture: InstallFixture,
   version: string,
-  saidVersion = version,
+  printedVersion = version,
 ): Promise<Uint8Array> {
   const name = `etcd-v${version}-linux-amd64`;
   const parent = await mkdtemp(join(fixture.directory, 'release-'));
-  await writeFakeEtcd(join(parent, name), saidVersion);
+  await writeFakeEtcd(join(parent, name), printedVersion);
   await writeFile(join(parent, name, 'README.md'), 'not wanted');
   await run('tar', ['-czf', join(parent, 'archive'), '-C', parent, name]);
   return readFile(join(parent, 'archive'));
 }
 
-/** A line of SHA256SUMS. */
+/** Returns a line of SHA256SUMS. */
 export function checksumLineOf(bytes: Uint8Array, name: string): string {
   return `${createHash('sha256').update(bytes).digest('hex')}  ${name}\n`;
 }
 
-/** Serves `files` by path until the test ends; its base URL. A value may also be a place to go to instead. */
+/** Serves `files` by path until the test ends, and returns the base URL. A value can also be a redirect. */
 export async function serveFiles(
   t: TestContext,
   files: ReadonlyMap<string, Uint8Array | string | { readonly location: string }>,

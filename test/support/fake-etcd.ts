@@ -12,7 +12,7 @@ import { type EtcdId, learnersOf, type Member, quorumOf, votersOf } from '../../
 import type { PeerContact } from '../../src/model/voters-report.ts';
 import { CLUSTER, memberId } from './a-member-view.ts';
 
-/** A cluster in memory. It obeys the contract of `MemberApi` and `MaintenanceApi` as real etcd does. */
+/** An in-memory etcd cluster that satisfies the `MemberApi` and `MaintenanceApi` contract. */
 export type FakeEtcd = {
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;
@@ -22,24 +22,24 @@ export type FakeEtcd = {
   readonly join: (ordinal: number) => Promise<void>;
   readonly freeze: (ordinal: number) => void;
   readonly thaw: (ordinal: number) => void;
-  /** The process ends; what it is listed as stays. */
+  /** Terminates the process. The member stays in the member list. */
   readonly kill: (ordinal: number) => void;
   readonly lead: (ordinal: number) => void;
-  /** What becomes of the next changes, one word each: applied but not acknowledged, or dropped. */
-  readonly loseNext: (...fates: readonly ('ack' | 'change')[]) => void;
-  /** The members' connections are 5 s old: changes are taken again. */
+  /** Sets the outcome of the next changes: `ack` applies a change but loses the response, and `change` drops it. */
+  readonly loseNext: (...losses: readonly ('ack' | 'change')[]) => void;
+  /** Simulates that all peer connections are 5 s old, so that etcd accepts member additions again. */
   readonly openDoor: () => void;
-  /** Every member says this of itself from now on. */
+  /** Makes every member report this alarm. */
   readonly raise: (alarm: string) => void;
-  /** Every question and change so far, such as `remove a2`. */
+  /** Every call so far, such as `remove a2`. */
   readonly calls: string[];
-  /** What the members answer with instead; for answers of a cluster that is not ours. */
+  /** Makes a member respond with another cluster ID, as a member of a foreign cluster would. */
   readonly disguise: (ordinal: number, clusterId: EtcdId) => void;
 };
 
 type Process = { state: 'runs' | 'frozen' | 'dead'; clusterId: EtcdId };
 type Names = {
-  /** What a member is called once it has started. */
+  /** Returns the name that a member has once it has started. */
   readonly memberName: (ordinal: number) => string;
   readonly clientUrl: (ordinal: number) => string;
   readonly peerUrl: (ordinal: number) => string;
@@ -51,18 +51,18 @@ const HOST_NAMES: Names = {
   peerUrl: (ordinal) => `http://m${ordinal}:2380`,
 };
 
-/** `voters` started voters led by ordinal 0; only one learner may join at a time. */
+/** Returns a cluster of `voters` started voters with ordinal 0 as the leader. It allows one learner at a time. */
 export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
   const { clientUrl, peerUrl, memberName } = { ...HOST_NAMES, ...names };
   const processes = new Map<string, Process>();
   const calls: string[] = [];
-  const fates: ('ack' | 'change')[] = [];
+  const losses: ('ack' | 'change')[] = [];
   let members: readonly Member[] = [];
-  /** Their processes go on answering for a moment. */
+  /** Removed members, whose processes keep responding for a short time. */
   const removed: Member[] = [];
   const alarms: string[] = [];
   let leader = memberId(0);
-  let isDoorShut = false;
+  let rejectsAdditions = false;
 
   const startProcess = (ordinal: number): void =>
     void processes.set(clientUrl(ordinal), { state: 'runs', clusterId: CLUSTER });
@@ -73,10 +73,13 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
     const all = votersOf(members);
     return all.filter((voter) => processOf(voter)?.state === 'runs').length >= quorumOf(all.length);
   };
-  const silence = (url: string, signal: AbortSignal): { kind: 'unknown'; why: string } | undefined => {
+  const checkUnreachable = (
+    url: string,
+    signal: AbortSignal,
+  ): { kind: 'unknown'; why: string } | undefined => {
     const process = processes.get(url);
     if (signal.aborted) {
-      return { kind: 'unknown', why: 'given up before asking' };
+      return { kind: 'unknown', why: 'aborted before the request was sent' };
     }
     return process?.state === 'runs'
       ? undefined
@@ -91,27 +94,27 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
     apply: () => void,
   ): ChangeOutcome => {
     calls.push(what);
-    const silent = silence(url, signal);
-    if (silent !== undefined) {
-      return silent;
+    const unreachable = checkUnreachable(url, signal);
+    if (unreachable !== undefined) {
+      return unreachable;
     }
     const refused = memberAt(url)?.isLearner === true ? 'learner-cannot' : refusal();
     if (refused !== undefined) {
       return { kind: 'refused', refusal: refused, text: `etcdserver: ${refused}` };
     }
-    const fate = hasQuorum() ? fates.shift() : 'change';
-    if (fate !== 'change') {
+    const loss = hasQuorum() ? losses.shift() : 'change';
+    if (loss !== 'change') {
       apply();
     }
-    return fate === undefined ? { kind: 'done' } : { kind: 'unknown', why: '4 DEADLINE_EXCEEDED' };
+    return loss === undefined ? { kind: 'done' } : { kind: 'unknown', why: '4 DEADLINE_EXCEEDED' };
   };
 
   const api: MemberApi = {
     listMembers: async (url, linearizable, signal) => {
       calls.push(`list ${url}`);
-      const silent = silence(url, signal);
-      if (silent !== undefined) {
-        return silent;
+      const unreachable = checkUnreachable(url, signal);
+      if (unreachable !== undefined) {
+        return unreachable;
       }
       if (linearizable && memberAt(url)?.isLearner === true) {
         return { kind: 'unknown', why: 'etcdserver: rpc not supported for learner' };
@@ -125,7 +128,7 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
         if (members.some((member) => member.peerUrls.includes(newUrl))) {
           return 'already-listed';
         }
-        if (isDoorShut) {
+        if (rejectsAdditions) {
           return 'unhealthy-cluster';
         }
         return learnersOf(members).length > 0 ? 'too-many-learners' : undefined;
@@ -151,7 +154,7 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
       };
       return change(`promote ${id}`, url, signal, refusal, () => {
         members = members.map((member) => (member.id === id ? { ...member, isLearner: false } : member));
-        isDoorShut = true;
+        rejectsAdditions = true;
       });
     },
     remove: async (url, id, signal) => {
@@ -209,7 +212,7 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
 
   const ask = <T>(what: string, url: string, signal: AbortSignal, answer: () => Answer<T>): Answer<T> => {
     calls.push(`${what} ${url}`);
-    return silence(url, signal) ?? answer();
+    return checkUnreachable(url, signal) ?? answer();
   };
 
   const maintenance: MaintenanceApi = {
@@ -236,8 +239,8 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
       ask(`disarm ${alarm}`, url, signal, () => ({ kind: 'answered', value: undefined })),
   };
 
-  /** The process behind a peer URL; peer and client port belong to the same one. */
-  const behind = (url: string): Process | undefined => {
+  /** Returns the process that serves a peer URL. */
+  const processAtPeerUrl = (url: string): Process | undefined => {
     const ordinal = [0, 1, 2, 3, 4, 5, 6, 7, 8].find((each) => peerUrl(each) === url);
     return ordinal === undefined ? undefined : processes.get(clientUrl(ordinal));
   };
@@ -245,7 +248,7 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
   const peers: PeerHttp = {
     contact: async (url): Promise<PeerContact> => {
       calls.push(`contact ${url}`);
-      const process = behind(url);
+      const process = processAtPeerUrl(url);
       if (process?.state === 'runs') {
         return { kind: 'answers', etcdVersion: '3.6.16' };
       }
@@ -253,11 +256,11 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
     },
     clusterVersion: async (url) => {
       calls.push(`cluster-version ${url}`);
-      return behind(url)?.state === 'runs' ? { major: 3, minor: 6, patch: 0 } : undefined;
+      return processAtPeerUrl(url)?.state === 'runs' ? { major: 3, minor: 6, patch: 0 } : undefined;
     },
     localMembers: async (url) => {
       calls.push(`local-list ${url}`);
-      const process = behind(url);
+      const process = processAtPeerUrl(url);
       return process?.state === 'runs'
         ? { kind: 'answered', value: { clusterId: process.clusterId, members } }
         : { kind: 'unknown', why: 'connection refused' };
@@ -300,10 +303,10 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
     lead: (ordinal) => {
       leader = memberId(ordinal);
     },
-    loseNext: (...next) => void fates.push(...next),
+    loseNext: (...next) => void losses.push(...next),
     raise: (alarm) => void alarms.push(alarm),
     openDoor: () => {
-      isDoorShut = false;
+      rejectsAdditions = false;
     },
     disguise: (ordinal, clusterId) => {
       const process = processes.get(clientUrl(ordinal));

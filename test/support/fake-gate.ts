@@ -1,14 +1,14 @@
 import type { EtcdGate, GateState } from '../../src/adapters/etcd/etcd-gate.ts';
 
-/** A gate without a pipe: a test says whether etcd asks, and reads what it was answered. */
+/** A gate without a pipe. The test simulates etcd's requests, and reads the documents that were written. */
 export type FakeGate = EtcdGate & {
   readonly ask: (sinceMs?: number) => void;
-  /** etcd dies while it waits. */
+  /** Simulates that etcd exits while it waits. */
   readonly giveUp: () => void;
   readonly documents: string[];
 };
 
-/** A gate at which nobody asks yet. */
+/** Returns an idle gate. */
 export function aFakeGate(): FakeGate {
   let state: GateState = { kind: 'idle' };
   const documents: string[] = [];

@@ -2,7 +2,7 @@ import type { Lookup, Resolver } from '../../src/adapters/dns/resolver.ts';
 
 const IP_ADDRESS = /^[0-9.]+$/;
 
-/** A resolver that knows these addresses, by name; `unknown` for names it must not tell about. */
+/** Returns a resolver for these addresses by name. The value `unknown` makes the lookup of that name fail. */
 export function aFakeResolver(
   addresses: Readonly<Record<string, readonly string[] | 'unknown'>>,
   asked: string[] = [],
@@ -19,7 +19,7 @@ export function aFakeResolver(
   return {
     addressesOf: async (name, signal) => {
       asked.push(name);
-      return signal.aborted ? { kind: 'unknown', why: 'given up' } : lookUp(name);
+      return signal.aborted ? { kind: 'unknown', why: 'aborted' } : lookUp(name);
     },
   };
 }

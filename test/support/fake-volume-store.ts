@@ -6,20 +6,20 @@ import type { EtcdId } from '../../src/model/member.ts';
 import type { DiscardedCopy, MarkerFinding, Volume, Wal } from '../../src/model/volume.ts';
 import { seededRandom } from './test-seed.ts';
 
-/** A volume in memory. It obeys the contract of `VolumeStore` as the real one does. */
+/** An in-memory volume that satisfies the `VolumeStore` contract. */
 export type FakeVolume = {
   readonly store: VolumeStore;
-  /** In `data/`, or where a plain etcd left it. */
+  /** Adds data in `data/`, or at the path that a plain etcd used. */
   readonly putData: (clusterId: EtcdId, memberId: EtcdId, place?: string) => void;
-  /** What there is to replay of the log in `data/`; nothing unless said. */
+  /** Sets the WAL tail of `data/`. By default, there are no entries to replay. */
   readonly putLog: (log: LogTail) => void;
   readonly putMarker: (marker: Marker) => void;
   readonly putMarkerText: (text: string) => void;
-  /** From now on no marker can be written. */
+  /** Makes all later marker writes fail. */
   readonly fill: () => void;
-  /** From now on nothing can be read or written. */
+  /** Makes all later reads and writes fail. */
   readonly takeAway: () => void;
-  /** What was done so far, in order: `read`, `marker released`, `aside RemovedData`, … */
+  /** The operations so far, in order, such as `read`, `marker released` and `aside RemovedData`. */
   readonly story: string[];
 };
 
@@ -30,45 +30,45 @@ const OWN_DATA: ReadonlySet<string> = new Set([
   'DataTooOld',
 ]);
 
-type Aside = {
+type QuarantinedCopy = {
   readonly reason: string;
   readonly data: Exclude<Wal, { kind: 'none' }> | undefined;
   readonly clusterId: EtcdId | undefined;
   readonly discarded: DiscardedCopy | undefined;
 };
 
-/** A new, empty volume. */
+/** Returns a new, empty volume. */
 export function aFakeVolume(): FakeVolume {
   let marker: MarkerFinding = { kind: 'none' };
   let data: Exclude<Wal, { kind: 'none' }>[] = [];
   let state: 'sound' | 'full' | 'gone' = 'sound';
-  let aside: Aside[] = [];
+  let quarantined: QuarantinedCopy[] = [];
   let log: LogTail = { kind: 'read', entries: 0n, lastIndex: 0n, lastV2Index: null };
   let names = 0;
-  let asides = 0;
+  let quarantineCount = 0;
   const story: string[] = [];
   const refuse = (code: string, remedy: string): never => {
-    throw new VolumeUnwritableError(`The volume at memory refused a write (${code}); ${remedy}.`);
+    throw new VolumeUnwritableError(`The in-memory volume refused a write (${code}); ${remedy}.`);
   };
-  const demand = (): void => {
+  const assertAccessible = (): void => {
     if (state === 'gone') {
-      refuse('EIO', 'check its mount and permissions');
+      refuse('EIO', 'check the mount and its permissions');
     }
   };
-  const isOwnCopy = ({ reason, clusterId }: (typeof aside)[number]): boolean =>
+  const isOwnCopy = ({ reason, clusterId }: (typeof quarantined)[number]): boolean =>
     OWN_DATA.has(reason) && marker.kind === 'present' && marker.marker.clusterId === clusterId;
-  /** Only a volume that no agent has written to is looked through for data outside `data/`. */
+  /** Reads the volume. Data outside `data/` is only found if the volume has no marker. */
   const found = (): Volume => {
     const own = data.find((each) => each.place === undefined);
     const places = marker.kind === 'none' ? data.flatMap(({ place }) => place ?? []).toSorted() : [];
     const [place] = places;
     const wal = own ?? data.find((each) => place !== undefined && each.place === place) ?? { kind: 'none' };
-    const prunable = aside.filter(isOwnCopy).length;
-    const discarded = aside.flatMap((copy) => copy.discarded ?? []);
+    const prunable = quarantined.filter(isOwnCopy).length;
+    const discarded = quarantined.flatMap((copy) => copy.discarded ?? []);
     return own === undefined && places.length > 1
       ? {
           kind: 'unreadable',
-          why: `there is data of etcd in several places: ${places.join(', ')}`,
+          why: `etcd data exists in several directories: ${places.join(', ')}`,
           holdsData: true,
         }
       : { kind: 'readable', marker, wal, prunable, ...(discarded.length === 0 ? {} : { discarded }) };
@@ -90,9 +90,9 @@ export function aFakeVolume(): FakeVolume {
         ? { term: 2n, index: log.lastIndex }
         : { unreadable: 'ENOENT: no such file or directory' },
     writeMarker: async (fields) => {
-      demand();
+      assertAccessible();
       if (state === 'full') {
-        refuse('ENOSPC', 'free or enlarge it');
+        refuse('ENOSPC', 'free up space or expand the volume');
       }
       names += 1;
       const volumeId =
@@ -102,30 +102,30 @@ export function aFakeVolume(): FakeVolume {
       return marker.marker;
     },
     quarantineData: async (reason, _message, place, generation) => {
-      demand();
-      const copy = aside.find(({ discarded }) => place === `${discarded?.place}/data`);
+      assertAccessible();
+      const copy = quarantined.find(({ discarded }) => place === `${discarded?.place}/data`);
       const moved = copy?.data ?? data.find((each) => each.place === place);
-      aside = aside.filter((each) => each !== copy);
-      asides += 1;
-      const where = `quarantine/${asides}-${reason}`;
-      const whose = moved?.kind === 'present' ? moved : undefined;
+      quarantined = quarantined.filter((each) => each !== copy);
+      quarantineCount += 1;
+      const where = `quarantine/${quarantineCount}-${reason}`;
+      const wal = moved?.kind === 'present' ? moved : undefined;
       const discarded =
-        generation === undefined || whose === undefined
+        generation === undefined || wal === undefined
           ? undefined
           : {
               place: where,
-              clusterId: whose.clusterId,
-              memberId: whose.memberId,
+              clusterId: wal.clusterId,
+              memberId: wal.memberId,
               generation,
               ...(marker.kind === 'present' ? { marker: marker.marker } : {}),
             };
-      aside.push({ reason, data: moved, clusterId: whose?.clusterId, discarded });
+      quarantined.push({ reason, data: moved, clusterId: wal?.clusterId, discarded });
       data = data.filter((each) => each.place !== place);
       story.push(`aside ${reason}`);
       return where;
     },
     adoptData: async (place) => {
-      demand();
+      assertAccessible();
       data = data.map((each) => {
         const { place: at, ...rest } = each;
         return at === place ? rest : each;
@@ -133,21 +133,21 @@ export function aFakeVolume(): FakeVolume {
       story.push(`taken in ${place}`);
     },
     restoreDiscardedData: async (place) => {
-      demand();
-      const copy = aside.find(({ discarded }) => discarded?.place === place);
+      assertAccessible();
+      const copy = quarantined.find(({ discarded }) => discarded?.place === place);
       if (copy?.data === undefined) {
-        refuse('ENOENT', 'check its mount and permissions');
+        refuse('ENOENT', 'check the mount and its permissions');
       } else {
         data = [copy.data];
-        aside = aside.filter((each) => each !== copy);
+        quarantined = quarantined.filter((each) => each !== copy);
         story.push(`taken back ${place}`);
       }
     },
     pruneQuarantine: async (keep) => {
-      demand();
-      const own = aside.filter(isOwnCopy);
+      assertAccessible();
+      const own = quarantined.filter(isOwnCopy);
       const old = own.length - Math.min(keep, own.length);
-      aside = [...aside.filter((copy) => !isOwnCopy(copy)), ...own.slice(old)];
+      quarantined = [...quarantined.filter((copy) => !isOwnCopy(copy)), ...own.slice(old)];
       story.push(`pruned ${old}`);
       return old;
     },

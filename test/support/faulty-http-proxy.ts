@@ -1,17 +1,17 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type ServerResponse } from 'node:http';
 
-/** What becomes of a request. */
+/** The fault to apply to a request. */
 export type Fault =
   | { readonly kind: 'none' }
   | { readonly kind: 'answer'; readonly status: number; readonly body: string }
-  /** It is taken in, and nothing ever comes back. */
+  /** The request is accepted, but never gets a response. */
   | { readonly kind: 'silence' }
-  /** The connection breaks once so many bytes of the request's body were passed on. */
+  /** The connection breaks after this many bytes of the request body were forwarded. */
   | { readonly kind: 'cut-request'; readonly afterBytes: number }
-  /** The server does all of it, and the connection breaks after so many bytes of the answer's body. */
+  /** The server handles the request, and the connection breaks after this many bytes of the response body. */
   | { readonly kind: 'cut-answer'; readonly afterBytes: number }
-  /** As before, and the rest never comes. */
+  /** Like `cut-answer`, but the connection stalls instead of breaking. */
   | { readonly kind: 'stuck-answer'; readonly afterBytes: number };
 
 export type SeenRequest = {
@@ -22,11 +22,11 @@ export type SeenRequest = {
 };
 
 export type FaultyProxy = AsyncDisposable & {
-  /** From now on each request whose URL has `part` in it meets what this gives for it. */
+  /** Applies the result of `faultOf` to every later request whose URL contains `part`. */
   readonly meet: (part: string, faultOf: (request: SeenRequest) => Fault) => void;
 };
 
-/** An HTTP proxy on `host` before the server at `target`, with the same `port`. */
+/** Starts an HTTP proxy on `host` for the server at `target`. Both use the same `port`. */
 export async function startFaultyProxy(host: string, target: string, port: number): Promise<FaultyProxy> {
   const faults = new Map<string, (seen: SeenRequest) => Fault>();
   const faultOf = (seen: SeenRequest): Fault => {
@@ -48,7 +48,7 @@ export async function startFaultyProxy(host: string, target: string, port: numbe
     } else if (fault.kind === 'silence') {
       incoming.resume();
     } else {
-      passOn(incoming, response, { host: target, port }, fault);
+      forward(incoming, response, { host: target, port }, fault);
     }
   };
   const server = createServer(handle);
@@ -68,13 +68,13 @@ export async function startFaultyProxy(host: string, target: string, port: numbe
   };
 }
 
-function passOn(
+function forward(
   incoming: IncomingMessage,
   response: ServerResponse,
   to: { readonly host: string; readonly port: number },
   fault: Fault,
 ): void {
-  // The server holds the signature against the headers as they came, the host among them.
+  // The server verifies the signature against the original headers, including Host.
   const { expect: _, ...headers } = incoming.headers;
   const onward = request({ ...to, method: incoming.method, path: incoming.url, headers, agent: false });
   const cut = (): void => {
@@ -88,20 +88,25 @@ function passOn(
     response.writeHead(answer.statusCode ?? 502, answer.headers);
     if (fault.kind === 'cut-answer' || fault.kind === 'stuck-answer') {
       response.flushHeaders();
-      passPart(answer, response, fault.afterBytes, fault.kind === 'cut-answer' ? cut : () => {});
+      forwardPart(answer, response, fault.afterBytes, fault.kind === 'cut-answer' ? cut : () => {});
     } else {
       answer.pipe(response);
     }
   });
   if (fault.kind === 'cut-request') {
-    passPart(incoming, onward, fault.afterBytes, cut);
+    forwardPart(incoming, onward, fault.afterBytes, cut);
   } else {
     incoming.pipe(onward);
   }
 }
 
-/** Passes on `count` bytes and then calls `onEnd`, at the latest where there are no more. */
-function passPart(from: IncomingMessage, to: NodeJS.WritableStream, count: number, onEnd: () => void): void {
+/** Forwards `count` bytes, and calls `onEnd` afterwards or when the stream ends. */
+function forwardPart(
+  from: IncomingMessage,
+  to: NodeJS.WritableStream,
+  count: number,
+  onEnd: () => void,
+): void {
   let left = count;
   from.on('data', (chunk: Buffer) => {
     if (left > 0) {

@@ -1,7 +1,7 @@
 import { accessSync, constants, mkdirSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Makes `folder` a PATH on which nothing but `programs` is found; gives `folder`. */
+/** Fills `folder` with links to `programs`, for use as a PATH that has only these programs. Returns `folder`. */
 export function folderOfPrograms(folder: string, programs: readonly string[]): string {
   mkdirSync(folder, { recursive: true });
   for (const name of programs) {
@@ -21,7 +21,7 @@ function whereIs(name: string): string {
     }
   });
   if (found === undefined) {
-    throw new Error(`there is no ${name} on the PATH`);
+    throw new Error(`${name} was not found on the PATH`);
   }
   return found;
 }

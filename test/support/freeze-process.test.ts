@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { it } from 'node:test';
 import { freezeProcess } from './freeze-process.ts';
 
-it('returns when the process runs no more, or has ended', async (t) => {
+it('returns when the process has stopped or exited', async (t) => {
   const busy = spawn('sh', ['-c', 'while :; do echo; done']);
   t.after(() => busy.kill('SIGKILL'));
   const { pid, stdout } = busy;
@@ -12,7 +12,7 @@ it('returns when the process runs no more, or has ended', async (t) => {
   await once(stdout, 'data');
   freezeProcess(pid);
   busy.kill('SIGKILL');
-  // Dead, and nobody has been told yet.
+  // The process is dead, but has not been reaped yet.
   freezeProcess(pid);
   await once(busy, 'exit');
   assert.throws(() => freezeProcess(pid), { code: 'ESRCH' });

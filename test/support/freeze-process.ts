@@ -1,37 +1,37 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** The kernel stops a thread when that one runs next: moments later on a busy machine. */
+/** The kernel stops a thread only when it is next scheduled, which can take a while on a busy machine. */
 const STOP_MS_MAX = 5_000;
-const LOOK_AGAIN_MS = 1;
-/** Stopped, dead and waiting to be noticed, or gone. */
-const AT_REST = ['T', 'Z', 'X'];
+const POLL_MS = 1;
+/** The thread states stopped, zombie and dead. */
+const STOPPED_STATES = ['T', 'Z', 'X'];
 
-/** Stops the process, and returns when none of its threads runs any more: until then it answers as ever. */
+/** Sends SIGSTOP, and returns when all threads have stopped. Until then, the process can still respond. */
 export function freezeProcess(pid: number): void {
   process.kill(pid, 'SIGSTOP');
   awaitFrozen(pid);
 }
 
-/** For whoever has sent SIGSTOP in another way. */
+/** Waits until all threads have stopped, for callers that have already sent SIGSTOP. */
 export function awaitFrozen(pid: number): void {
   const deadline = performance.now() + STOP_MS_MAX;
-  while (!threadStatesOf(pid).every((state) => AT_REST.includes(state))) {
+  while (!threadStatesOf(pid).every((state) => STOPPED_STATES.includes(state))) {
     if (performance.now() > deadline) {
       throw new Error(`process ${pid} still runs ${STOP_MS_MAX} ms after SIGSTOP`);
     }
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOK_AGAIN_MS);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
   }
 }
 
 function threadStatesOf(pid: number): readonly string[] {
   try {
     return readdirSync(`/proc/${pid}/task`).map((thread) => {
-      // `PID (NAME) STATE …`, and a name may hold anything.
+      // The format is `PID (NAME) STATE …`, and the name can contain any character.
       const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8');
       return stat.charAt(stat.lastIndexOf(')') + 2);
     });
   } catch {
-    // A thread has ended meanwhile, or the whole process, which is an error of whoever asks.
+    // A thread has exited in the meantime. If the entire process has exited, this call throws.
     process.kill(pid, 0);
     return ['R'];
   }

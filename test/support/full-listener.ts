@@ -3,10 +3,10 @@ import { connect, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
 import { Worker } from 'node:worker_threads';
 
-/** Two connections wait to be accepted (Linux admits one more than it is told), and nobody accepts them. */
+/** The listen backlog. Linux queues one connection more than this, and the listener accepts neither. */
 const QUEUE = 1;
 
-/** Listens, then stands still: Node accepts connections whenever it can. */
+/** Listens and then blocks its thread, because Node would otherwise accept the connections. */
 const LISTENER = `
   const { createServer } = require('node:net');
   const { parentPort, workerData } = require('node:worker_threads');
@@ -18,8 +18,8 @@ const LISTENER = `
 `;
 
 /**
- * Makes connections to `host` and the port that is returned hang until the test ends: the listener's queue is
- * full, so the system drops what comes, as the network does on the way to the address of a Pod that is gone.
+ * Makes connections to `host` and the returned port hang until the test ends. The listener's queue is full, so the
+ * kernel drops new packets, as the network does for the address of a deleted Pod.
  */
 export async function fullListener(t: TestContext, host: string, port = 0): Promise<number> {
   const worker = new Worker(LISTENER, { eval: true, workerData: { host, port, backlog: QUEUE } });

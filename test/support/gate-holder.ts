@@ -1,4 +1,4 @@
-/** A program that holds the gate and never answers: `node gate-holder.ts PIPE MINOR`. Says when it is asked. */
+/** A program that holds the gate and never answers: `node gate-holder.ts PIPE MINOR`. Prints each state of the gate. */
 import { NamedPipeGate } from '../../src/adapters/etcd/named-pipe-gate.ts';
 
 const [path = '', minor = ''] = process.argv.slice(2);

@@ -1,21 +1,21 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 
-/** A TCP proxy in front of one HTTP server that can keep requests to itself. */
+/** A TCP proxy for one HTTP server that can hold back requests. */
 export type HoldingProxy = AsyncDisposable & {
-  /** From now on a request whose head matches is taken in and not passed on, on whichever connection it comes. */
+  /** Holds every later request whose head matches, on any connection, instead of forwarding it. */
   readonly hold: (head: RegExp) => void;
-  /** How many requests are held. */
+  /** Returns the number of held requests. */
   readonly held: () => number;
-  /** Breaks the connections of the requests that are held. Later ones that match are held in their turn. */
+  /** Resets the connections of the held requests. Later matching requests are still held. */
   readonly breakHeld: () => void;
 };
 
-/** Listens on `host`, at the same `port` as its `target`. */
+/** Starts a proxy on `host` for the server at `target`. Both use the same `port`. */
 export async function startHoldingProxy(host: string, target: string, port: number): Promise<HoldingProxy> {
   const sockets = new Set<Socket>();
   const held = new Set<Socket>();
-  let meant: RegExp | undefined;
+  let pattern: RegExp | undefined;
   const server = createServer((socket) => {
     sockets.add(socket);
     let onward: Socket | undefined;
@@ -26,7 +26,7 @@ export async function startHoldingProxy(host: string, target: string, port: numb
       onward?.destroy();
     });
     socket.on('data', (bytes) => {
-      if (held.has(socket) || meant?.test(bytes.toString('latin1'))) {
+      if (held.has(socket) || pattern?.test(bytes.toString('latin1'))) {
         held.add(socket);
         return;
       }
@@ -38,7 +38,7 @@ export async function startHoldingProxy(host: string, target: string, port: numb
   await once(server, 'listening');
   return {
     hold: (head) => {
-      meant = head;
+      pattern = head;
     },
     held: () => held.size,
     breakHeld: () => {

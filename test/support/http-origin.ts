@@ -4,7 +4,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { createServer as createTcpServer } from 'node:net';
 import type { TestContext } from 'node:test';
 
-/** A real HTTP server on a free port of 127.0.0.1; it ends with the test. Returns its origin. */
+/** Starts an HTTP server on a free port of 127.0.0.1 until the test ends, and returns its origin. */
 export async function serveHttp(t: TestContext, listener: RequestListener): Promise<string> {
   const server = createServer(listener);
   server.listen(0, '127.0.0.1');
@@ -16,7 +16,7 @@ export async function serveHttp(t: TestContext, listener: RequestListener): Prom
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** A server that accepts connections and hands them to `onSocket`; silent unless that says something. */
+/** Starts a TCP server that passes each connection to `onSocket`. By default, it never responds. */
 export async function serveTcp(
   t: TestContext,
   onSocket: (socket: Socket) => void = () => {},
@@ -39,7 +39,7 @@ export async function serveTcp(
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** The origin of a port of 127.0.0.1 on which nobody listens. */
+/** Returns the origin of a closed port on 127.0.0.1. */
 export async function refusingOrigin(): Promise<string> {
   const server = createTcpServer();
   server.listen(0, '127.0.0.1');

@@ -32,15 +32,14 @@ export type ReadImage = {
 };
 
 /**
- * Reads the one image of an unpacked OCI layout, as whoever imports it does.
- *
- * @throws Error when anything in it is not what was said of it: a digest, a size, a platform
+ * Reads the single image of an unpacked OCI layout, as a container runtime does on import.
+ * @throws Error if a digest, size or platform does not match its descriptor
  */
 export function readImageLayout(folder: string): ReadImage {
   const top = v.parse(indexSchema, JSON.parse(readFileSync(join(folder, 'index.json'), 'utf8')));
   const [image, ...others] = top.manifests;
   if (image === undefined || others.length > 0) {
-    throw new Error(`one image is expected, not ${top.manifests.length}`);
+    throw new Error(`expected one image, but found ${top.manifests.length}`);
   }
   const { manifests } = v.parse(indexSchema, readJson(folder, image));
   return { annotations: image.annotations, variants: manifests.map((each) => readVariant(folder, each)) };
@@ -57,7 +56,9 @@ function readVariant(folder: string, descriptor: Descriptor): v.InferOutput<type
     JSON.stringify(found) !==
     JSON.stringify({ platform: descriptor.platform, layers: config.rootfs.diff_ids })
   ) {
-    throw new Error(`the configuration says other things than what it belongs to: ${JSON.stringify(found)}`);
+    throw new Error(
+      `the image configuration does not match its descriptor or layers: ${JSON.stringify(found)}`,
+    );
   }
   return config;
 }
@@ -69,7 +70,7 @@ function readJson(folder: string, descriptor: Descriptor): unknown {
 function readBlob(folder: string, { digest, size }: Descriptor): Buffer {
   const bytes = readFileSync(join(folder, 'blobs', ...digest.split(':')));
   if (digestOf(bytes) !== digest || bytes.length !== size) {
-    throw new Error(`the blob ${digest} is another one`);
+    throw new Error(`the blob ${digest} does not match its digest or size`);
   }
   return bytes;
 }

@@ -4,11 +4,11 @@ import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts'
 import { findEtcd } from '../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../src/playground/install/install-deps.ts';
 
-/** Path of the installed etcd of `version`; rejects, and says how to install it, when there is none. */
+/** Returns the path of the installed etcd of `version`. Rejects with installation instructions if it is missing. */
 export async function installedEtcd(version: string, signal: AbortSignal): Promise<string> {
   const parsed = parseEtcdVersion(version);
   if (parsed === undefined) {
-    throw new Error(`"${version}" is no etcd version`);
+    throw new Error(`"${version}" is not an etcd version`);
   }
   const found = await findEtcd(
     parsed,
@@ -21,12 +21,12 @@ export async function installedEtcd(version: string, signal: AbortSignal): Promi
   return found.etcd;
 }
 
-/** Path of its tool for files. */
+/** Returns the path of the installed etcdutl of `version`. */
 export async function etcdutlOf(version: string, signal: AbortSignal): Promise<string> {
   return join(dirname(await installedEtcd(version, signal)), 'etcdutl');
 }
 
-/** Path of an etcdutl that makes hashes of the files of every minor. That of 3.5 makes none. */
+/** Returns the path of an etcdutl that can hash the database of every minor version. The etcdutl of 3.5 cannot hash. */
 export function installedHasher(signal: AbortSignal): Promise<string> {
   return etcdutlOf(TESTED_ETCD_VERSIONS[2], signal);
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 
-/** A kubeconfig for the API server at `server`, whose context is called `here`. */
+/** Writes a kubeconfig for the API server at `server` with the context `here`, and returns its path. */
 export async function kubeconfigOf(t: TestContext, server: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-kubeconfig-'));
   t.after(() => rm(folder, { recursive: true, force: true }));
@@ -11,7 +11,7 @@ export async function kubeconfigOf(t: TestContext, server: string): Promise<stri
   const config = {
     'current-context': 'here',
     contexts: [{ name: 'here', context: { cluster: 'c', user: 'u' } }],
-    // The library speaks plain HTTP only where TLS is not to be checked.
+    // The client library allows plain HTTP only if TLS verification is disabled.
     clusters: [{ name: 'c', cluster: { server, 'insecure-skip-tls-verify': true } }],
     users: [{ name: 'u', user: {} }],
   };

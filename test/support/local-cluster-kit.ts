@@ -1,4 +1,4 @@
-/** Local clusters for tests: real processes around a fake agent, in a folder that is cleaned up. */
+/** Local clusters for tests: real processes with a fake agent, in a temporary directory. */
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,10 +11,10 @@ import {
   startLocalCluster,
 } from '../../src/playground/local/local-cluster.ts';
 
-/** Longest wait for anything a test waits for; it only turns a hang into a failure. */
-const PATIENCE_MS = 20_000;
+/** The timeout of every wait. It only turns a hang into a failure. */
+const WAIT_TIMEOUT_MS = 20_000;
 
-/** Reads its configuration as etcd does, then runs until it is told to end. */
+/** A script that reads its configuration as etcd does, and then runs until it is terminated. */
 export const FAKE_ETCD = '#!/bin/sh\ncat "$(echo "$1" | cut -d= -f2)" >/dev/null\nexec sleep 600\n';
 
 export function temporaryFolder(t: TestContext): string {
@@ -23,7 +23,7 @@ export function temporaryFolder(t: TestContext): string {
   return folder;
 }
 
-/** A program in a file of its own; gives its path. */
+/** Writes an executable file, and returns its path. */
 export function script(t: TestContext, text: string): string {
   const path = join(temporaryFolder(t), 'program');
   writeFileSync(path, text);
@@ -31,11 +31,11 @@ export function script(t: TestContext, text: string): string {
   return path;
 }
 
-/** Everything that happened, and a way to wait for what has not happened yet. */
+/** The events and log lines so far, and a way to wait for more. */
 export type Journal = {
   readonly events: readonly ClusterEvent[];
   readonly lines: readonly { readonly ordinal: number; readonly line: AgentLine }[];
-  /** Resolves once `condition` holds; looked at whenever something happens. */
+  /** Resolves when `condition` is true. The condition is checked after each event and log line. */
   readonly until: (condition: () => boolean) => Promise<void>;
 };
 
@@ -43,7 +43,7 @@ export type ObservedCluster = { readonly cluster: LocalCluster; readonly journal
 
 export const FAKE_AGENT = join(import.meta.dirname, 'fake-agent.ts');
 
-/** Starts a cluster of fake agents and, unless told otherwise, fake etcds; it is stopped after the test. */
+/** Starts a cluster of fake agents and, by default, fake etcd processes. It stops after the test. */
 export async function aLocalCluster(
   t: TestContext,
   options: Partial<LocalClusterOptions> & { readonly etcdPath?: string } = {},
@@ -51,7 +51,7 @@ export async function aLocalCluster(
   const events: ClusterEvent[] = [];
   const lines: { ordinal: number; line: AgentLine }[] = [];
   const waiting = new Set<() => void>();
-  const look = (): void => {
+  const checkWaiters = (): void => {
     for (const check of waiting) {
       check();
     }
@@ -60,17 +60,17 @@ export async function aLocalCluster(
   const folder = options.folder ?? temporaryFolder(t);
   const cluster = await startLocalCluster(
     {
-      // One member is enough, unless the folder may hold a cluster that has a size already.
+      // One member is enough, unless the directory may already contain a cluster with its own size.
       ...(options.folder === undefined ? { size: 1 } : {}),
       keep: true,
       agentEntry: [FAKE_AGENT],
       onEvent: (event) => {
         events.push(event);
-        look();
+        checkWaiters();
       },
       onAgentLine: (ordinal, line) => {
         lines.push({ ordinal, line });
-        look();
+        checkWaiters();
       },
       ...rest,
       folder,
@@ -78,7 +78,7 @@ export async function aLocalCluster(
     { findEtcd: () => Promise.resolve(etcdPath), environment: process.env },
     t.signal,
   );
-  // Again after the folder's own removal, which comes before this.
+  // Remove the directory again, because its own cleanup runs before the cluster stops.
   t.after(async () => {
     await cluster.stop();
     rmSync(folder, { recursive: true, force: true });
@@ -87,7 +87,7 @@ export async function aLocalCluster(
   return { cluster, journal: { events, lines, until } };
 }
 
-/** Whether the agent of `ordinal` has written a line with this `msg`, `times` times. */
+/** Returns whether the agent of `ordinal` has logged this `msg` at least `times` times. */
 export function hasSaid(journal: Journal, ordinal: number, msg: string, times = 1): boolean {
   return journal.lines.filter((each) => each.ordinal === ordinal && each.line['msg'] === msg).length >= times;
 }
@@ -95,8 +95,8 @@ export function hasSaid(journal: Journal, ordinal: number, msg: string, times = 
 function waitFor(condition: () => boolean, waiting: Set<() => void>): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const tooLong = setTimeout(
-    () => reject(new Error(`not within ${PATIENCE_MS} ms: ${condition}`)),
-    PATIENCE_MS,
+    () => reject(new Error(`timed out after ${WAIT_TIMEOUT_MS} ms waiting for: ${condition}`)),
+    WAIT_TIMEOUT_MS,
   );
   const check = (): void => {
     if (condition()) {

@@ -2,29 +2,29 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 
 /**
- * A /24 network of loopback addresses that nobody else who claims this way has, in this process or in
- * another, until it is disposed of or this process ends. All ports of its addresses are free to use.
+ * A /24 network of loopback addresses, reserved against other claims from any process until it is disposed of or this
+ * process exits. All ports of its addresses are free to use.
  */
 export type LoopbackAddresses = AsyncDisposable & {
-  /** Such as `127.141.7.`. */
+  /** For example, `127.141.7.`. */
   readonly prefix: string;
   /**
-   * The address for the member of `ordinal` (0 to 9): `PREFIX1ORDINAL`, so that `PREFIX1{ordinal}` is the
-   * host template of the same addresses.
+   * Returns the address `PREFIX1ORDINAL` for the member of `ordinal` (0 to 9). The matching host template is
+   * `PREFIX1{ordinal}`.
    */
   readonly of: (ordinal: number) => string;
 };
 
-/** The claim is a listener here, on the network's first address; the system refuses a second one. */
+/** A claim is a listener on this port of the network's first address. The kernel rejects a second listener. */
 const CLAIM_PORT = 4711;
 
-/** Out of 32 000 networks; far more than ever run at once. */
+/** There are 32,000 networks, far more than are ever in use at once. */
 const ATTEMPTS_MAX = 64;
 
-/** Claims a network of loopback addresses; dispose of it with `await using`. */
+/** Claims a network of loopback addresses. Release it with `await using`. */
 export async function claimLoopbackAddresses(): Promise<LoopbackAddresses> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    // The second byte is 128 to 254: the lower half is for clusters that people run by hand.
+    // The second byte is 128 to 254, because the lower half is for manually started clusters.
     const prefix = `127.${randomBetween(128, 254)}.${randomBetween(0, 254)}.`;
     const claim = await listen(`${prefix}1`);
     if (claim !== undefined) {

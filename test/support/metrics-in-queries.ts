@@ -1,19 +1,19 @@
-/** What PromQL asks for, and what a metrics page has: to be held against each other. */
+/** Compares the metrics that PromQL queries use with the metrics that an endpoint serves. */
 
-/** The labels of every metric of a page, by its name. */
+/** The label names of each served metric, by metric name. */
 export type Served = ReadonlyMap<string, ReadonlySet<string>>;
 
-/** `targets`: labels that Prometheus adds for whom it scrapes. */
-export function servedBy(page: string, targets: readonly string[] = []): Served {
+/** Parses the output of a metrics endpoint. `targets` are the target labels that Prometheus adds. */
+export function servedBy(exposition: string, targets: readonly string[] = []): Served {
   const served = new Map<string, Set<string>>();
-  for (const [, name = '', labels = ''] of page.matchAll(/^([a-z_]+)(?:\{(.*)\})? \S+$/gm)) {
+  for (const [, name = '', labels = ''] of exposition.matchAll(/^([a-z_]+)(?:\{(.*)\})? \S+$/gm)) {
     const own = [...labels.matchAll(/([a-z_]+)="/g)].map(([, label = '']) => label);
     served.set(name, new Set([...(served.get(name) ?? []), ...own, ...targets]));
   }
   return served;
 }
 
-/** What `query` asks for that nobody serves, such as `etcd_x` or `etcd_cluster_size{zone}`. */
+/** Returns the metrics and labels in `query` that are not served, such as `etcd_x` or `etcd_cluster_size{zone}`. */
 export function unservedIn(query: string, served: Served): readonly string[] {
   const selectors = [...query.matchAll(/\b(ALERTS|(?:etcd|process|quorate)_[a-z_]+)(?:\{([^}]*)\})?/g)];
   const known = new Set(selectors.flatMap(([, name = '']) => [...(served.get(name) ?? [])]));

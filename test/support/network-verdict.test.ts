@@ -16,36 +16,36 @@ function aPolicy(spec: object): unknown {
 }
 const ports = [{ port: 80, protocol: 'TCP' }];
 
-describe('what policies let through', () => {
-  it('is everything where no policy is about the Pod', () => {
+describe('NetworkPolicy evaluation', () => {
+  it('allows all traffic if no policy selects the Pod', () => {
     assert.ok(isLetThrough([], stranger, web, 22));
     assert.ok(isLetThrough([aPolicy({ policyTypes: ['Egress'] })], stranger, web, 22));
     assert.ok(isLetThrough([aPolicy({})], web, friend, 22));
   });
 
-  it('is nothing where one is about it and lets nobody in', () => {
+  it('denies all traffic if a policy selects the Pod and has no rules', () => {
     assert.ok(!isLetThrough([aPolicy({})], friend, web, 80));
   });
 
-  it('is what any one of them lets in', () => {
+  it('allows traffic that any one policy allows', () => {
     const from = [{ podSelector: { matchLabels: { app: 'friend' } } }];
     const policies = [aPolicy({}), aPolicy({ ingress: [{ from, ports }] })];
     assert.ok(isLetThrough(policies, friend, web, 80));
     assert.ok(!isLetThrough(policies, friend, web, 81));
     assert.ok(
       !isLetThrough(policies, stranger, web, 80),
-      'a selector of Pods is about the policy’s namespace',
+      'a podSelector applies only to the policy’s namespace',
     );
   });
 
-  it('is by namespace where a peer says one', () => {
+  it('matches by namespace if a peer has a namespaceSelector', () => {
     const namespaceSelector = { matchLabels: { 'kubernetes.io/metadata.name': 'b' } };
     const policy = aPolicy({ ingress: [{ from: [{ namespaceSelector }], ports }] });
     assert.ok(isLetThrough([policy], stranger, web, 80));
     assert.ok(!isLetThrough([policy], friend, web, 80));
   });
 
-  it('takes both ends to agree, and knows ports by name', () => {
+  it('requires both egress and ingress to allow the traffic, and resolves named ports', () => {
     const named = [{ port: 'http', protocol: 'TCP' }];
     const out = { ...Object(aPolicy({ policyTypes: ['Egress'], egress: [{ ports: named }] })) };
     out.spec = { ...out.spec, podSelector: { matchLabels: { app: 'friend' } } };
@@ -54,7 +54,7 @@ describe('what policies let through', () => {
     assert.ok(!isLetThrough([out, aPolicy({})], friend, web, 80));
   });
 
-  it('is not guessed where a policy says what is not known here', () => {
+  it('throws for a policy with unsupported fields', () => {
     for (const spec of [
       { ingress: [{ from: [{ ipBlock: { cidr: '10.0.0.0/8' } }], ports }] },
       { ingress: [{ ports: [{ port: 80, endPort: 90, protocol: 'TCP' }] }] },

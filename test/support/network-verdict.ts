@@ -1,14 +1,14 @@
 /**
- * What NetworkPolicies (networking.k8s.io/v1) let through, as the API's documentation has it. Only what our policies say is
- * known here; anything else is an error, so that nothing is ever taken for allowed or refused by mistake. Nodes are
- * left out: what a kubelet asks its own Pods always passes.
+ * Evaluates NetworkPolicies (networking.k8s.io/v1) as the API documentation specifies. Only the features that quorate's
+ * policies use are supported. Any other feature is an error, so that traffic is never misjudged as allowed or denied.
+ * Nodes are not modeled, because traffic from a kubelet to its own Pods is always allowed.
  */
 import * as v from 'valibot';
 
 export type NetworkPod = {
   readonly namespace: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Numbers of ports by their names, for policies that say a name. */
+  /** Port numbers by name, for policies that use named ports. */
   readonly portNames?: Readonly<Record<string, number>>;
 };
 
@@ -47,7 +47,10 @@ type Policy = v.InferOutput<typeof policySchema>;
 type Peer = v.InferOutput<typeof peerSchema>;
 type Ports = v.InferOutput<typeof portsSchema>;
 
-/** Whether a TCP connection of `from` to `port` of `to` is let through. @throws ValiError for a policy of another form */
+/**
+ * Returns whether the policies allow a TCP connection from `from` to `port` of `to`.
+ * @throws ValiError if a policy uses an unsupported feature
+ */
 export function isLetThrough(
   policies: readonly unknown[],
   from: NetworkPod,
@@ -55,8 +58,8 @@ export function isLetThrough(
   port: number,
 ): boolean {
   const all = policies.map((policy) => v.parse(policySchema, policy));
-  const into = all.filter((policy) => isAbout(policy, 'Ingress', to));
-  const outOf = all.filter((policy) => isAbout(policy, 'Egress', from));
+  const into = all.filter((policy) => appliesTo(policy, 'Ingress', to));
+  const outOf = all.filter((policy) => appliesTo(policy, 'Egress', from));
   return (
     isOpen(into, ({ metadata, spec }) =>
       spec.ingress.some((rule) => matches(rule.from, rule.ports, metadata.namespace, from, to, port)),
@@ -67,7 +70,7 @@ export function isLetThrough(
   );
 }
 
-function isAbout({ metadata, spec }: Policy, type: 'Ingress' | 'Egress', pod: NetworkPod): boolean {
+function appliesTo({ metadata, spec }: Policy, type: 'Ingress' | 'Egress', pod: NetworkPod): boolean {
   return (
     spec.policyTypes.includes(type) &&
     metadata.namespace === pod.namespace &&
@@ -75,9 +78,9 @@ function isAbout({ metadata, spec }: Policy, type: 'Ingress' | 'Egress', pod: Ne
   );
 }
 
-/** A Pod that no policy is about is open; policies add up. */
-function isOpen(policies: readonly Policy[], lets: (policy: Policy) => boolean): boolean {
-  return policies.length === 0 || policies.some(lets);
+/** A Pod that no policy selects is open. Otherwise, policies are additive. */
+function isOpen(policies: readonly Policy[], allows: (policy: Policy) => boolean): boolean {
+  return policies.length === 0 || policies.some(allows);
 }
 
 function matches(
@@ -96,7 +99,7 @@ function matches(
   return isPort && (peers === undefined || peers.some((peer) => isPeer(peer, namespace, other)));
 }
 
-/** Without a selector of namespaces only the policy's own is meant; every namespace carries its name as a label. */
+/** Without a namespaceSelector, a peer matches only the policy's namespace. Every namespace has its name as a label. */
 function isPeer({ podSelector, namespaceSelector }: Peer, namespace: string, pod: NetworkPod): boolean {
   const isInNamespace =
     namespaceSelector === undefined
@@ -106,8 +109,8 @@ function isPeer({ podSelector, namespaceSelector }: Peer, namespace: string, pod
 }
 
 function isSelected(
-  wanted: Readonly<Record<string, string>>,
-  given: Readonly<Record<string, string>>,
+  required: Readonly<Record<string, string>>,
+  actual: Readonly<Record<string, string>>,
 ): boolean {
-  return Object.entries(wanted).every(([name, value]) => given[name] === value);
+  return Object.entries(required).every(([name, value]) => actual[name] === value);
 }

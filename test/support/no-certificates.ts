@@ -3,7 +3,7 @@ import { aManualClock } from './a-clock.ts';
 import { anAgentConfig } from './an-agent-config.ts';
 import { captureLog } from './captured-log.ts';
 
-/** Those of a member that encrypts nothing. */
+/** Returns the certificates of a member that does not use TLS. */
 export function noCertificates(): MemberCertificates {
   return new MemberCertificates({
     settings: anAgentConfig().tls,

@@ -2,22 +2,22 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 
 /**
- * Loopback addresses for played Pods, sixty thousand of them, that nobody else who claims this way has, in
- * this process or in another, until they are disposed of or this process ends.
+ * About 60,000 loopback addresses for fake Pods, reserved against other claims from any process until they are disposed
+ * of or this process exits.
  */
 export type PlayedAddresses = AsyncDisposable & {
-  /** One that was not given out for the longest time: a new Pod has another address than the one before. */
+  /** Returns the least recently used address, so that a new Pod gets a different address than its predecessor. */
   readonly take: () => string;
   readonly giveBack: (address: string) => void;
 };
 
-/** The claim is a listener here, on the network's first address; the system refuses a second one. */
+/** A claim is a listener on this port of the network's first address. The kernel rejects a second listener. */
 const CLAIM_PORT = 4711;
-/** Networks to choose from: 127.64.0.0/10, a /16 each. */
+/** The available networks are the /16 networks in 127.64.0.0/10. */
 const SECOND_BYTE_FIRST = 64;
 const NETWORKS_TOTAL = 64;
 
-/** Claims a network; dispose of it with `await using`. */
+/** Claims a network. Release it with `await using`. */
 export async function claimPlayedAddresses(): Promise<PlayedAddresses> {
   const start = Math.floor(Math.random() * NETWORKS_TOTAL);
   for (let attempt = 0; attempt < NETWORKS_TOTAL; attempt++) {
@@ -27,7 +27,7 @@ export async function claimPlayedAddresses(): Promise<PlayedAddresses> {
       return { ...addressesOf(network), [Symbol.asyncDispose]: () => close(claim) };
     }
   }
-  throw new Error(`all ${NETWORKS_TOTAL} networks of played Pods are in use`);
+  throw new Error(`all ${NETWORKS_TOTAL} networks for fake Pods are in use`);
 }
 
 function addressesOf(network: string): Pick<PlayedAddresses, 'take' | 'giveBack'> {

@@ -1,4 +1,4 @@
-/** What a played agent does next, and what it says of itself: the rules of `src/agent/decide` in one page. Pure. */
+/** Pure functions for a fake agent's next step and status. They are a condensed version of `src/agent/decide`. */
 import { createHash } from 'node:crypto';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
 import type { Stage } from '../../src/model/decision.ts';
@@ -11,28 +11,28 @@ import type { PlayedEtcd } from './played-etcd.ts';
 export type PlayedData = {
   readonly etcd: PlayedEtcd;
   readonly memberId: EtcdId;
-  /** As the marker beside it notes them; null for plain etcd's. */
+  /** As recorded in the volume marker. Null for the data of a plain etcd. */
   readonly generation: number | null;
   readonly maxLearners: number | null;
 };
 
-/** What one agent sees. */
+/** What one agent observes. */
 export type PlayedView = {
-  /** Of its Pod. */
+  /** The name of the agent's Pod. */
   readonly name: string;
   readonly ordinal: number;
   readonly podUid: string;
   readonly replicas: number;
-  /** Undefined: there is none that could be read. */
+  /** Undefined if there is no readable record. */
   readonly record: FormationRecord | undefined;
   readonly data: PlayedData | undefined;
-  /** Whether the etcd beside it asks for its configuration, waits at the gate, or runs on `data`. */
+  /** Whether etcd has not requested its configuration yet, waits at the gate, or runs on `data`. */
   readonly process: 'absent' | 'at-gate' | 'running';
-  /** The cluster that the record names, or that its data is of. */
+  /** The etcd cluster that the record names, or else the cluster that the data belongs to. */
   readonly etcd: PlayedEtcd | undefined;
 };
 
-/** What it does, or why nothing; a step of any other kind is followed by another look. */
+/** The agent's next action, or the reason why it waits. After an action, the agent observes again. */
 export type PlayedStep = {
   readonly kind:
     | 'wait'
@@ -41,7 +41,7 @@ export type PlayedStep = {
     | 'form'
     | 'seal'
     | 'block'
-    | 'set-aside'
+    | 'quarantine'
     | 'resume'
     | 'remove-lost'
     | 'join'
@@ -50,7 +50,7 @@ export type PlayedStep = {
   readonly stage: Stage;
 };
 
-/** The next step of an agent that sees this. */
+/** Returns the next step of an agent with this view. */
 export function nextStep(view: PlayedView): PlayedStep {
   switch (view.process) {
     case 'absent':
@@ -97,13 +97,15 @@ function atGate(view: PlayedView): PlayedStep {
     case 'Formed':
       return data === undefined
         ? joining(view, record.maxLearners)
-        : step('set-aside', 'ForeignData', 'gated');
+        : step('quarantine', 'ForeignData', 'gated');
   }
 }
 
 function beforeForming({ data, ordinal }: PlayedView, isDiscarding: boolean): PlayedStep {
   if (data !== undefined) {
-    return isDiscarding ? step('set-aside', 'DataDiscarded', 'gated') : step('block', 'ForeignData', 'gated');
+    return isDiscarding
+      ? step('quarantine', 'DataDiscarded', 'gated')
+      : step('block', 'ForeignData', 'gated');
   }
   return ordinal === 0 ? step('claim-seed', 'Unformed', 'gated') : step('wait', 'SeedTurn', 'gated');
 }
@@ -128,7 +130,7 @@ function step(kind: PlayedStep['kind'], reason: Reason, stage: Stage): PlayedSte
   return { kind, reason, stage };
 }
 
-/** What the agent says that is about to do this. `since` is when it was first about to. */
+/** Returns the status of an agent whose next step is `next`. `since` is when it first chose that step. */
 export function playedStatus(
   view: PlayedView,
   next: PlayedStep,
@@ -144,7 +146,7 @@ export function playedStatus(
     decision: {
       kind: next.kind === 'serve' ? 'settled' : next.kind,
       reason: next.reason,
-      message: `${next.reason}, as played.`,
+      message: `${next.reason} (fake agent).`,
       stage: next.stage,
       since,
     },
@@ -164,7 +166,7 @@ export function playedStatus(
             maxLearners: data.maxLearners,
           },
     generation: record?.generation ?? null,
-    // No played cluster ever ran etcd 3.5.
+    // No fake cluster has ever run etcd 3.5.
     log: 'clean' as const,
     certificates: [],
     canRestore: true,
@@ -201,7 +203,7 @@ function membersOf(etcd: PlayedEtcd | undefined): AgentStatus['members'] {
   }));
 }
 
-/** Nobody dials them. */
+/** Returns placeholder URLs, which are never dialed. */
 function urlsOf(name: string): { readonly peerUrl: string; readonly clientUrl: string } {
   return { peerUrl: `http://${name}.peer:2380`, clientUrl: `http://${name}.peer:2379` };
 }

@@ -1,4 +1,4 @@
-/** The agents of one set, each beside an etcd: they form a cluster, join it, and repair what is left behind. */
+/** The fake agents of one StatefulSet. They form an etcd cluster, join it, and remove stale members. */
 import type { FormationRecord } from '../../src/model/formation-record.ts';
 import { ordinalOfPodName } from '../../src/model/naming.ts';
 import { CONFIG_MAP } from '../../src/resources/kinds.ts';
@@ -9,26 +9,25 @@ import { type PlayedRunner, type PlayedStage, playedEtcdOf, playedView } from '.
 import type { SeenSet } from './played-views.ts';
 
 export class PlayedAgents {
-  readonly #stage: PlayedStage;
+  readonly #context: PlayedStage;
   readonly #key: string;
   readonly #pods: PlayedPods;
 
-  constructor(stage: PlayedStage, key: string, pods: PlayedPods) {
-    this.#stage = stage;
+  constructor(context: PlayedStage, key: string, pods: PlayedPods) {
+    this.#context = context;
     this.#key = key;
     this.#pods = pods;
   }
 
   /**
-   * Each agent takes one step, and all say what they see then.
-   *
-   * @returns whether another look is worth it at once
+   * Lets each agent take one step, and then updates the status of all agents.
+   * @returns whether another step should follow immediately
    */
   async step(set: SeenSet | undefined): Promise<boolean> {
     let isMoving = false;
     for (const runner of this.#free()) {
       if (!runner.isEnding) {
-        const view = playedView(this.#stage, this.#key, set, runner);
+        const view = playedView(this.#context, this.#key, set, runner);
         const moves = await this.#take(runner, view, nextStep(view));
         isMoving ||= moves;
       }
@@ -43,11 +42,11 @@ export class PlayedAgents {
   #free(): readonly PlayedRunner[] {
     return this.#pods
       .runners()
-      .filter(({ pod }) => !this.#stage.isHeld(this.#key, 'agent', pod.metadata.name));
+      .filter(({ pod }) => !this.#context.isHeld(this.#key, 'agent', pod.metadata.name));
   }
 
   #show(set: SeenSet | undefined, runner: PlayedRunner): void {
-    const view = playedView(this.#stage, this.#key, set, runner);
+    const view = playedView(this.#context, this.#key, set, runner);
     const step = nextStep(view);
     if (runner.step?.reason !== step.reason) {
       runner.since = new Date().toISOString();
@@ -76,42 +75,42 @@ export class PlayedAgents {
       case 'join':
         etcd?.add(name);
         this.#startOn(runner, etcd, record);
-        this.#pods.tell('member joined', name);
+        this.#pods.recordFact('member joined', name);
         return true;
       case 'resume':
         data?.etcd.start(data.memberId);
         runner.process = 'running';
-        this.#pods.tell('member resumed', name);
+        this.#pods.recordFact('member resumed', name);
         return true;
       case 'promote':
         data?.etcd.promote(data.memberId);
-        this.#pods.tell('member promoted', name);
+        this.#pods.recordFact('member promoted', name);
         return true;
       case 'remove-lost':
         etcd?.remove(etcd.named(name)?.id);
         return true;
-      case 'set-aside':
-        this.#stage.volumes.delete(runner.volume);
-        this.#pods.tell('data set aside', name);
+      case 'quarantine':
+        this.#context.volumes.delete(runner.volume);
+        this.#pods.recordFact('data quarantined', name);
         return true;
     }
   }
 
-  /** The member that `etcd` lists by this Pod's name begins to run, on this volume. */
+  /** Starts the member that `etcd` lists under this Pod's name, on the Pod's volume. */
   #startOn(runner: PlayedRunner, etcd: PlayedEtcd | undefined, record: FormationRecord | undefined): void {
     const member = etcd?.named(runner.pod.metadata.name);
     if (etcd !== undefined && member !== undefined) {
       const { generation = 1, maxLearners = 1 } = record ?? {};
-      this.#stage.etcds.set(etcd.clusterId, etcd);
-      this.#stage.volumes.set(runner.volume, { etcd, memberId: member.id, generation, maxLearners });
+      this.#context.etcds.set(etcd.clusterId, etcd);
+      this.#context.volumes.set(runner.volume, { etcd, memberId: member.id, generation, maxLearners });
       etcd.start(member.id);
       runner.process = 'running';
     }
   }
 
-  /** By compare-and-swap: if somebody was faster, the next look sees what they wrote. */
+  /** Writes the record with compare-and-swap. After a conflict, the next step observes the other writer's record. */
   async #write(runner: PlayedRunner, kind: 'claim-seed' | 'seal' | 'block'): Promise<void> {
-    const { views, api, volumes } = this.#stage;
+    const { views, api, volumes } = this.#context;
     const seen = views.record(this.#key);
     if (seen !== undefined) {
       const record = recordAfter(kind, seen.record, runner, volumes.get(runner.volume));
@@ -122,9 +121,9 @@ export class PlayedAgents {
     }
   }
 
-  /** What the agent beside the leader does with members that were scaled away and whose Pods are gone. */
+  /** Removes members that a scale-down left behind and whose Pods are gone, as the leader's agent does. */
   #removeOrphans(set: SeenSet | undefined): void {
-    const etcd = playedEtcdOf(this.#stage, this.#key);
+    const etcd = playedEtcdOf(this.#context, this.#key);
     const replicas = set?.spec.replicas ?? 0;
     if (etcd === undefined || replicas === 0 || !etcd.hasQuorum()) {
       return;
@@ -133,7 +132,7 @@ export class PlayedAgents {
       const ordinal = ordinalOfPodName(set?.metadata.name ?? '', name) ?? 0;
       if (ordinal >= replicas && this.#pods.runnerOf(name) === undefined) {
         etcd.remove(id);
-        this.#pods.tell('member left', name);
+        this.#pods.recordFact('member left', name);
       }
     }
   }
@@ -147,7 +146,7 @@ function recordAfter(
 ): FormationRecord {
   const base = { clusterUid, generation, maxLearners };
   if (kind === 'block') {
-    const message = `${pod.metadata.name} holds data that nobody expected.`;
+    const message = `${pod.metadata.name} has unexpected data.`;
     return { ...base, phase: 'Blocked', reason: 'ForeignData', message };
   }
   if (kind === 'seal' && data !== undefined) {

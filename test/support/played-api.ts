@@ -5,21 +5,21 @@ import {
 } from '../../src/adapters/kube/resource-type.ts';
 import type { RealApiClient } from './real-api-server-client.ts';
 
-/** How the played controllers write. Each gives the object as it is then, or undefined: somebody was faster. */
+/** The write API of the fake controllers. Each call returns the resulting object, or undefined if it lost a race. */
 export type PlayedApi = {
   create(type: ResourceType, object: PlayedObject): Promise<unknown>;
-  /** Merges `change` into the object, or into its status, if it still is the one with this UID. */
+  /** Merges `change` into the object or its status, if the object still has this UID. */
   patch(type: ResourceType, place: ResourceLocation, uid: string, change: object): Promise<unknown>;
-  /** Writes it whole, if it still has the resourceVersion that `object` says. */
+  /** Replaces the object, if it still has the resourceVersion of `object`. */
   replace(type: ResourceType, object: PlayedObject): Promise<unknown>;
-  /** `atOnce` is for what only a kubelet may say: the process has ended. */
+  /** Deletes the object. Only a kubelet uses `at once`, after the containers have exited. */
   remove(
     type: ResourceType,
     place: ResourceLocation,
     uid: string,
     how: 'in order' | 'at once',
   ): Promise<unknown>;
-  /** Removes this version of it and no later one, as the garbage collector does (Kubernetes 1.34). */
+  /** Deletes only this version of the object, as the garbage collector does (Kubernetes 1.34). */
   collect(type: ResourceType, place: ResourceLocation, version: ObjectVersion): Promise<unknown>;
 };
 
@@ -30,8 +30,8 @@ export type PlayedObject = {
   readonly [field: string]: unknown;
 };
 
-/** Not there any more, or another one by now. */
-const OVERTAKEN: ReadonlySet<number> = new Set([404, 409]);
+/** HTTP statuses for an object that was deleted or changed in the meantime. */
+const RACE_STATUSES: ReadonlySet<number> = new Set([404, 409]);
 
 export function createPlayedApi(client: RealApiClient): PlayedApi {
   const send = async (
@@ -41,7 +41,7 @@ export function createPlayedApi(client: RealApiClient): PlayedApi {
     contentType = 'application/json',
   ): Promise<unknown> => {
     const answer = await client.send(method, path, body, { contentType });
-    if (OVERTAKEN.has(answer.status)) {
+    if (RACE_STATUSES.has(answer.status)) {
       return undefined;
     }
     if (answer.status >= 300) {

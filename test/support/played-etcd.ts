@@ -3,14 +3,14 @@ import { type EtcdId, etcdIdOfHex, quorumOf } from '../../src/model/member.ts';
 
 export type PlayedMember = {
   readonly id: EtcdId;
-  /** Of its Pod. */
+  /** The name of the member's Pod. */
   readonly name: string;
   role: 'Unstarted' | 'Learner' | 'Voter';
 };
 
 /**
- * One etcd cluster, as far as anybody sees it from outside: who is a member, whose process runs, who leads. It
- * is in the members' data, so it outlives every Pod and every object of Kubernetes but the volumes.
+ * The externally visible state of one etcd cluster: its members, which of them run, and its leader. This state is part
+ * of the members' data, so it outlives all Pods and all Kubernetes objects except the volumes.
  */
 export class PlayedEtcd {
   readonly clusterId: EtcdId;
@@ -19,7 +19,7 @@ export class PlayedEtcd {
   #leaderId: EtcdId | undefined;
   #term = 1;
 
-  /** A cluster that the member called `seed` has formed, and nobody runs yet. */
+  /** Creates a cluster whose only member is `seed`, which is not running yet. */
   constructor(seed: string) {
     this.clusterId = anEtcdId();
     this.add(seed).role = 'Voter';
@@ -50,7 +50,7 @@ export class PlayedEtcd {
     return voters.filter(({ id }) => this.#running.has(id)).length >= quorumOf(voters.length);
   }
 
-  /** Registers a learner that has yet to start. */
+  /** Adds a learner that has not started yet. */
   add(name: string): PlayedMember {
     const member: PlayedMember = { id: anEtcdId(), name, role: 'Unstarted' };
     this.#members.set(member.id, member);
@@ -66,7 +66,7 @@ export class PlayedEtcd {
     this.#elect();
   }
 
-  /** The process of this member ends; one that leads has handed over, if there is anybody. */
+  /** Stops the process of this member. A leader transfers leadership to another voter, if there is one. */
   stop(id: EtcdId): void {
     this.#running.delete(id);
     this.#elect();
@@ -88,7 +88,7 @@ export class PlayedEtcd {
     this.#elect();
   }
 
-  /** Leadership goes to this member. */
+  /** Transfers leadership to this member. */
   moveLeader(name: string): void {
     this.#leaderId = this.named(name)?.id;
     this.#term += 1;
@@ -105,11 +105,11 @@ export class PlayedEtcd {
   }
 }
 
-/** Random, as etcd's are to whoever looks at them. */
+/** Returns a random ID, because real etcd IDs also look random. */
 function anEtcdId(): EtcdId {
   const id = etcdIdOfHex(randomBytes(8).toString('hex').replace(/^0/, 'a'));
   if (id === undefined) {
-    throw new Error('zero is no ID');
+    throw new Error('zero is not a valid etcd ID');
   }
   return id;
 }

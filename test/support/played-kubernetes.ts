@@ -1,8 +1,9 @@
 /**
- * What a cluster without controllers, nodes and agents lacks, played against a real kube-apiserver: the
- * StatefulSet controller, the garbage collector, kubelets, volumes, and quorate's agents with an etcd each.
- * Everything is driven by watches, and nothing takes any time but that of the API server, so that it is good for
- * five members and for three thousand.
+ * Fakes the components that a bare kube-apiserver lacks: the StatefulSet controller, the garbage collector, kubelets,
+ * volumes, and quorate's agents with their etcd processes.
+ *
+ * The fakes are driven by watches and add no delay to that of the API server, so they work for five members as well as
+ * for three thousand.
  */
 
 import { once } from 'node:events';
@@ -27,46 +28,46 @@ import { createRealApiClient } from './real-api-server-client.ts';
 import { seededRandom } from './test-seed.ts';
 
 export type PlayedKubernetes = AsyncDisposable & {
-  /** What happened since the beginning. */
+  /** Everything that has happened since the start. */
   readonly facts: readonly PlayedFact[];
-  /** Resolves when it holds; asked again at each fact. */
+  /** Resolves when `holds` returns true. It is checked after each new fact. */
   until(holds: () => boolean, signal: AbortSignal): Promise<void>;
-  /** What volumes hold, by the UID of their claim. */
+  /** The data on each volume, by the UID of its PVC. */
   readonly volumes: Map<string, PlayedData>;
-  /** By cluster ID; also those that nobody runs now. */
+  /** The etcd clusters by cluster ID, including those without a running member. */
   readonly etcds: Map<EtcdId, PlayedEtcd>;
-  /** What an agent says, by `NAMESPACE/NAME` of its cluster and by its Pod. */
+  /** Returns an agent's status server, by the `NAMESPACE/NAME` of its cluster and the name of its Pod. */
   voiceOf(cluster: string, pod: string): PlayedVoice | undefined;
   etcdOf(cluster: string, pod: string): PlayedEtcd | undefined;
-  /** All agents of this cluster say the same word once more. */
+  /** Makes all agents of this cluster report their current status again. */
   confirm(cluster: string): void;
   /**
-   * From now on this does not happen, until it is let go: that a Pod ends, that its agent does anything, that
-   * the controller of a set sees it, that what a cluster leaves behind is collected.
+   * Blocks one of these until `release`: a Pod's termination, an agent's actions, the StatefulSet controller, or the
+   * garbage collection of a cluster's objects.
    */
   hold(cluster: string, what: Held, who: string): void;
   hold(cluster: string, what: 'garbage'): void;
   letGo(cluster: string, what: Held, who: string): void;
   letGo(cluster: string, what: 'garbage'): void;
-  /** Somebody looks at this cluster again, as after a change. */
+  /** Processes this cluster again, as after a change. */
   wake(cluster: string): void;
 };
 
 export type PlayedOptions = {
   readonly server: { readonly url: string; readonly token: string; readonly ca: string };
-  /** Clusters played at once. */
+  /** The number of clusters that are processed concurrently. */
   readonly workers?: number;
-  /** Whether nodes can pull an image; all of them unless given. */
+  /** Returns whether nodes can pull an image. By default, they can pull all images. */
   readonly isThere?: (image: string) => boolean;
-  /** Whether there is a StorageClass of this name; all of them unless given. */
+  /** Returns whether a StorageClass exists. By default, all classes exist. */
   readonly hasClass?: (name: string) => boolean;
   readonly onTrouble?: (cluster: string, error: unknown) => void;
 };
 
-/** Writes that the played controllers make at once; the API server serves others, too. */
+/** Limits the concurrent writes of the fake controllers, because the API server also has other clients. */
 const WORKERS = 4;
 
-/** Plays until it is disposed of. */
+/** Starts the fakes, which run until they are disposed of. */
 export async function playKubernetes(options: PlayedOptions): Promise<PlayedKubernetes> {
   await using undo = new AsyncDisposableStack();
   const { server, isThere = () => true, hasClass = () => true, onTrouble = () => {} } = options;
@@ -76,24 +77,24 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
     read: async () => ({ headers: { authorization: `Bearer ${server.token}` }, tls: { ca: server.ca } }),
   });
   undo.defer(() => transport.close());
-  const reader = createHttpObjectApi({ transport, fieldManager: 'played' });
+  const reader = createHttpObjectApi({ transport, fieldManager: 'fake-kubernetes' });
   const api = createPlayedApi(undo.use(createRealApiClient(server)));
   const held = new Set<string>();
   const facts: PlayedFact[] = [];
-  const told = new EventTarget();
+  const factEvents = new EventTarget();
   const sets = new Map<string, PlayedSet>();
   const queue: WorkQueue = createWorkQueue({
     workers: options.workers ?? WORKERS,
     clock: systemClock,
     random: seededRandom,
     work: async (key) => {
-      const set = sets.get(key) ?? new PlayedSet(stage, key);
+      const set = sets.get(key) ?? new PlayedSet(context, key);
       sets.set(key, set);
       return (await set.pass()) ? { kind: 'again', afterMs: 0 } : { kind: 'done' };
     },
-    onNotification: (news) => {
-      if (news.kind === 'finished' && news.error !== undefined) {
-        onTrouble(news.key, news.error);
+    onNotification: (notification) => {
+      if (notification.kind === 'finished' && notification.error !== undefined) {
+        onTrouble(notification.key, notification.error);
       }
     },
   });
@@ -113,7 +114,7 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
       sweep(owner.key);
     },
   });
-  const stage: PlayedStage = {
+  const context: PlayedStage = {
     views,
     api,
     voices: undo.use(createPlayedVoices(PORTS.agent)),
@@ -123,9 +124,9 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
     isHeld: (cluster, what, who) => held.has(`${cluster} ${what} ${who}`),
     isThere,
     hasClass,
-    tell: (fact) => {
+    recordFact: (fact) => {
       facts.push(fact);
-      told.dispatchEvent(new Event('fact'));
+      factEvents.dispatchEvent(new Event('fact'));
     },
   };
   const stop = new AbortController();
@@ -139,11 +140,11 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
     facts,
     until: async (holds, signal) => {
       while (!holds()) {
-        await once(told, 'fact', { signal });
+        await once(factEvents, 'fact', { signal });
       }
     },
-    volumes: stage.volumes,
-    etcds: stage.etcds,
+    volumes: context.volumes,
+    etcds: context.etcds,
     voiceOf: (cluster, pod) => sets.get(cluster)?.voiceOf(pod),
     etcdOf: (cluster, pod) => sets.get(cluster)?.etcdOf(pod),
     confirm: (cluster) => sets.get(cluster)?.confirm(),
@@ -159,7 +160,7 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
   };
 }
 
-/** The garbage collector: what this owner leaves behind goes after it. */
+/** Deletes the objects of a deleted owner, as the garbage collector does. */
 async function collect(
   reader: Pick<ReturnType<typeof createHttpObjectApi>, 'list'>,
   api: PlayedApi,
@@ -174,7 +175,7 @@ async function collect(
       const items = page.kind === 'done' ? page.value.items : [];
       const left = items.filter(
         ({ metadata: { ownerReferences = [], deletionTimestamp } }) =>
-          // Another owner that is there keeps it (`attemptToDeleteItem`).
+          // An object that has another owner is not deleted (`attemptToDeleteItem`).
           deletionTimestamp === undefined &&
           ownerReferences.length > 0 &&
           ownerReferences.every((owner) => owner.uid === uid),
@@ -182,7 +183,7 @@ async function collect(
       for (const { metadata } of left) {
         await api.collect(type, { namespace, name: metadata.name }, metadata);
       }
-      // One that was changed meanwhile is looked at again: it may have found another owner.
+      // List again, because an object that changed in the meantime may have a new owner.
       isLeft = left.length > 0;
     }
   }

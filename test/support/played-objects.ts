@@ -1,14 +1,14 @@
-/** Objects and statuses as the StatefulSet controller, the kubelet and the volume controllers write them. */
+/** Builds objects and statuses as the StatefulSet controller, the kubelet and the volume controllers write them. */
 import { podNameOf } from '../../src/model/naming.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf } from '../../src/resources/names.ts';
 import type { PlayedObject } from './played-api.ts';
 import type { Image, SeenPod, SeenSet } from './played-views.ts';
 
-/** A Pod that was bound to a node ends in order; one that was not is gone as soon as it is deleted. */
-const NODE = 'played-node';
+/** A Pod that is bound to a node terminates gracefully. An unbound Pod would disappear as soon as it is deleted. */
+const NODE = 'fake-node';
 
-/** The Pod of `ordinal`, made of the template as it is now. */
+/** Builds the Pod of `ordinal` from the current template. */
 export function playedPod({ metadata: owner, spec, revision }: SeenSet, ordinal: number): PlayedObject {
   const name = podNameOf(owner.name, ordinal);
   const { template, volumeClaimTemplates } = spec;
@@ -49,7 +49,7 @@ export function playedPod({ metadata: owner, spec, revision }: SeenSet, ordinal:
   } as PlayedObject;
 }
 
-/** The claim of `ordinal`; undefined where the set has no templates of claims. */
+/** Builds the PVC of `ordinal`. Returns undefined if the StatefulSet has no volumeClaimTemplates. */
 export function playedClaim({ metadata: owner, spec }: SeenSet, ordinal: number): PlayedObject | undefined {
   const [template] = spec.volumeClaimTemplates;
   if (template === undefined) {
@@ -61,13 +61,13 @@ export function playedClaim({ metadata: owner, spec }: SeenSet, ordinal: number)
   return { metadata, spec: template.spec } as PlayedObject;
 }
 
-/** What a kubelet says of a Pod whose containers run. */
+/** Builds the status that a kubelet reports for a started Pod. */
 export function playedPodStatus(
   { containers }: Pick<SeenPod, 'containers'>,
   { address, isReady, imageMissing }: { address: string; isReady: boolean; imageMissing: boolean },
 ): object {
   const now = new Date().toISOString().replace(/\.\d+Z$/, 'Z');
-  const truth = (type: string, holds: boolean): object => ({
+  const condition = (type: string, holds: boolean): object => ({
     type,
     status: holds ? 'True' : 'False',
     lastTransitionTime: now,
@@ -78,7 +78,7 @@ export function playedPodStatus(
   });
   const missing = ({ name, image }: Image): object => ({
     ...{ name, image, ready: false, imageID: '', restartCount: 0, started: false },
-    state: { waiting: { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` } },
+    state: { waiting: { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` } }, // prose-check: allow
   });
   return {
     phase: imageMissing ? 'Pending' : 'Running',
@@ -86,10 +86,10 @@ export function playedPodStatus(
     podIPs: [{ ip: address }],
     startTime: now,
     conditions: [
-      truth('PodScheduled', true),
-      truth('Initialized', true),
-      truth('ContainersReady', isReady),
-      truth('Ready', isReady),
+      condition('PodScheduled', true),
+      condition('Initialized', true),
+      condition('ContainersReady', isReady),
+      condition('Ready', isReady),
     ],
     initContainerStatuses: containers.init.map((each) => running(each, true)),
     containerStatuses: containers.main.map((each) =>

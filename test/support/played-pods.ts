@@ -12,17 +12,17 @@ import {
 } from './played-stage.ts';
 import type { SeenClaim, SeenPod, SeenSet } from './played-views.ts';
 
-/** The kubelets of one set's Pods: they start them, say how they are, and end them in order. */
+/** The fake kubelets of one StatefulSet. They start its Pods, report their status, and terminate them gracefully. */
 export class PlayedPods {
-  readonly #stage: PlayedStage;
+  readonly #context: PlayedStage;
   readonly #key: string;
   /** By UID. */
   readonly #runners = new Map<string, PlayedRunner>();
-  /** What was written last into the status of an object, by its UID. */
+  /** The status that was last written for each object, by UID. */
   readonly #written = new Map<string, string>();
 
-  constructor(stage: PlayedStage, key: string) {
-    this.#stage = stage;
+  constructor(context: PlayedStage, key: string) {
+    this.#context = context;
     this.#key = key;
   }
 
@@ -41,26 +41,26 @@ export class PlayedPods {
       const volume = pod.hasClaim ? this.#volumeOf(pod) : pod.metadata.uid;
       if (isDue && volume !== undefined) {
         await this.#startOne(pod, volume);
-      } else if (isDue && this.isNews(pod.metadata.uid, 'unbound')) {
+      } else if (isDue && this.hasChanged(pod.metadata.uid, 'unbound')) {
         const place = { ...pod.metadata, subresource: 'status' } as const;
-        await this.#stage.api.patch(POD, place, pod.metadata.uid, { status: UNBOUND });
+        await this.#context.api.patch(POD, place, pod.metadata.uid, { status: UNBOUND });
       }
     }
   }
 
-  /** Undefined where its claim is about to go, or cannot get one. */
+  /** Returns the Pod's volume, or undefined if its PVC is being deleted or cannot be provisioned. */
   #volumeOf({ ordinal }: SeenPod): string | undefined {
-    const claim = this.#stage.views.claim(this.#key, ordinal);
+    const claim = this.#context.views.claim(this.#key, ordinal);
     return claim?.metadata.deletionTimestamp === undefined && this.#canHaveVolume(claim)
       ? claim?.metadata.uid
       : undefined;
   }
 
   #canHaveVolume(claim: SeenClaim | undefined): boolean {
-    return claim?.storageClass === undefined || this.#stage.hasClass(claim.storageClass);
+    return claim?.storageClass === undefined || this.#context.hasClass(claim.storageClass);
   }
 
-  /** A Pod that is told to end hands over or leaves first; one that has vanished cannot. */
+  /** Terminates deleted Pods. A terminating Pod first transfers leadership or leaves, but a vanished Pod cannot. */
   async end(set: SeenSet | undefined, pods: readonly SeenPod[]): Promise<void> {
     for (const runner of this.runners().toReversed()) {
       const { name, uid } = runner.pod.metadata;
@@ -70,37 +70,37 @@ export class PlayedPods {
       }
       if (!runner.isEnding) {
         runner.isEnding = true;
-        this.tell('pod ends', name);
+        this.recordFact('pod ends', name);
       }
-      if (seen === undefined || !this.#stage.isHeld(this.#key, 'end', name)) {
+      if (seen === undefined || !this.#context.isHeld(this.#key, 'end', name)) {
         await this.#endOne(set, runner);
       }
     }
     for (const { metadata } of pods) {
       if (metadata.deletionTimestamp !== undefined && !this.#runners.has(metadata.uid)) {
-        await this.#stage.api.remove(POD, metadata, metadata.uid, 'at once');
+        await this.#context.api.remove(POD, metadata, metadata.uid, 'at once');
       }
     }
   }
 
-  /** Says of each Pod whether its member serves, where that has changed. */
-  async tellReadiness(set: SeenSet | undefined): Promise<void> {
+  /** Updates the readiness of each Pod whose member has started or stopped serving. */
+  async updateReadiness(set: SeenSet | undefined): Promise<void> {
     for (const runner of this.runners()) {
       const { pod, voice, process, isEnding } = runner;
-      const isReady = nextStep(playedView(this.#stage, this.#key, set, runner)).kind === 'serve';
+      const isReady = nextStep(playedView(this.#context, this.#key, set, runner)).kind === 'serve';
       const facts = { address: voice.address, isReady, imageMissing: process === 'absent' };
-      if (!isEnding && this.isNews(pod.metadata.uid, facts)) {
+      if (!isEnding && this.hasChanged(pod.metadata.uid, facts)) {
         const place = { ...pod.metadata, subresource: 'status' } as const;
         const status = playedPodStatus(pod, facts);
-        await this.#stage.api.patch(POD, place, pod.metadata.uid, { status });
+        await this.#context.api.patch(POD, place, pod.metadata.uid, { status });
         runner.isReady = isReady;
       }
     }
   }
 
-  /** Volumes are there at once and as large as is asked for; a claim goes once no Pod runs on it. */
-  async keepClaims(): Promise<void> {
-    const { api, views } = this.#stage;
+  /** Binds and resizes PVCs immediately, and releases a deleted PVC once no Pod uses it. */
+  async reconcileClaims(): Promise<void> {
+    const { api, views } = this.#context;
     for (let ordinal = 0; ordinal < ORDINALS; ordinal++) {
       const claim = views.claim(this.#key, ordinal);
       const { metadata, requested, capacity } = claim ?? {};
@@ -114,7 +114,7 @@ export class PlayedPods {
         this.#canHaveVolume(claim) &&
         requested !== undefined &&
         capacity !== requested &&
-        this.isNews(metadata.uid, requested)
+        this.hasChanged(metadata.uid, requested)
       ) {
         const status = { phase: 'Bound', capacity: { storage: requested } };
         await api.patch(CLAIM, { ...metadata, subresource: 'status' }, metadata.uid, { status });
@@ -122,30 +122,30 @@ export class PlayedPods {
     }
   }
 
-  /** Whether this was not what was said last of the object with this UID. */
-  isNews(uid: string, facts: unknown): boolean {
+  /** Records `facts` for the object with this UID, and returns whether they differ from the previous call. */
+  hasChanged(uid: string, facts: unknown): boolean {
     const text = JSON.stringify(facts);
-    const isNews = this.#written.get(uid) !== text;
+    const hasChanged = this.#written.get(uid) !== text;
     this.#written.set(uid, text);
-    return isNews;
+    return hasChanged;
   }
 
-  tell(what: PlayedFact['what'], who: string): void {
-    const etcd = playedEtcdOf(this.#stage, this.#key);
+  recordFact(what: PlayedFact['what'], who: string): void {
+    const etcd = playedEtcdOf(this.#context, this.#key);
     const leads = etcd?.member(etcd.leaderId)?.name === who;
-    const replicas = this.#stage.views.set(this.#key)?.spec.replicas ?? 0;
+    const replicas = this.#context.views.set(this.#key)?.spec.replicas ?? 0;
     const [, cluster = ''] = this.#key.split('/');
     const serving = this.runners().filter(({ isReady, isEnding }) => isReady && !isEnding);
     const down = Array.from({ length: replicas }, (_, ordinal) => podNameOf(cluster, ordinal)).filter(
       (name) => name !== who && !serving.some(({ pod }) => pod.metadata.name === name),
     );
-    this.#stage.tell({ cluster: this.#key, what, who, leads, down });
+    this.#context.recordFact({ cluster: this.#key, what, who, leads, down });
   }
 
   async #startOne(pod: SeenPod, volume: string): Promise<void> {
-    const { addresses, voices, isThere } = this.#stage;
+    const { addresses, voices, isThere } = this.#context;
     const since = new Date().toISOString();
-    const view = playedView(this.#stage, this.#key, undefined, { pod, volume, process: 'absent' });
+    const view = playedView(this.#context, this.#key, undefined, { pod, volume, process: 'absent' });
     const status = playedStatus(view, nextStep(view), pod.version, since);
     let voice = await voices.open(addresses.take(), status);
     while (voice === undefined) {
@@ -157,28 +157,28 @@ export class PlayedPods {
   }
 
   async #endOne(set: SeenSet | undefined, { pod, volume, voice, process }: PlayedRunner): Promise<void> {
-    const { api, voices, addresses, volumes } = this.#stage;
+    const { api, voices, addresses, volumes } = this.#context;
     const { metadata, ordinal } = pod;
     const data = process === 'running' ? volumes.get(volume) : undefined;
     if (data !== undefined) {
       data.etcd.stop(data.memberId);
-      if (isScaledAway(set, ordinal)) {
+      if (isRemovedByScaleDown(set, ordinal)) {
         data.etcd.remove(data.memberId);
-        this.tell('member left', metadata.name);
+        this.recordFact('member left', metadata.name);
       }
     }
     this.#runners.delete(metadata.uid);
     await voices.close(voice);
     addresses.giveBack(voice.address);
-    // Told before: whoever watches may be faster than the answer.
-    this.tell('pod gone', metadata.name);
+    // Record this first, because a watcher can see the deletion before the response arrives.
+    this.recordFact('pod gone', metadata.name);
     await api.remove(POD, metadata, metadata.uid, 'at once');
   }
 }
 
 const ORDINALS = 9;
 
-/** What the scheduler says of a Pod whose claim has no volume (Kubernetes 1.34). */
+/** The status that the scheduler sets on a Pod with an unbound PVC (Kubernetes 1.34). */
 const UNBOUND = {
   phase: 'Pending',
   conditions: [
@@ -191,8 +191,8 @@ const UNBOUND = {
   ],
 };
 
-/** Not where the set goes, nor where it hibernates. */
-function isScaledAway(set: SeenSet | undefined, ordinal: number): boolean {
+/** Returns whether a scale-down removes this ordinal. Deletion and hibernation do not count. */
+function isRemovedByScaleDown(set: SeenSet | undefined, ordinal: number): boolean {
   const replicas = set?.spec.replicas ?? 0;
   return set?.metadata.deletionTimestamp === undefined && replicas > 0 && ordinal >= replicas;
 }

@@ -8,34 +8,35 @@ import type { PlayedStage } from './played-stage.ts';
 import type { SeenPod, SeenSet } from './played-views.ts';
 import type { PlayedVoice } from './played-voices.ts';
 
-/** The garbage collector's, on an object whose dependents go first. */
+/** The garbage collector's finalizer on an object whose dependents are deleted first. */
 const FOREGROUND = 'foregroundDeletion';
 
 /**
- * One StatefulSet with everything below it, as its controller, the kubelets and the agents make it be. A pass
- * does what there is to do by what is seen, and nothing twice: views may be late.
+ * Simulates the controller, the kubelets and the agents of one StatefulSet. Each pass acts on the cached state, and is
+ * idempotent because the caches can be stale.
  */
 export class PlayedSet {
-  readonly #stage: PlayedStage;
+  readonly #context: PlayedStage;
   readonly #key: string;
   readonly #pods: PlayedPods;
   readonly #agents: PlayedAgents;
-  /** The revision that all Pods had at last. */
+  /** The last revision that all Pods had. */
   #revision: string | undefined;
 
-  constructor(stage: PlayedStage, key: string) {
-    this.#stage = stage;
+  constructor(context: PlayedStage, key: string) {
+    this.#context = context;
     this.#key = key;
-    this.#pods = new PlayedPods(stage, key);
-    this.#agents = new PlayedAgents(stage, key, this.#pods);
+    this.#pods = new PlayedPods(context, key);
+    this.#agents = new PlayedAgents(context, key, this.#pods);
   }
 
-  /** @returns whether there is more to do at once, without anything else happening */
+  /** Runs one pass, and returns whether another pass should follow immediately. */
   async pass(): Promise<boolean> {
-    const { views } = this.#stage;
+    const { views } = this.#context;
     const set = views.set(this.#key);
     const pods = views.pods(this.#key);
-    const isControlled = set !== undefined && !this.#stage.isHeld(this.#key, 'controller', set.metadata.name);
+    const isControlled =
+      set !== undefined && !this.#context.isHeld(this.#key, 'controller', set.metadata.name);
     await this.#pods.end(set, pods);
     if (isControlled) {
       await this.#control(set, pods);
@@ -43,10 +44,10 @@ export class PlayedSet {
     await this.#collectGarbage(set, pods);
     await this.#pods.start(pods);
     const isMoving = await this.#agents.step(set);
-    await this.#pods.tellReadiness(set);
-    await this.#pods.keepClaims();
+    await this.#pods.updateReadiness(set);
+    await this.#pods.reconcileClaims();
     if (isControlled) {
-      await this.#noteStatus(set, pods);
+      await this.#updateStatus(set, pods);
     }
     return isMoving;
   }
@@ -55,19 +56,19 @@ export class PlayedSet {
     return this.#pods.runnerOf(pod)?.voice;
   }
 
-  /** The etcd whose data the volume of this Pod holds. */
+  /** Returns the etcd cluster whose data is on this Pod's volume. */
   etcdOf(pod: string): PlayedEtcd | undefined {
-    return this.#stage.volumes.get(this.#pods.runnerOf(pod)?.volume ?? '')?.etcd;
+    return this.#context.volumes.get(this.#pods.runnerOf(pod)?.volume ?? '')?.etcd;
   }
 
-  /** All agents say the same word once more. */
+  /** Makes all agents report their current status again. */
   confirm(): void {
     for (const { voice } of this.#pods.runners()) {
       voice.confirm();
     }
   }
 
-  /** With the policies that quorate asks for: Pods come and go in parallel, and are replaced when deleted. */
+  /** Manages Pods with the policies that quorate sets: Parallel and OnDelete. */
   async #control(set: SeenSet, pods: readonly SeenPod[]): Promise<void> {
     const { metadata, spec } = set;
     const isDeleting = metadata.deletionTimestamp !== undefined;
@@ -80,33 +81,33 @@ export class PlayedSet {
       }
     }
     if (isDeleting && pods.length === 0 && metadata.finalizers.includes(FOREGROUND)) {
-      // Told before: whoever watches may be faster than the answer.
-      if (this.#pods.isNews(metadata.uid, 'gone')) {
-        this.#pods.tell('set gone', metadata.name);
+      // Record this first, because a watcher can see the deletion before the response arrives.
+      if (this.#pods.hasChanged(metadata.uid, 'gone')) {
+        this.#pods.recordFact('set gone', metadata.name);
       }
-      await this.#stage.api.patch(STATEFUL_SET, metadata, metadata.uid, { metadata: { finalizers: null } });
+      await this.#context.api.patch(STATEFUL_SET, metadata, metadata.uid, { metadata: { finalizers: null } });
     }
   }
 
-  /** Pods whose set is gone, or is another one of the same name by now. */
+  /** Deletes Pods whose StatefulSet was deleted, or was re-created with the same name. */
   #collectGarbage(set: SeenSet | undefined, pods: readonly SeenPod[]): Promise<void> {
     const isOwned = ({ metadata }: SeenPod): boolean =>
       metadata.ownerReferences.some(({ uid }) => uid === set?.metadata.uid);
     return this.#removeFrom(pods.filter((pod) => !isOwned(pod)));
   }
 
-  /** The highest first. */
+  /** Deletes the Pods, starting with the highest ordinal. */
   async #removeFrom(pods: readonly SeenPod[]): Promise<void> {
     for (const { metadata } of pods.toReversed()) {
       if (metadata.deletionTimestamp === undefined) {
-        await this.#stage.api.remove(POD, metadata, metadata.uid, 'in order');
+        await this.#context.api.remove(POD, metadata, metadata.uid, 'in order');
       }
     }
   }
 
-  /** Also for a Pod that is there: its claim may be gone. */
+  /** Creates a missing PVC, even if its Pod exists. */
   async #makeClaim(set: SeenSet, ordinal: number): Promise<void> {
-    const { api, views } = this.#stage;
+    const { api, views } = this.#context;
     const claim = playedClaim(set, ordinal);
     if (claim !== undefined && views.claim(this.#key, ordinal) === undefined) {
       await api.create(CLAIM, claim);
@@ -115,12 +116,12 @@ export class PlayedSet {
 
   async #makePod(set: SeenSet, ordinal: number): Promise<void> {
     const pod = playedPod(set, ordinal);
-    if ((await this.#stage.api.create(POD, pod)) !== undefined) {
-      this.#pods.tell('pod made', pod.metadata.name);
+    if ((await this.#context.api.create(POD, pod)) !== undefined) {
+      this.#pods.recordFact('pod made', pod.metadata.name);
     }
   }
 
-  async #noteStatus({ metadata, spec, revision }: SeenSet, pods: readonly SeenPod[]): Promise<void> {
+  async #updateStatus({ metadata, spec, revision }: SeenSet, pods: readonly SeenPod[]): Promise<void> {
     const ready = this.#pods.runners().filter(({ isReady, isEnding }) => isReady && !isEnding).length;
     const updated = pods.filter((pod) => pod.metadata.labels['controller-revision-hash'] === revision).length;
     this.#revision = updated === spec.replicas ? revision : (this.#revision ?? revision);
@@ -134,9 +135,9 @@ export class PlayedSet {
       currentRevision: this.#revision,
       updateRevision: revision,
     };
-    if (this.#pods.isNews(metadata.uid, status)) {
+    if (this.#pods.hasChanged(metadata.uid, status)) {
       const place = { ...metadata, subresource: 'status' } as const;
-      await this.#stage.api.patch(STATEFUL_SET, place, metadata.uid, { status });
+      await this.#context.api.patch(STATEFUL_SET, place, metadata.uid, { status });
     }
   }
 }

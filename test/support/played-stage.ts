@@ -1,4 +1,4 @@
-/** Everything that the parts of a played set share. */
+/** The state that the components of the fake Kubernetes share. */
 import type { EtcdId } from '../../src/model/member.ts';
 import type { PlayedAddresses } from './played-addresses.ts';
 import type { PlayedData, PlayedStep, PlayedView } from './played-agent.ts';
@@ -7,7 +7,7 @@ import type { PlayedEtcd } from './played-etcd.ts';
 import type { PlayedViews, SeenPod, SeenSet } from './played-views.ts';
 import type { PlayedVoice, PlayedVoices } from './played-voices.ts';
 
-/** What happened, in order. */
+/** One entry in the ordered record of what happened. */
 export type PlayedFact = {
   /** `NAMESPACE/NAME`. */
   readonly cluster: string;
@@ -19,17 +19,17 @@ export type PlayedFact = {
     | 'member promoted'
     | 'member left'
     | 'member resumed'
-    | 'data set aside'
+    | 'data quarantined'
     | 'set gone';
-  /** A Pod's or member's name, or the set's. */
+  /** The name of the Pod, member or StatefulSet. */
   readonly who: string;
-  /** Whether its member leads at that time. */
+  /** Whether that member was the leader at the time. */
   readonly leads: boolean;
-  /** Pods of the set that do not serve at that time, besides this one. */
+  /** The other Pods of the StatefulSet that were not serving at the time. */
   readonly down: readonly string[];
 };
 
-/** What tests can hold back, by the name of the Pod or of the set. */
+/** What a test can block, by the name of the Pod or StatefulSet. */
 export type Held = 'end' | 'agent' | 'controller';
 
 export type PlayedStage = {
@@ -39,17 +39,17 @@ export type PlayedStage = {
   readonly addresses: PlayedAddresses;
   /** By cluster ID. */
   readonly etcds: Map<EtcdId, PlayedEtcd>;
-  /** What volumes hold, by the UID of their claim, or of their Pod. */
+  /** The data on each volume, by the UID of its PVC or Pod. */
   readonly volumes: Map<string, PlayedData>;
   readonly isHeld: (cluster: string, what: Held, who: string) => boolean;
-  /** Whether nodes can pull this image. */
+  /** Returns whether nodes can pull this image. */
   readonly isThere: (image: string) => boolean;
-  /** Whether volumes of this class can be made. */
+  /** Returns whether volumes of this StorageClass can be provisioned. */
   readonly hasClass: (name: string) => boolean;
-  readonly tell: (fact: PlayedFact) => void;
+  readonly recordFact: (fact: PlayedFact) => void;
 };
 
-/** A Pod that was started: its agent has an address and speaks. */
+/** A started Pod, whose agent has an address and serves its status. */
 export type PlayedRunner = {
   readonly pod: SeenPod;
   readonly volume: string;
@@ -57,12 +57,12 @@ export type PlayedRunner = {
   process: PlayedView['process'];
   isReady: boolean;
   isEnding: boolean;
-  /** What its agent was about to do when it last looked, and since when. */
+  /** The agent's most recently chosen step, and when it first chose that step. */
   step: PlayedStep | undefined;
   since: string;
 };
 
-/** What the agent in this Pod sees. */
+/** Returns what the agent in this Pod observes. */
 export function playedView(
   { views, volumes, etcds }: PlayedStage,
   key: string,
@@ -83,7 +83,7 @@ export function playedView(
   };
 }
 
-/** The etcd that the cluster's record names. */
+/** Returns the etcd cluster that the formation record names. */
 export function playedEtcdOf({ views, etcds }: PlayedStage, key: string): PlayedEtcd | undefined {
   const record = views.record(key)?.record;
   return record?.phase === 'Formed' ? etcds.get(record.clusterId) : undefined;

@@ -1,4 +1,4 @@
-/** What the played controllers see of the API server, by watches, as the real ones do. */
+/** The caches of the fake controllers. Like the caches of real controllers, they are filled by watches. */
 
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
@@ -65,19 +65,19 @@ const recordSchema = v.looseObject({ metadata: metadataSchema, data: v.looseObje
 export type SeenSet = {
   readonly metadata: v.InferOutput<typeof metadataSchema>;
   readonly spec: v.InferOutput<typeof setSchema>['spec'];
-  /** Name of the revision of its template. */
+  /** The revision name of the Pod template. */
   readonly revision: string;
 };
 export type SeenPod = {
   readonly metadata: v.InferOutput<typeof metadataSchema>;
   readonly ordinal: number;
-  /** Version of etcd, by its label. */
+  /** The etcd version from the Pod's label. */
   readonly version: string;
-  /** Whether its volume is a claim's; otherwise it goes with the Pod. */
+  /** Whether the Pod uses a PVC. Otherwise, its volume is deleted with the Pod. */
   readonly hasClaim: boolean;
-  /** Whether a node has taken it. */
+  /** Whether the Pod is bound to a node. */
   readonly isPlaced: boolean;
-  /** Of all containers, those that run first included. */
+  /** The names and images of all containers, including init containers. */
   readonly containers: { readonly init: readonly Image[]; readonly main: readonly Image[] };
 };
 export type Image = { readonly name: string; readonly image: string };
@@ -88,7 +88,7 @@ export type SeenClaim = {
   readonly storageClass: string | undefined;
 };
 export type SeenRecord = {
-  /** The whole ConfigMap, to be written back. */
+  /** The entire ConfigMap, which is needed to write it back. */
   readonly object: v.InferOutput<typeof recordSchema>;
   readonly record: FormationRecord;
 };
@@ -103,15 +103,18 @@ export type PlayedViews = {
 
 export type PlayedViewsOptions = {
   readonly reader: ObjectReader;
-  /** Something of this cluster, `NAMESPACE/NAME`, has changed. */
+  /** Called when an object of the cluster `NAMESPACE/NAME` changes. */
   readonly onChange: (key: string) => void;
-  /** An EtcdCluster is gone. */
+  /** Called when an EtcdCluster is deleted. */
   readonly onOwnerGone: (owner: CachedObject<unknown>) => void;
 };
 
 export function createPlayedViews({ reader, onChange, onOwnerGone }: PlayedViewsOptions): PlayedViews {
-  const follow = <T>(type: ResourceType, read: (object: LiveObject, name: string) => T): Reflector<Seen<T>> =>
-    createReflector<Seen<T>>({
+  const follow = <T>(
+    type: ResourceType,
+    read: (object: LiveObject, name: string) => T,
+  ): Reflector<CacheEntry<T>> =>
+    createReflector<CacheEntry<T>>({
       reader,
       type,
       labelSelector: CLUSTER_LABEL,
@@ -159,7 +162,7 @@ export function createPlayedViews({ reader, onChange, onOwnerGone }: PlayedViews
   };
 }
 
-type Seen<T> = { readonly cluster: string; readonly value: T };
+type CacheEntry<T> = { readonly cluster: string; readonly value: T };
 
 const ORDINALS: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8];
 
@@ -199,7 +202,7 @@ function readClaim(object: LiveObject): SeenClaim {
   };
 }
 
-/** Undefined for the other ConfigMaps, and for one that makes no sense. */
+/** Returns undefined for other ConfigMaps and for an invalid record. */
 function readRecord(object: LiveObject): SeenRecord | undefined {
   const parsed = v.safeParse(recordSchema, object);
   const record = parsed.success ? parseFormationRecord(parsed.output.data.record) : undefined;

@@ -1,61 +1,61 @@
-/** The HTTP of many played agents in one process: `/status` with its long-poll, each at an address of its own. */
+/** Serves `/status` with long polling for many fake agents in one process, each at its own address. */
 import { once } from 'node:events';
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
 
-/** What one agent says, and to whom. */
+/** The status server of one fake agent. */
 export type PlayedVoice = {
   readonly address: string;
-  /** Says this from now on; whoever waits for news hears it at once, if its etag is another one. */
+  /** Sets the status. If the etag has changed, pending long polls return immediately. */
   show(status: AgentStatus): void;
-  /** Whoever waits hears the same word once more, as after the wait that was asked for. */
+  /** Completes pending long polls with the unchanged status, as if their wait time had elapsed. */
   confirm(): void;
-  /** Breaks off every connection and refuses new ones, until `speak`. */
+  /** Closes all connections, and refuses new connections until `listen` is called. */
   silence(): Promise<void>;
-  /** False: somebody else listens there. */
+  /** Starts listening. Returns false if the address is in use. */
   speak(): Promise<boolean>;
-  /** How often it was asked. */
+  /** Returns the number of status requests so far. */
   asked(): number;
-  /** Resolves when it is asked the next time. */
+  /** Resolves at the next status request. */
   nextQuestion(): Promise<void>;
 };
 
 export type PlayedVoices = AsyncDisposable & {
-  /** An agent that begins to answer at `address`; undefined: somebody else listens there. */
+  /** Starts an agent's server at `address`. Returns undefined if the address is in use. */
   open(address: string, first: AgentStatus): Promise<PlayedVoice | undefined>;
-  close(voice: PlayedVoice): Promise<void>;
+  close(server: PlayedVoice): Promise<void>;
 };
 
-/** Answers at `port` of each address. */
+/** Creates servers that listen on `port` of their addresses. */
 export function createPlayedVoices(port: number): PlayedVoices {
-  const voices = new Map<string, Voice>();
-  // One server parses for all; each address has nothing but a listener.
+  const servers = new Map<string, AgentServer>();
+  // One HTTP server handles all requests. Each address only has a TCP listener.
   const http = createHttpServer((request, response) => {
-    const voice = voices.get(request.socket.localAddress ?? '');
-    if (voice === undefined) {
+    const server = servers.get(request.socket.localAddress ?? '');
+    if (server === undefined) {
       response.destroy();
     } else {
-      voice.answer(request, response);
+      server.answer(request, response);
     }
   });
   const close = async (address: string): Promise<void> => {
-    const voice = voices.get(address);
-    voices.delete(address);
-    await voice?.silence();
+    const server = servers.get(address);
+    servers.delete(address);
+    await server?.silence();
   };
   return {
     open: async (address, first) => {
-      const voice = new Voice(address, port, first, (socket) => http.emit('connection', socket));
-      if (!(await voice.speak())) {
+      const server = new AgentServer(address, port, first, (socket) => http.emit('connection', socket));
+      if (!(await server.speak())) {
         return undefined;
       }
-      voices.set(address, voice);
-      return voice;
+      servers.set(address, server);
+      return server;
     },
     close: ({ address }) => close(address),
     [Symbol.asyncDispose]: async () => {
-      await Promise.all([...voices.keys()].map(close));
+      await Promise.all([...servers.keys()].map(close));
       http.closeAllConnections();
     },
   };
@@ -63,7 +63,7 @@ export function createPlayedVoices(port: number): PlayedVoices {
 
 type Waiter = { readonly response: ServerResponse; readonly timer: NodeJS.Timeout };
 
-class Voice implements PlayedVoice {
+class AgentServer implements PlayedVoice {
   readonly address: string;
   readonly #port: number;
   readonly #onSocket: (socket: Socket) => void;
@@ -71,8 +71,8 @@ class Voice implements PlayedVoice {
   readonly #waiters = new Set<Waiter>();
   #listener: Server | undefined;
   #status: AgentStatus;
-  #asked = 0;
-  #question = Promise.withResolvers<void>();
+  #requestCount = 0;
+  #nextRequest = Promise.withResolvers<void>();
 
   constructor(address: string, port: number, first: AgentStatus, onSocket: (socket: Socket) => void) {
     this.address = address;
@@ -82,9 +82,9 @@ class Voice implements PlayedVoice {
   }
 
   show(status: AgentStatus): void {
-    const isNews = status.etag !== this.#status.etag;
+    const hasChanged = status.etag !== this.#status.etag;
     this.#status = status;
-    if (isNews) {
+    if (hasChanged) {
       this.confirm();
     }
   }
@@ -96,11 +96,11 @@ class Voice implements PlayedVoice {
   }
 
   asked(): number {
-    return this.#asked;
+    return this.#requestCount;
   }
 
   nextQuestion(): Promise<void> {
-    return this.#question.promise;
+    return this.#nextRequest.promise;
   }
 
   async speak(): Promise<boolean> {
@@ -144,12 +144,12 @@ class Voice implements PlayedVoice {
       response.writeHead(404).end();
       return;
     }
-    this.#asked += 1;
-    this.#question.resolve();
-    this.#question = Promise.withResolvers();
+    this.#requestCount += 1;
+    this.#nextRequest.resolve();
+    this.#nextRequest = Promise.withResolvers();
     const waitMs = Number.parseInt(url.searchParams.get('wait') ?? '0', 10) * 1_000;
     if (url.searchParams.get('since') !== this.#status.etag || waitMs === 0) {
-      this.#say(response);
+      this.#respond(response);
       return;
     }
     const waiter = { response, timer: setTimeout(() => this.#end(waiter), waitMs) };
@@ -163,10 +163,10 @@ class Voice implements PlayedVoice {
   #end(waiter: Waiter): void {
     clearTimeout(waiter.timer);
     this.#waiters.delete(waiter);
-    this.#say(waiter.response);
+    this.#respond(waiter.response);
   }
 
-  #say(response: ServerResponse): void {
+  #respond(response: ServerResponse): void {
     response.writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-store' });
     response.end(`${JSON.stringify({ ...this.#status, observedAt: new Date().toISOString() })}\n`);
   }

@@ -5,13 +5,12 @@ import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
 import { runCommand } from '../../src/runtime/run-command.ts';
 
-/** A test takes tenths of a second. */
+/** A promtool test normally takes less than a second. */
 const TIMEOUT_MS = 60_000;
 
 /**
- * What Prometheus' own tool says of `files`, the last of which it is given, before further arguments.
- *
- * @throws Error with what it complains about
+ * Writes `files`, runs promtool with the last file followed by the `more` arguments, and returns its output.
+ * @throws Error with promtool's output if it fails
  */
 export async function promtool(
   command: readonly string[],

@@ -2,19 +2,19 @@ import { Agent, request } from 'undici';
 
 type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
 
-/** A plain way to talk to an API server: what a test sends is what goes over the wire. */
+/** A minimal API server client that sends exactly what the test passes. */
 export type RealApiClient = AsyncDisposable & {
-  /** A string `body` goes out as YAML, anything else as JSON. */
-  send(method: Method, path: string, body?: unknown, how?: How): Promise<RealApiAnswer>;
-  /** Watches the list at `path` until an object in it is as wanted, and returns that object. */
-  until(path: string, isWanted: (object: unknown) => boolean, signal?: AbortSignal): Promise<unknown>;
+  /** Sends a request. A string `body` is sent as YAML, and any other body as JSON. */
+  send(method: Method, path: string, body?: unknown, options?: RequestOptions): Promise<RealApiAnswer>;
+  /** Watches the list at `path` until an object matches, and returns that object. */
+  until(path: string, matches: (object: unknown) => boolean, signal?: AbortSignal): Promise<unknown>;
 };
 
-type How = {
+type RequestOptions = {
   readonly signal?: AbortSignal | undefined;
   /** For patches, such as `application/merge-patch+json`. */
   readonly contentType?: string;
-  /** For other shapes of an answer than the object itself. */
+  /** The Accept header, to request a representation other than the object itself. */
   readonly accept?: string;
   /** The user to impersonate. */
   readonly user?: string;
@@ -22,13 +22,13 @@ type How = {
 
 export type RealApiAnswer = {
   readonly status: number;
-  /** Parsed JSON, or the text where it is none. */
+  /** The parsed JSON, or the raw text if the body is not JSON. */
   readonly body: unknown;
-  /** What the server says beside its answer, such as unknown fields. */
+  /** The Warning headers of the response, such as warnings about unknown fields. */
   readonly warnings: readonly string[];
 };
 
-/** Nothing a test asks takes longer, on the slowest machine. */
+/** Long enough for any test request on the slowest machine. */
 const REQUEST_TIMEOUT_MS = 60_000;
 
 export function createRealApiClient(server: {
@@ -37,9 +37,14 @@ export function createRealApiClient(server: {
   readonly ca: string;
 }): RealApiClient {
   const dispatcher = new Agent({ connect: { ca: server.ca } });
-  const call = (method: Method, path: string, body: string | null, how: How & { contentType: string }) => {
+  const call = (
+    method: Method,
+    path: string,
+    body: string | null,
+    options: RequestOptions & { contentType: string },
+  ) => {
     const deadline = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    const { signal, contentType, user, accept = 'application/json' } = how;
+    const { signal, contentType, user, accept = 'application/json' } = options;
     const headers = {
       authorization: `Bearer ${server.token}`,
       accept,
@@ -55,11 +60,11 @@ export function createRealApiClient(server: {
     });
   };
   return {
-    send: async (method, path, body, how) => {
+    send: async (method, path, body, options) => {
       const isYaml = typeof body === 'string';
       const bytes = body === undefined ? null : isYaml ? body : JSON.stringify(body);
       const contentType = isYaml ? 'application/yaml' : 'application/json';
-      const answer = await call(method, path, bytes, { contentType, ...how });
+      const answer = await call(method, path, bytes, { contentType, ...options });
       const warning = answer.headers['warning'] ?? [];
       return {
         status: answer.statusCode,
@@ -67,22 +72,22 @@ export function createRealApiClient(server: {
         warnings: typeof warning === 'string' ? [warning] : warning,
       };
     },
-    until: async (path, isWanted, signal) => {
-      const how = { signal, contentType: 'application/json' };
-      const answer = await call('GET', `${path}?watch=true`, null, how);
+    until: async (path, matches, signal) => {
+      const options = { signal, contentType: 'application/json' };
+      const answer = await call('GET', `${path}?watch=true`, null, options);
       for await (const line of linesOf(answer.body)) {
         const object = valueAt(parsed(line), 'object');
-        if (isWanted(object)) {
+        if (matches(object)) {
           return object;
         }
       }
-      throw new Error(`the watch of ${path} ended before anything was as wanted`);
+      throw new Error(`the watch of ${path} ended before any object matched`);
     },
     [Symbol.asyncDispose]: () => dispatcher.destroy(),
   };
 }
 
-/** The value at `path`, such as `spec.size` or `items.0.status`; undefined where there is none. */
+/** Returns the value at `path`, such as `spec.size` or `items.0.status`, or undefined if there is none. */
 export function valueAt(body: unknown, path: string): unknown {
   return path
     .split('.')
@@ -92,7 +97,7 @@ export function valueAt(body: unknown, path: string): unknown {
     );
 }
 
-/** Leaving the loop over them ends the answer. */
+/** Yields the lines of a response. Leaving the loop closes the response. */
 async function* linesOf(body: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = '';

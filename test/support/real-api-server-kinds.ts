@@ -8,18 +8,18 @@ const DEFINITIONS = join(import.meta.dirname, '..', '..', 'manifests', 'crd');
 const RULES = 'x-kubernetes-validations';
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
-/** From nothing to a server with our kinds, on a busy machine. */
+/** The time to start a server and install the CRDs on a busy machine. */
 export const START_TIMEOUT_MS = 280_000;
 
 export type ServerWithKinds = AsyncDisposable & {
   readonly client: RealApiClient;
-  /** Where it is, and who may do everything. */
+  /** The server's URL, admin token and CA. */
   readonly origin: Pick<RealApiServer, 'url' | 'token' | 'ca'>;
-  /** The CustomResourceDefinitions as the server has them. */
+  /** The CustomResourceDefinitions as the server stores them. */
   readonly definitions: readonly unknown[];
 };
 
-/** A real API server of one's own, with our kinds installed and these namespaces made. */
+/** Starts a dedicated API server, installs quorate's CRDs, and creates these namespaces. */
 export async function startServerWithKinds(namespaces: readonly string[]): Promise<ServerWithKinds> {
   const signal = AbortSignal.timeout(START_TIMEOUT_MS);
   await using undo = new AsyncDisposableStack();
@@ -33,12 +33,12 @@ export async function startServerWithKinds(namespaces: readonly string[]): Promi
   return { client, origin, definitions, [Symbol.asyncDispose]: () => all.disposeAsync() };
 }
 
-/** Installs our kinds and waits until they are served; returns their definitions as the server has them. */
+/** Installs quorate's CRDs, waits until they are established, and returns them as the server stores them. */
 export async function installKinds(client: RealApiClient, signal?: AbortSignal): Promise<readonly unknown[]> {
   return Promise.all(readDefinitions().map((definition) => install(client, definition, signal)));
 }
 
-/** The same as an API server before Kubernetes 1.25 takes them, which knows of no rules. */
+/** Installs the CRDs without CEL rules, which an API server before Kubernetes 1.25 does not support. */
 export async function installKindsWithoutRules(client: RealApiClient, signal?: AbortSignal): Promise<void> {
   const bare = readDefinitions().map((definition) =>
     JSON.parse(JSON.stringify(definition, (key, value) => (key === RULES ? undefined : value))),
@@ -54,7 +54,7 @@ async function install(client: RealApiClient, definition: unknown, signal?: Abor
   const name = valueAt(definition, 'metadata.name');
   const { status, body } = await client.send('POST', CRDS, definition, { signal });
   if (status !== 201) {
-    throw new Error(`the API server refuses ${name}: ${valueAt(body, 'message')}`);
+    throw new Error(`the API server rejected ${name}: ${valueAt(body, 'message')}`);
   }
   return client.until(
     CRDS,
@@ -63,7 +63,7 @@ async function install(client: RealApiClient, definition: unknown, signal?: Abor
   );
 }
 
-/** The status of the condition of that type; undefined where it is not reported. */
+/** Returns the status of the condition of this type, or undefined if the object has no such condition. */
 export function conditionOf(object: unknown, type: string): unknown {
   const conditions = valueAt(object, 'status.conditions');
   const found = Array.isArray(conditions)

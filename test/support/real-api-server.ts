@@ -14,9 +14,9 @@ import { claimLoopbackAddresses } from './loopback-address.ts';
 import { createRealApiClient } from './real-api-server-client.ts';
 
 const PORT = 6443;
-/** It is ready after 3 s on an idle machine and 35 s on one that is busy with other tests. */
+/** The server is ready after 3 s on an idle machine, and after 35 s on a machine that is busy with other tests. */
 const READY_TIMEOUT_MS = 240_000;
-/** What SIGTERM is given before SIGKILL: it finishes requests, and ends watches after their time. */
+/** The time between SIGTERM and SIGKILL, in which the server finishes requests and waits for watches to end. */
 const STOP_TIMEOUT_MS = 15_000;
 const POLL_INTERVAL_MS = 50;
 const LOG_CHARS_MAX = 4 * 1024 * 1024;
@@ -25,30 +25,34 @@ const KEY_BITS = 2048;
 const AUDIT_POLICY = join(import.meta.dirname, '..', '..', 'scripts', 'rbac', 'audit-policy.yaml');
 
 export type RealApiServer = AsyncDisposable & {
-  /** Such as `https://127.141.7.10:6443`. */
+  /** For example, `https://127.141.7.10:6443`. */
   readonly url: string;
-  /** Bearer token of a user who may do everything (`system:masters`). */
+  /** The bearer token of an administrator (`system:masters`). */
   readonly token: string;
   /** PEM of the CA to trust. */
   readonly ca: string;
-  /** Ends the process (SIGTERM when left out); its objects stay. */
+  /** Stops the process with `signal` (default SIGTERM). The stored objects are preserved. */
   stop(signal?: NodeJS.Signals): Promise<void>;
-  /** Starts it again after `stop`, at the same address, and waits until it is ready. */
+  /** Restarts the server at the same address after `stop`, and waits until it is ready. */
   start(signal: AbortSignal): Promise<void>;
-  /** What it has written so far. */
+  /** Returns the server's output so far. */
   log(): string;
-  /** Bearer token of one of the `accounts`. */
+  /** Returns the bearer token of one of the `accounts`. */
   tokenOf(account: string): string;
-  /** The calls of `accounts` so far, as `scripts/rbac/audit-policy.yaml` has them; empty where there are none. */
+  /**
+   * Returns the audit log of `accounts`, as `scripts/rbac/audit-policy.yaml` defines it. Empty if there are no calls.
+   */
   audit(): Promise<string>;
 };
 
 export type RealApiServerOptions = {
-  /** Who else may call, such as `system:serviceaccount:NAMESPACE:NAME`, with what RBAC gives them. */
+  /**
+   * Additional users, such as `system:serviceaccount:NAMESPACE:NAME`. They have only the permissions that RBAC grants.
+   */
   readonly accounts?: readonly string[];
-  /** Admission plugins beyond those that are on by default. */
+  /** Admission plugins to enable in addition to the defaults. */
   readonly plugins?: readonly string[];
-  /** Addresses of Services, `10.96.0.0/16` when left out; one range for each IP family. */
+  /** The Service CIDRs, one per IP family. Defaults to `10.96.0.0/16`. */
   readonly serviceRanges?: readonly string[];
 };
 
@@ -60,9 +64,11 @@ type Folder = {
 };
 
 /**
- * Starts both and waits until the API server is ready. Rejects with a sentence where the program is missing,
- * and with the end of its log when it ends before. `await using` ends both and removes their files; neither
- * outlives this process. Pods need no ServiceAccount here, since no controller makes one.
+ * Starts etcd and the API server, and waits until the API server is ready. Rejects with instructions if the program is
+ * missing, and with the end of the log if the server exits first. `await using` stops both processes and removes their
+ * files; neither outlives this process.
+ *
+ * Pods need no ServiceAccount here, because no controller creates one.
  */
 export async function startRealApiServer(
   signal: AbortSignal,
@@ -108,13 +114,13 @@ async function findProgram(environment: NodeJS.ProcessEnv): Promise<string> {
     return program;
   } catch (cause) {
     throw new Error(
-      `the integration tests need Kubernetes' own API server: run make test-setup, or put kube-apiserver ${version} at ${program}`,
+      `the integration tests need kube-apiserver: run make test-setup, or put kube-apiserver ${version} at ${program}`,
       { cause },
     );
   }
 }
 
-/** The keys and the token of one server. Its certificate it makes itself, in `certificates/`. */
+/** Writes the keys and tokens of one server. The server generates its own certificate in `certificates/`. */
 async function createFolder(undo: AsyncDisposableStack, accounts: readonly string[]): Promise<Folder> {
   const path = await mkdtemp(join(tmpdir(), 'quorate-apiserver-'));
   undo.defer(() => rm(path, { recursive: true, force: true }));
@@ -154,7 +160,7 @@ function flagsOf(folder: Folder, address: string, etcd: EtcdProcess): readonly s
     'service-account-issuer': 'https://kubernetes.default.svc',
     'service-account-key-file': join(folder.path, 'sa.pub'),
     'service-account-signing-key-file': join(folder.path, 'sa.key'),
-    // It would publish its address, and refuses to publish one of the loopback.
+    // Otherwise, the server would try to publish its address, and it rejects a loopback address.
     'endpoint-reconciler-type': 'none',
     'disable-admission-plugins': 'ServiceAccount',
     'allow-privileged': true,
@@ -194,7 +200,7 @@ function createServer(
   };
   const start = async (signal: AbortSignal): Promise<void> => {
     if (running !== undefined) {
-      throw new Error('the API server runs already');
+      throw new Error('the API server is already running');
     }
     running = run(program, flags, (chunk) => {
       text = (text + chunk).slice(-LOG_CHARS_MAX);
@@ -204,8 +210,8 @@ function createServer(
     if (outcome !== 'ready') {
       await stop('SIGKILL');
       signal.throwIfAborted();
-      const what = outcome === 'ended' ? 'ended' : `was not ready after ${READY_TIMEOUT_MS} ms`;
-      throw new Error(`kube-apiserver ${what}; its last words:\n${text.slice(-LOG_TAIL_CHARS)}`);
+      const what = outcome === 'ended' ? 'exited' : `was not ready after ${READY_TIMEOUT_MS} ms`;
+      throw new Error(`kube-apiserver ${what}; its log ends with:\n${text.slice(-LOG_TAIL_CHARS)}`);
     }
   };
   return { start, stop, log: () => text };
@@ -243,7 +249,7 @@ async function whenReady(
   folder: Folder,
   address: string,
   signal: AbortSignal,
-): Promise<'ready' | 'ended' | 'gave up'> {
+): Promise<'ready' | 'ended' | 'aborted'> {
   const over = new AbortController();
   const ended = running.exited.then(() => 'ended' as const);
   const ready = poll(folder, address, AbortSignal.any([signal, over.signal]));
@@ -252,14 +258,14 @@ async function whenReady(
   return outcome;
 }
 
-async function poll(folder: Folder, address: string, signal: AbortSignal): Promise<'ready' | 'gave up'> {
+async function poll(folder: Folder, address: string, signal: AbortSignal): Promise<'ready' | 'aborted'> {
   while (!signal.aborted) {
     if (await isReady(folder, address, signal)) {
       return 'ready';
     }
     await delay(POLL_INTERVAL_MS, undefined, { signal }).catch(() => {});
   }
-  return 'gave up';
+  return 'aborted';
 }
 
 async function isReady(folder: Folder, address: string, signal: AbortSignal): Promise<boolean> {

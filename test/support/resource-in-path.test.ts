@@ -4,8 +4,8 @@ import { POD, resourcePath } from '../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import { resourceInPath } from './resource-in-path.ts';
 
-describe('what a path is about', () => {
-  it('is what it was made of', () => {
+describe('resourceInPath', () => {
+  it('returns the resource from which the path was built', () => {
     const place = { namespace: 'shop', name: 'demo-0' };
     const pod = { group: '', resource: 'pods', subresource: undefined };
     assert.deepEqual(resourceInPath(resourcePath(POD, place)), { ...pod, ...place });
@@ -22,13 +22,13 @@ describe('what a path is about', () => {
     });
   });
 
-  it('has the name as it was, whatever else a URL would make of it', () => {
+  it('decodes a name with characters that are special in URLs', () => {
     const found = resourceInPath(resourcePath(POD, { namespace: 'shop', name: 'a?b#c' }));
     assert.deepEqual([found.namespace, found.resource, found.name], ['shop', 'pods', 'a?b#c']);
   });
 
-  it('is where dots lead to', () => {
+  it('resolves .. segments', () => {
     assert.equal(resourceInPath('/api/v1/namespaces/shop/pods/../../other/pods/theirs').namespace, 'other');
-    assert.throws(() => resourceInPath('/api/v1/namespaces/shop/pods/..'), /no path/);
+    assert.throws(() => resourceInPath('/api/v1/namespaces/shop/pods/..'), /not a resource path/);
   });
 });

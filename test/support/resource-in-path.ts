@@ -1,4 +1,4 @@
-/** What a request to the API server is about, as the server itself reads it out of the path. */
+/** Parses the target resource from a request path, as the API server does. */
 export type RequestedResource = {
   /** Empty for the core group. */
   readonly group: string;
@@ -13,15 +13,15 @@ const PATH =
   /^\/(?:api|apis\/(?<group>[^/]+))\/v[^/]+(?:\/namespaces\/(?<namespace>[^/]+))?\/(?<resource>[a-z]+)(?:\/(?<name>[^/]+)(?:\/(?<subresource>[a-z]+))?)?$/;
 
 /**
- * Kubernetes API concepts, "Resource URIs". Dots that climb are followed, as a proxy on the way may do.
- *
- * @throws Error for a path of another form
+ * Parses a path as described in "Resource URIs" of the Kubernetes API concepts. Resolves `..` segments, as a proxy
+ * might.
+ * @throws Error if the path has another form
  */
 export function resourceInPath(path: string): RequestedResource {
   const { pathname } = new URL(path, 'https://kubernetes.default.svc');
   const found = PATH.exec(pathname)?.groups;
   if (found === undefined) {
-    throw new Error(`${path} is no path of a resource`);
+    throw new Error(`${path} is not a resource path`);
   }
   const { group = '', resource = '', subresource, namespace, name } = found;
   return {

@@ -1,7 +1,9 @@
-/** Rights in manifests that nobody shall have, or not everywhere. */
+/** Finds RBAC permissions in manifests that must not be granted, or not cluster-wide. */
 import { valueAt } from './real-api-server-client.ts';
 
-/** They let their bearer become more than he is (Kubernetes' RBAC good practices, "privilege escalation risks"). */
+/**
+ * Verbs and resources that allow privilege escalation (Kubernetes RBAC good practices, "privilege escalation risks").
+ */
 const ESCALATING_VERBS: ReadonlySet<unknown> = new Set([
   'escalate',
   'bind',
@@ -18,22 +20,22 @@ const ESCALATING_RESOURCES: ReadonlySet<unknown> = new Set([
   'certificatesigningrequests/approval',
 ]);
 
-/** Of Secrets these show more than the one that is named, or destroy. */
+/** On Secrets, these verbs expose more than a single named Secret, or destroy data. */
 const SWEEPING_VERBS: ReadonlySet<unknown> = new Set(['list', 'watch', 'delete', 'deletecollection']);
 
 /**
- * What is too much in the roles and bindings among `objects`, one sentence each. A ClusterRole that nothing binds gives
- * nothing, and may name Secrets for whoever binds it in a namespace.
+ * Returns one message for each excessive permission in the roles and bindings among `objects`. An unbound ClusterRole
+ * grants nothing, so it may include Secrets for users who bind it in a namespace.
  */
 export function riskyRights(objects: readonly unknown[]): readonly string[] {
   const roles = objects.filter((object) => /^(Cluster)?Role$/.test(kindOf(object)));
   const bindings = objects.filter((object) => /^(Cluster)?RoleBinding$/.test(kindOf(object)));
   return [
     ...roles.flatMap((role) =>
-      rulesOf(role).flatMap((rule) => tooMuch(rule).map((what) => `${titleOf(role)}: ${what}`)),
+      rulesOf(role).flatMap((rule) => findExcess(rule).map((what) => `${titleOf(role)}: ${what}`)),
     ),
     ...roles
-      .filter((role) => isEverywhere(role, bindings) && rulesOf(role).some(isAboutSecrets))
+      .filter((role) => isClusterWide(role, bindings) && rulesOf(role).some(isAboutSecrets))
       .map((role) => `${titleOf(role)}: Secrets of every namespace`),
     ...bindings
       .filter((binding) => !roles.some((role) => isBoundBy(role, binding)))
@@ -41,7 +43,7 @@ export function riskyRights(objects: readonly unknown[]): readonly string[] {
   ];
 }
 
-function tooMuch(rule: unknown): readonly string[] {
+function findExcess(rule: unknown): readonly string[] {
   const words = ['apiGroups', 'resources', 'verbs', 'nonResourceURLs'].flatMap((part) => listAt(rule, part));
   const verbs = listAt(rule, 'verbs');
   return [
@@ -56,8 +58,8 @@ function tooMuch(rule: unknown): readonly string[] {
   ];
 }
 
-/** By a ClusterRoleBinding, or as a part of Kubernetes' own roles for users. */
-function isEverywhere(role: unknown, bindings: readonly unknown[]): boolean {
+/** Returns whether a role applies cluster-wide, by a ClusterRoleBinding or by aggregation into a user-facing role. */
+function isClusterWide(role: unknown, bindings: readonly unknown[]): boolean {
   const labels = Object.keys(Object(valueAt(role, 'metadata.labels')));
   return (
     labels.some((label) => label.startsWith('rbac.authorization.k8s.io/aggregate-to-')) ||

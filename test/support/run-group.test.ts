@@ -30,34 +30,36 @@ describe('a test group', () => {
   it('reports a failed step and still runs the next one', async () => {
     const { results } = await run([node('process.exit(3)'), node('process.exit(4)'), node('')]);
     assert.deepEqual(
-      results.map(({ problems }) => problems),
-      [['exited with code 3'], ['exited with code 4'], []],
+      results.map(({ problems }) => problems.map((problem) => /\bcode (\d+)/.exec(problem)?.[1])),
+      [['3'], ['4'], []],
     );
   });
 
   it('fails the running step and all later steps when time runs out, even if the step exits with 0', async () => {
     const endless = node("process.on('SIGTERM', () => process.exit(0)); setInterval(() => {}, 1000)");
     const { results, summary } = await run([endless, node('')], 0.01);
-    const problems = ['did not finish, because sample exceeded 0.015 minutes'];
     assert.deepEqual(
-      results.map((result) => result.problems),
-      [problems, problems],
+      results.map(({ problems }) => problems.length),
+      [1, 1],
     );
-    assert.match(summary, /^FAILED sample: .*did not finish/m);
+    for (const { problems } of results) {
+      assert.match(problems.join(), /\bsample\b.*\b0\.015 minutes/);
+    }
+    assert.match(summary, /^FAILED sample: .*\b0\.015 minutes/m);
   });
 
   it('names the suites that did not run without a cluster in its closing lines', async () => {
     const { summary } = await run([{ suite: 'e2e', files: ['creating'] }]);
-    assert.match(summary, /NOT RUN sample: e2e: .*KUBECONFIG is not set.*\n$/);
+    assert.match(summary, /NOT RUN sample: e2e: .*KUBECONFIG.*\n$/);
   });
 
   it('fails if a listed title matches no test', async () => {
     const { results } = await run([
       { suite: 'simulation', files: ['simulation'], titles: ['renamed (a|b)'] },
     ]);
-    assert.deepEqual(results[0]?.problems, [
-      'no test has the title "renamed (a|b)"; update test/test-groups.ts',
-    ]);
+    const problems = results[0]?.problems ?? [];
+    assert.equal(problems.length, 1);
+    assert.match(problems.join(), /"renamed \(a\|b\)".*test\/test-groups\.ts/);
   });
 
   it('lists the same tests regardless of their order and duration', () => {
@@ -85,7 +87,7 @@ describe('a test group', () => {
     const script = join(import.meta.dirname, '..', '..', 'scripts', 'run-test-groups.ts');
     const { status, stderr } = spawnSync(process.execPath, [script, 'nope'], { encoding: 'utf8' });
     assert.equal(status, 2);
-    assert.match(stderr, /no test group "nope".*\n {2}core /);
+    assert.match(stderr, /"nope".*\n {2}core /);
   });
 });
 

@@ -1,24 +1,24 @@
-/** quorate as a person runs it: in a process of its own. */
+/** Runs quorate in a separate process, as a user does. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
-/** Every command, from the sources: no build is needed, and what runs of them counts as covered. */
+/** The entry point with all commands. It runs from source, so it needs no build and counts toward coverage. */
 export const SOURCES = join(import.meta.dirname, '../../src/playground/main.ts');
 
-/** The same as a bundle, which `make bundle` makes: starts faster, which matters where it starts agents. */
+/** The same commands, bundled by `make bundle`. The bundle starts faster, which matters for tests that start agents. */
 export const BUNDLE = join(import.meta.dirname, '../../dist/bin/playground.cjs');
 
-/** The product alone, from the sources. */
+/** The product without the playground, from source. */
 export const PRODUCT_SOURCES = join(import.meta.dirname, '../../src/main.ts');
 
-/** What agents run: the product's bundle, as in the image. */
+/** The program that agents run: the product's bundle, as in the image. */
 export const AGENT_ENTRY =
   process.env['QUORATE_AGENT_ENTRY'] ?? join(import.meta.dirname, '../../dist/bin/quorate.cjs');
 
 export type Outcome = {
-  /** Null when a signal ended it. */
+  /** Null if a signal terminated the process. */
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -26,7 +26,7 @@ export type Outcome = {
 
 export type Started = { readonly child: ChildProcess; readonly outcome: Promise<Outcome> };
 
-/** Starts `program` with `args`; variables in `env` are added to those of this process. */
+/** Starts `program` with `args`. The variables in `env` are added to the environment of this process. */
 export function startProgram(
   program: string,
   args: readonly string[],
@@ -42,7 +42,7 @@ export function startProgram(
   return { child, outcome };
 }
 
-/** Runs `program` to its end. */
+/** Runs `program` until it exits. */
 export function runProgram(
   program: string,
   args: readonly string[],

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import fc from './fast-check.ts';
 
-/** Of the OpenAPI schema of a CRD, what our own schemas use. */
+/** The subset of a CRD's OpenAPI schema that quorate uses. */
 export type Schema = {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -22,17 +22,17 @@ export type Schema = {
   readonly 'x-kubernetes-preserve-unknown-fields'?: boolean;
 };
 
-/** The schema of one of our kinds, such as `etcdclusters`, as it is installed. */
+/** Returns the schema of one of quorate's CRDs, such as `etcdclusters`, from the manifests. */
 export function installedSchema(plural: string): Schema {
   const path = join(import.meta.dirname, '..', '..', 'manifests', 'crd', `etcd.etcd.io_${plural}.yaml`);
   return parse(readFileSync(path, 'utf8')).spec.versions[0].schema.openAPIV3Schema;
 }
 
-/** Few of each: properties are tried hundreds of times. */
+/** Small limits, because each property is tested hundreds of times. */
 const ITEMS_MAX = 3;
 const CHARACTERS_MAX = 40;
 
-/** Anything that the API server lets pass where it has the schema and no rules in CEL (before Kubernetes 1.25). */
+/** Generates any value that the API server accepts for this schema without CEL rules (before Kubernetes 1.25). */
 export function anyOf(schema: Schema): fc.Arbitrary<unknown> {
   if (schema['x-kubernetes-int-or-string'] === true) {
     return fc.oneof(fc.integer(), aText(schema));

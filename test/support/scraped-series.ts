@@ -1,4 +1,4 @@
-/** What Prometheus has after it scraped the operator's own metrics, and those of etcd, through the states of a cluster. */
+/** Generates the series that Prometheus would scrape from the operator and etcd over a sequence of cluster states. */
 
 import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
 import { reportClusterState } from '../../src/operator/cluster/status/report-cluster.ts';
@@ -7,41 +7,41 @@ import type { Expiry } from '../../src/operator/tls/expiry.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
 import { type AnObservedCluster, SETTINGS } from './an-observed-cluster.ts';
 
-/** How things are for some minutes. */
+/** A state that lasts for some minutes. */
 export type Span = {
   readonly minutes: number;
-  /** Undefined: the operator is gone. */
+  /** Undefined if the operator is down. */
   readonly cluster: AnObservedCluster | undefined;
   readonly schedule?: Partial<ObservedSchedule>;
   readonly expiries?: readonly Expiry[];
-  /** What etcd and others say, by series, in place of what a healthy etcd does. */
+  /** Values by series that override or add to the metrics of a healthy etcd. */
   readonly others?: Readonly<Record<string, number>>;
-  /** Elections in each minute. */
+  /** Leader elections per minute. */
   readonly elections?: number;
-  /** What a sync of the log takes at demo-0. */
+  /** The duration of a WAL fsync on demo-0. */
   readonly syncSeconds?: number;
-  /** The operator runs, and does not look at the cluster. */
+  /** The operator runs, but does not reconcile the cluster. */
   readonly isUnobserved?: boolean;
-  /** Nobody scrapes etcd. */
+  /** Prometheus does not scrape etcd. */
   readonly isUnscraped?: boolean;
 };
 
-/** A series in the words of promtool. */
+/** A series in promtool's notation. */
 export type ScrapedSeries = { readonly series: string; readonly values: string };
 
 const MINUTE_MS = 60_000;
 const SYNCS_A_MINUTE = 600;
 const SYNC_BUCKETS_SECONDS = [0.01, 0.1, 0.5, 1, 2];
 
-/** One sample a minute, from the epoch on. */
+/** Returns the series with one sample per minute, starting at the Unix epoch. */
 export async function scrapedSeries(spans: readonly Span[]): Promise<readonly ScrapedSeries[]> {
-  const pages: ReadonlyMap<string, number>[] = [];
+  const scrapes: ReadonlyMap<string, number>[] = [];
   let metrics: OperatorMetrics | undefined;
   let operators = 0;
   let counters: ReadonlyMap<string, number> = new Map();
   for (const span of spans) {
     for (let minute = 0; minute < span.minutes; minute += 1) {
-      const nowMs = pages.length * MINUTE_MS;
+      const nowMs = scrapes.length * MINUTE_MS;
       if (span.cluster === undefined) {
         metrics = undefined;
       } else {
@@ -49,7 +49,7 @@ export async function scrapedSeries(spans: readonly Span[]): Promise<readonly Sc
           operators += 1;
           metrics = createOperatorMetrics(
             () => 0,
-            () => pages.length * MINUTE_MS,
+            () => scrapes.length * MINUTE_MS,
           );
         }
         if (span.isUnobserved !== true) {
@@ -61,14 +61,17 @@ export async function scrapedSeries(spans: readonly Span[]): Promise<readonly Sc
         metrics === undefined
           ? new Map()
           : seriesIn(await metrics.registry.metrics(), `operator-${operators}`);
-      pages.push(new Map([...own, ...counters, ...Object.entries(span.others ?? {})]));
+      scrapes.push(new Map([...own, ...counters, ...Object.entries(span.others ?? {})]));
     }
   }
-  const names = new Set(pages.flatMap((page) => [...page.keys()]));
-  return [...names].map((series) => ({ series, values: valuesOf(pages.map((page) => page.get(series))) }));
+  const names = new Set(scrapes.flatMap((scrape) => [...scrape.keys()]));
+  return [...names].map((series) => ({
+    series,
+    values: valuesOf(scrapes.map((scrape) => scrape.get(series))),
+  }));
 }
 
-/** As the operator does it at each reconcile. */
+/** Updates the metrics as the operator does at each reconcile. */
 async function reportOn(
   metrics: OperatorMetrics,
   { observed, plan }: AnObservedCluster,
@@ -88,7 +91,10 @@ async function reportOn(
   await reportClusterState(
     {
       metrics,
-      writer: { applyStatus: async () => ({ kind: 'failed', why: 'nobody writes here' }) as never },
+      writer: {
+        applyStatus: async () =>
+          ({ kind: 'failed', why: 'status writes are not part of this test' }) as never,
+      },
       events: { record: () => undefined, run: async () => undefined },
       own: new OwnWrites(),
       clusterDomain: SETTINGS.clusterDomain,
@@ -109,7 +115,7 @@ const SCHEDULE: ObservedSchedule = {
   late: undefined,
 };
 
-/** What each etcd that runs serves: whether it has a leader, how many it has seen, and how long its disk took. */
+/** Returns the metrics of each running etcd: whether it has a leader, its leader changes, and its fsync durations. */
 function countersAfter(
   before: ReadonlyMap<string, number>,
   { cluster, elections = 0, syncSeconds = 0.002, isUnscraped = false }: Span,
@@ -137,9 +143,9 @@ function countersAfter(
   );
 }
 
-/** Prometheus adds whom it has scraped. */
-function seriesIn(page: string, pod: string): ReadonlyMap<string, number> {
-  const lines = page.split('\n').filter((line) => /^(etcd|quorate)_/.test(line));
+/** Parses the operator's metrics, and adds the `pod` target label as Prometheus does. */
+function seriesIn(scrape: string, pod: string): ReadonlyMap<string, number> {
+  const lines = scrape.split('\n').filter((line) => /^(etcd|quorate)_/.test(line));
   return new Map(
     lines.map((line) => {
       const end = line.lastIndexOf(' ');
@@ -150,7 +156,7 @@ function seriesIn(page: string, pod: string): ReadonlyMap<string, number> {
   );
 }
 
-/** Prometheus notes at once that a series is gone. */
+/** Formats the samples. Prometheus marks a series as stale as soon as it disappears. */
 function valuesOf(samples: readonly (number | undefined)[]): string {
   return samples
     .map((sample, index) => sample ?? (samples[index - 1] === undefined ? '_' : 'stale'))

@@ -4,58 +4,60 @@ import type { ApiCredentials } from '../../src/adapters/kube/api-credentials.ts'
 import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
 import { serveHttp } from './http-origin.ts';
 
-/** A request to the scripted server; nothing is answered until the test does. */
+/** A request to the scripted server. It gets no response until the test sends one. */
 export type Visit = {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
   readonly headers: IncomingMessage['headers'];
   readonly body: string;
-  /** Resolves when the client has broken off or the answer is complete. */
+  /** Resolves when the client has disconnected or the response is complete. */
   readonly closed: Promise<void>;
   answer(status: number, body: unknown, headers?: Readonly<Record<string, string>>): void;
-  /** Begins the answer to a watch. */
+  /** Sends the response headers of a watch. */
   beginWatch(): void;
-  /** One event of a watch. */
+  /** Sends one watch event. */
   say(type: string, object: unknown): void;
-  /** Bytes as they are. */
+  /** Sends raw text. */
   write(text: string): void;
   end(): void;
-  /** Breaks the connection off, as a server does that is killed. */
+  /** Resets the connection, as happens when a server is killed. */
   reset(): void;
 };
 
-/** An API server that a test plays itself, request by request, so that it can misbehave in any way. */
+/** An API server whose responses the test sends one by one, so that it can misbehave in any way. */
 export type ScriptedApiServer = {
   readonly origin: string;
   readonly credentials: ApiCredentials;
-  /** The next request that nobody took yet; waits for one. */
+  /** Returns the next unhandled request, and waits for one if necessary. */
   next(): Promise<Visit>;
-  /** How many came and were not taken. */
+  /** Returns the number of unhandled requests. */
   waiting(): number;
 };
 
-/** Starts one on a free port of 127.0.0.1; it ends with the test. */
+/** Starts a scripted server on a free port of 127.0.0.1 until the test ends. */
 export async function serveScriptedApi(t: TestContext): Promise<ScriptedApiServer> {
-  const untaken: Visit[] = [];
-  const takers: ((visit: Visit) => void)[] = [];
+  const unhandled: Visit[] = [];
+  const waiters: ((received: Visit) => void)[] = [];
   const origin = await serveHttp(t, (request, response) => {
-    void receive(request, response).then((visit) => {
-      const taker = takers.shift();
-      if (taker === undefined) {
-        untaken.push(visit);
+    void receive(request, response).then((received) => {
+      const waiter = waiters.shift();
+      if (waiter === undefined) {
+        unhandled.push(received);
       } else {
-        taker(visit);
+        waiter(received);
       }
     });
   });
   return {
     origin,
     credentials: { server: origin, namespace: undefined, read: async () => ({ headers: {}, tls: {} }) },
-    waiting: () => untaken.length,
+    waiting: () => unhandled.length,
     next: () => {
-      const visit = untaken.shift();
-      return visit === undefined ? new Promise((resolve) => takers.push(resolve)) : Promise.resolve(visit);
+      const received = unhandled.shift();
+      return received === undefined
+        ? new Promise((resolve) => waiters.push(resolve))
+        : Promise.resolve(received);
     },
   };
 }
@@ -91,7 +93,7 @@ async function receive(request: IncomingMessage, response: ServerResponse): Prom
   };
 }
 
-/** An object as the server would have it, with a UID after its name unless said otherwise. */
+/** Returns an object as the server would store it. By default, its UID is derived from its name. */
 export function aLiveObject(
   name: string,
   resourceVersion: number | string,
@@ -101,7 +103,7 @@ export function aLiveObject(
   return { metadata: { name, namespace, uid, resourceVersion: String(resourceVersion) }, ...fields };
 }
 
-/** A page of a list (meta/v1 ListMeta and items). */
+/** Returns a page of a list (meta/v1 ListMeta and items). */
 export function aPage(
   items: readonly KubeObject[],
   resourceVersion: number | string,
@@ -111,7 +113,7 @@ export function aPage(
   return { kind: 'List', metadata: { resourceVersion: String(resourceVersion), ...more }, items };
 }
 
-/** How the server explains a failure (meta/v1 Status). */
+/** Returns a failure response (meta/v1 Status). */
 export function aStatus(code: number, reason: string, message = `said ${reason}`): object {
   return { kind: 'Status', apiVersion: 'v1', status: 'Failure', code, reason, message };
 }

@@ -8,13 +8,13 @@ import type { NameServer } from '../../src/adapters/dns/resolv-conf.ts';
 export type Send = (message: Buffer) => void;
 
 export type Script = {
-  /** What to do with a datagram; `send` answers it. */
+  /** Handles a datagram. `send` sends a response. */
   readonly udp: (query: Buffer, send: Send, from: RemoteInfo) => void;
-  /** What to do with a new connection; without it, connections are refused. */
+  /** Handles a new connection. If unset, connections are refused. */
   readonly tcp?: (socket: Socket) => void;
 };
 
-/** A name server that does exactly what a test says, on loopback, until the test ends. */
+/** Starts a name server on loopback that follows `script` until the test ends. */
 export async function scriptedNameServer(t: TestContext, script: Script): Promise<NameServer> {
   const udp = createSocket('udp4');
   udp.on('message', (query, from) => {
@@ -37,7 +37,7 @@ export type Contents = {
   readonly additionals?: Answer[];
 };
 
-/** A well-formed response to `query` that says `contents`. */
+/** Returns a well-formed response to `query` with these `contents`. */
 export function responseTo(query: Buffer, contents: Contents): Buffer {
   const { id = 0, questions = [] } = decode(query);
   const { rcode = 0, isTruncated = false, ...sections } = contents;

@@ -3,7 +3,7 @@ import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts'
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { type ScriptedApiServer, serveScriptedApi } from './scripted-api-server.ts';
 
-/** The object API over real HTTP, and the server that is played to it. */
+/** Returns an HTTP object API, and the scripted server that it connects to. */
 export async function openObjectApi(
   t: TestContext,
 ): Promise<{ readonly server: ScriptedApiServer; readonly api: ReturnType<typeof createHttpObjectApi> }> {

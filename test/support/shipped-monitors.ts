@@ -1,4 +1,4 @@
-/** Whom Prometheus scrapes, as the monitors that we ship have it, in the words of its own configuration. */
+/** Translates the shipped PodMonitor and ServiceMonitor into Prometheus scrape configuration. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as v from 'valibot';
@@ -53,7 +53,7 @@ type Selector = v.InferOutput<typeof selectorSchema>;
 type Monitor = v.InferOutput<typeof monitorSchema>;
 type OfKind<Kind extends Monitor['kind']> = Extract<Monitor, { readonly kind: Kind }>;
 
-/** The relabelling of each endpoint of the PodMonitor. */
+/** Returns the relabeling rules of each endpoint of the PodMonitor. */
 export function podRelabelings(): readonly (readonly object[])[] {
   return shipped('PodMonitor').spec.podMetricsEndpoints.map(({ relabelings }) => translated(relabelings));
 }
@@ -69,7 +69,7 @@ export function jobNames(): readonly string[] {
   );
 }
 
-/** What the Prometheus operator makes of both monitors, for a Prometheus that `kubeconfig` leads to the API server. */
+/** Returns the scrape configs that the Prometheus operator would generate for both monitors, using `kubeconfig`. */
 export function scrapeConfigs(kubeconfig: string): readonly object[] {
   const { spec: pods } = shipped('PodMonitor');
   const { spec: services, metadata } = shipped('ServiceMonitor');
@@ -79,9 +79,9 @@ export function scrapeConfigs(kubeconfig: string): readonly object[] {
       kubernetes_sd_configs: [{ role: 'pod', kubeconfig_file: kubeconfig }],
       relabel_configs: [
         ...selected('__meta_kubernetes_pod', pods.selector),
-        kept('__meta_kubernetes_pod_container_port_name', endpoint.port),
-        copied('__meta_kubernetes_namespace', 'namespace'),
-        copied('__meta_kubernetes_pod_name', 'pod'),
+        keepRule('__meta_kubernetes_pod_container_port_name', endpoint.port),
+        copyRule('__meta_kubernetes_namespace', 'namespace'),
+        copyRule('__meta_kubernetes_pod_name', 'pod'),
         ...translated(endpoint.relabelings),
       ],
     })),
@@ -96,10 +96,10 @@ export function scrapeConfigs(kubeconfig: string): readonly object[] {
       ],
       relabel_configs: [
         ...selected('__meta_kubernetes_service', services.selector),
-        kept('__meta_kubernetes_endpointslice_port_name', endpoint.port),
-        copied('__meta_kubernetes_namespace', 'namespace'),
-        copied('__meta_kubernetes_pod_name', 'pod'),
-        copied('__meta_kubernetes_service_name', 'job'),
+        keepRule('__meta_kubernetes_endpointslice_port_name', endpoint.port),
+        copyRule('__meta_kubernetes_namespace', 'namespace'),
+        copyRule('__meta_kubernetes_pod_name', 'pod'),
+        copyRule('__meta_kubernetes_service_name', 'job'),
         ...translated(endpoint.relabelings),
       ],
     })),
@@ -139,22 +139,22 @@ function translated(relabelings: Endpoint['relabelings']): readonly object[] {
 
 function selected(object: string, { matchLabels, matchExpressions }: Selector): readonly object[] {
   return [
-    ...Object.entries(matchLabels).map(([label, value]) => kept(labelOf(object, label), value)),
+    ...Object.entries(matchLabels).map(([label, value]) => keepRule(labelOf(object, label), value)),
     ...matchExpressions.map((each) =>
-      kept(labelOf(object, each.key), each.operator === 'In' ? each.values.join('|') : '.+'),
+      keepRule(labelOf(object, each.key), each.operator === 'In' ? each.values.join('|') : '.+'),
     ),
   ];
 }
 
-/** As Kubernetes' discovery names it. */
+/** Returns the meta label that Kubernetes service discovery uses for this label. */
 function labelOf(object: string, label: string): string {
   return `${object}_label_${label.replaceAll(/[^a-zA-Z0-9_]/g, '_')}`;
 }
 
-function kept(source: string, regex: string): object {
+function keepRule(source: string, regex: string): object {
   return { action: 'keep', source_labels: [source], regex };
 }
 
-function copied(source: string, target: string): object {
+function copyRule(source: string, target: string): object {
   return { source_labels: [source], target_label: target };
 }

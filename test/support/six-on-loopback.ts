@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 
-/** Why nothing can be tried over `::1`; false when it can. */
+/** The reason to skip tests that use `::1`, or false if that address is available. */
 export const NO_SIX_ON_LOOPBACK: string | false = Object.values(networkInterfaces())
   .flat()
   .some((each) => each?.address === '::1')

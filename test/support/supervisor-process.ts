@@ -1,7 +1,6 @@
 /**
- * A supervisor in a process of its own, to be killed: `supervisor-process.ts FOLDER AGENT ETCD`. Writes
- * one line per started container, `CONTAINER PID`; ends by itself, without stopping anything, when it
- * reads `exit`.
+ * A supervisor in a separate process that tests can kill: `supervisor-process.ts FOLDER AGENT ETCD`. Prints `CONTAINER
+ * PID` for each started container. When it reads `exit`, it exits without stopping the containers.
  */
 import { exitOnSignals } from '../../src/playground/local/exit-on-signals.ts';
 import { startLocalCluster } from '../../src/playground/local/local-cluster.ts';

@@ -1,4 +1,4 @@
-/** What the end of a red run says of a file that fails although none of its tests does. */
+/** What the final summary reports for a test file that fails although none of its tests fail. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
@@ -15,22 +15,22 @@ function reportOn(source: string): string {
   return spawnSync(process.execPath, flags, { cwd: folder.path, env: {}, encoding: 'utf8' }).stdout;
 }
 
-describe('the end of a run', () => {
-  it('names an error that came after its test was over', () => {
+describe('the summary of a test run', () => {
+  it('reports an error that was thrown after its test ended', () => {
     const report = reportOn(`it('ends', () => void setTimeout(() => { throw new Error('too late'); }, 20));`);
-    assert.match(report, /once more:.*exit code 1.*too late/s);
+    assert.match(report, /^Summary\b.*exit code 1.*too late/ms);
     assert.doesNotMatch(report, /✓/);
   });
 
-  it('names what kept a file from being loaded', () => {
-    assert.match(reportOn(`import './absent.ts';`), /once more:.*Cannot find module.*absent\.ts/s);
+  it('reports why a file could not be loaded', () => {
+    assert.match(reportOn(`import './absent.ts';`), /^Summary\b.*Cannot find module.*absent\.ts/ms);
   });
 
-  it('names the signal that ended a file', () => {
-    assert.match(reportOn(`process.kill(process.pid, 'SIGKILL');`), /once more:.*SIGKILL/s);
+  it('reports the signal that terminated a file', () => {
+    assert.match(reportOn(`process.kill(process.pid, 'SIGKILL');`), /^Summary\b.*SIGKILL/ms);
   });
 
-  it('is silent about what a green file has said on the side', () => {
+  it('omits the diagnostics and stderr of a passing file', () => {
     const report = reportOn(`it('talks', (t) => { t.diagnostic('aside'); console.error('aside'); });`);
     assert.match(report, /^✓ a\.test\.ts: 1 passed \(.*\)\n1 passed, 0 failed, 0 skipped\n$/);
   });

@@ -1,13 +1,13 @@
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 
-/** One minor, such as `3.6`, for a test group that runs only that minor. */
-const wanted = process.env['QUORATE_TEST_ETCD'];
+/** A minor version, such as `3.6`, for a test group that runs only that version. */
+const selected = process.env['QUORATE_TEST_ETCD'];
 
-/** The versions that this run tries what is repeated for each. */
+/** The etcd versions for which this run repeats the version-specific tests. */
 export const TRIED_ETCD_VERSIONS = TESTED_ETCD_VERSIONS.filter(
-  (version) => wanted === undefined || version.startsWith(`${wanted}.`),
+  (version) => selected === undefined || version.startsWith(`${selected}.`),
 );
 
 if (TRIED_ETCD_VERSIONS.length === 0) {
-  throw new Error(`QUORATE_TEST_ETCD is ${wanted}, and no tested version is one of it`);
+  throw new Error(`QUORATE_TEST_ETCD is ${selected}, which matches none of the tested etcd versions`);
 }

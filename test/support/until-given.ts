@@ -1,23 +1,26 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Attempts, for nothing here waits for a time; some 30 s where each is answered at once. */
+/** The limit counts attempts, not time. It amounts to about 30 s if each attempt returns immediately. */
 const ATTEMPTS_MAX = 6_000;
 const PAUSE_MS = 5;
 
-/** Asks until something else than undefined is given. @throws AssertionError when it never is */
-export async function untilGiven<T>(ask: () => Promise<T | undefined>): Promise<T> {
+/**
+ * Calls `probe` until it returns a value other than undefined.
+ * @throws AssertionError if it never does
+ */
+export async function untilGiven<T>(probe: () => Promise<T | undefined>): Promise<T> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const given = await ask();
-    if (given !== undefined) {
-      return given;
+    const value = await probe();
+    if (value !== undefined) {
+      return value;
     }
     await delay(PAUSE_MS);
   }
-  assert.fail('it never came about');
+  assert.fail(`the condition was not met after ${ATTEMPTS_MAX} attempts`);
 }
 
-/** Asks until `holds` is true, as often. */
+/** Calls `holds` until it returns true, with the same limit of attempts. */
 export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
   await untilGiven(async () => (await holds()) || undefined);
 }

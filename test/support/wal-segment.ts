@@ -1,6 +1,6 @@
 import { crc32c } from '../../src/adapters/etcd/crc32c.ts';
 
-/** What a hand-made segment begins with; defaults are what etcd would write. */
+/** The head of a handcrafted segment. The defaults are what etcd would write. */
 export type SegmentHead = {
   readonly memberId: bigint;
   readonly clusterId: bigint;
@@ -21,7 +21,7 @@ export function encodeSegmentHead(head: SegmentHead): Uint8Array {
   ]);
 }
 
-/** A record of a hand-made log, by what it says. */
+/** A record of a handcrafted WAL. */
 export type LogRecord =
   | { readonly entry: bigint; readonly data?: Uint8Array; readonly type?: number }
   | { readonly commit: bigint }
@@ -31,11 +31,11 @@ export type EncodedSegment = {
   readonly bytes: Uint8Array;
   /** The checksum that the next segment begins with. */
   readonly crc: number;
-  /** Where each of the records begins, after those of the head. */
+  /** The offset of each record after the head. */
   readonly offsets: readonly number[];
 };
 
-/** Encodes a whole segment, without the zeros that etcd fills it up with. */
+/** Encodes a complete segment, without the zeros that etcd pads it with. */
 export function encodeSegment(
   records: readonly LogRecord[],
   previousCrc = 0,
@@ -57,18 +57,18 @@ export function encodeSegment(
   return { bytes: Buffer.concat(pieces), crc, offsets };
 }
 
-/** `etcdserverpb.Request`, as 3.5 writes it: a member publishes its name by the API of etcd 2. */
+/** Encodes an `etcdserverpb.Request` as etcd 3.5 writes it when a member publishes its name through the v2 API. */
 export function encodeV2Request(method = 'PUT', path = '/0/members/8e9e05c52164694d/attributes'): Uint8Array {
   const value = '{"name":"m","clientURLs":["http://127.0.0.1:2379"]}';
   return encodeFields([1, 0x70ebn], [2, method], [3, path], [4, value], [5, 0], [6, ''], [7, 0], [9, 0]);
 }
 
-/** `InternalRaftRequest` with a put of `value`. */
+/** Encodes an `InternalRaftRequest` with a put of `value`. */
 export function encodePut(value: Uint8Array = new Uint8Array()): Uint8Array {
   return encodeFields([100, encodeFields([1, 0x70ebn])], [4, encodeFields([1, 'key'], [2, value])]);
 }
 
-/** A protobuf message with these fields, in this order. */
+/** Encodes a protobuf message with these fields, in this order. */
 export function encodeFields(
   ...fields: readonly (readonly [number: number, value: bigint | number | string | Uint8Array])[]
 ): Uint8Array {
@@ -99,7 +99,7 @@ function encodeLogRecord(record: LogRecord): readonly [type: number, data: Uint8
     : [5, encodeFields([1, record.snapshot], [2, record.term ?? 1n])];
 }
 
-/** A record behind its length field, filled up to a multiple of eight bytes. */
+/** Prefixes a record with its length field, and pads it to a multiple of eight bytes. */
 function frame(record: Uint8Array): Uint8Array {
   const padding = (8 - (record.length % 8)) % 8;
   const lengthField = Buffer.alloc(8);

@@ -10,7 +10,7 @@ import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 
 export type ObjectApi = ObjectReader & ObjectWriter & RecordClient;
 
-/** One call to the API server, as it was made. */
+/** One recorded call to the API server. */
 export type ApiCall = {
   readonly verb:
     | 'read'
@@ -24,31 +24,31 @@ export type ApiCall = {
     | 'update';
   readonly kind: string;
   readonly namespace: string | undefined;
-  /** Of one object; empty for lists and watches. */
+  /** The name of the object. Empty for lists and watches. */
   readonly name: string;
   /** What was sent, if anything. */
   readonly sent: unknown;
 };
 
-/** What becomes of a call: as usual; refused; carried out, and the answer lost; or an exception. */
+/** The outcome of a call: it passes, is cut before it is sent, is applied but loses its response, or throws. */
 export type Fate = 'pass' | 'cut' | 'lose' | 'throw';
 
-/** An API whose calls are noted and can be tampered with, one by one. */
+/** An API that records its calls, and can inject a fault into each call. */
 export type WatchedApi = {
-  /** Its methods may be replaced. */
+  /** Tests can replace these methods. */
   readonly api: { -readonly [M in keyof ObjectApi]: ObjectApi[M] };
   /** Every call so far, in order. */
   readonly calls: readonly ApiCall[];
-  /** Those that the caller had no right to. */
+  /** The calls that RBAC denied. */
   readonly forbidden: readonly ApiCall[];
-  /** Asked before each call. */
+  /** Decides the outcome before each call. */
   fate: (call: ApiCall) => Fate;
-  /** Told what watches tell, right before. */
+  /** Called right before a watch delivers an event. */
   onEvent: (kind: string, event: WatchEvent) => void;
-  /** From now on no watch tells anything of this kind; what would have been told follows with `catchUp`. */
+  /** Holds back all watch events of this kind until `catchUp` is called. */
   lag(kind: string): void;
   catchUp(kind: string): void;
-  /** From now on nothing reaches the server, and nothing comes back: the process is dead. */
+  /** Blocks all later requests and responses, as if the process had died. */
   cut(): void;
 };
 
@@ -112,7 +112,7 @@ export function watchApi(api: ObjectApi): WatchedApi {
         ),
       watch: (type, query, signal) => {
         calls.push(callOf('watch', type, query));
-        return noted(api.watch(type, query, signal), async (event) => {
+        return tapEvents(api.watch(type, query, signal), async (event) => {
           if (event.kind === 'ended' && event.how.kind === 'refused') {
             forbidden.push(callOf('watch', type, query));
           }
@@ -125,17 +125,17 @@ export function watchApi(api: ObjectApi): WatchedApi {
   return watched;
 }
 
-/** Such as `apply StatefulSet demo`. */
+/** Formats a call, such as `apply StatefulSet demo`. */
 export function textOf({ verb, kind, name }: ApiCall): string {
   return `${verb} ${kind}${name === '' ? '' : ` ${name}`}`;
 }
 
-/** Whether the call was meant to change something. */
+/** Returns whether the call is a write. */
 export function isWrite({ verb }: ApiCall): boolean {
   return verb !== 'read' && verb !== 'list' && verb !== 'watch';
 }
 
-/** The first argument says where: a name, a scope, or an object with its metadata. */
+/** Builds the record of a call. `where` is the call's first argument: a name, a scope, or an object with metadata. */
 function callOf(verb: ApiCall['verb'], { kind }: ResourceType, where: unknown): ApiCall {
   const object = field(where, 'metadata');
   const place = object ?? where;
@@ -153,12 +153,12 @@ function field(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined;
 }
 
-async function* noted(
+async function* tapEvents(
   events: AsyncIterable<WatchEvent>,
-  note: (event: WatchEvent) => Promise<void>,
+  onEach: (event: WatchEvent) => Promise<void>,
 ): AsyncGenerator<WatchEvent, void> {
   for await (const event of events) {
-    await note(event);
+    await onEach(event);
     yield event;
   }
 }

@@ -1,4 +1,4 @@
-/** Values with a part of another type than it was: what only an API server without a schema lets pass. */
+/** Generates values in which one part has the wrong type. Only an API server without a schema accepts such values. */
 import fc from './fast-check.ts';
 
 const CHARACTERS_MAX = 20;
@@ -16,7 +16,9 @@ const anything = fc.oneof(
   }),
 );
 
-/** A value of `from` of which any one part, at any depth, or all of it, is anything. */
+/**
+ * Generates a value of `from` in which one part at any depth, or the entire value, is replaced by an arbitrary value.
+ */
 export function withAnyPart(from: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> {
   return fc.tuple(from, fc.nat(), anything).map(([value, which, part]) => {
     const places = partsIn(value);
@@ -26,7 +28,7 @@ export function withAnyPart(from: fc.Arbitrary<unknown>): fc.Arbitrary<unknown> 
 
 type Place = readonly (string | number)[];
 
-/** Where a value has parts, itself included. */
+/** Returns the paths of all parts of a value, including the value itself. */
 function partsIn(value: unknown): readonly Place[] {
   const inner: readonly (readonly [string | number, unknown])[] = Array.isArray(value)
     ? [...value.entries()]
