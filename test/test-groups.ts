@@ -153,11 +153,12 @@ export const SHARDS: readonly TestGroup[] = [
     { command: ['make', '--no-print-directory', 'lint-manifests', 'lint-workflows'] },
     { suite: 'integration', files: ['release'] },
   ),
-  e2eShard('e2e-lifecycle', 'creating, scaling, rolling updates and killed processes', [
+  e2eShard('e2e-lifecycle', 'creating, scaling, rolling updates, killed processes and the quickstart', [
     'creating',
     'scaling',
     'rolling',
     'processes',
+    'quickstart',
   ]),
   e2eShard('e2e-data', 'volumes, backups, restores and adoption', [
     ...['volumes', 'growing', 'rolled-back', 'adopting', 'backups', 'recovering'],
