@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { delimiter } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { errorText } from '../../runtime/error-text.ts';
 import type { ApiCredentials, Credentials, TlsIdentity } from './api-credentials.ts';
@@ -31,7 +33,7 @@ export async function findCredentials(
 ): Promise<CredentialsFound> {
   try {
     const { KubeConfig } = await import('@kubernetes/client-node/dist/config.js');
-    const load = (): KubeConfig => loadFrom(source, new KubeConfig());
+    const load = (): KubeConfig => loadFrom(source, () => new KubeConfig());
     const config = load();
     const unusable = whyUnusable(config);
     if (unusable !== undefined) {
@@ -50,10 +52,11 @@ export async function findCredentials(
   }
 }
 
-function loadFrom(source: KubeConfigSource, config: KubeConfig): KubeConfig {
+function loadFrom(source: KubeConfigSource, create: () => KubeConfig): KubeConfig {
+  const config = create();
   switch (source.kind) {
     case 'usual':
-      config.loadFromDefault();
+      loadDefault(config, create);
       break;
     case 'file':
       config.loadFromFile(source.path);
@@ -66,6 +69,30 @@ function loadFrom(source: KubeConfigSource, config: KubeConfig): KubeConfig {
     config.setCurrentContext(source.context);
   }
   return config;
+}
+
+/**
+ * Merges the files in `KUBECONFIG` as kubectl does: the first value wins, and missing files are skipped. The library
+ * would use the current context of the last file, so the plugin could act on a different cluster than kubectl.
+ */
+function loadDefault(config: KubeConfig, create: () => KubeConfig): void {
+  const paths = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => existsSync(path));
+  if (paths.length === 0) {
+    config.loadFromDefault();
+    return;
+  }
+  const files = paths.map((path) => {
+    const file = create();
+    file.loadFromFile(path);
+    return file;
+  });
+  // The library looks up entries by name and returns the first match.
+  config.loadFromOptions({
+    clusters: files.flatMap(({ clusters }) => clusters),
+    contexts: files.flatMap(({ contexts }) => contexts),
+    users: files.flatMap(({ users }) => users),
+    currentContext: files.find(({ currentContext }) => currentContext)?.currentContext ?? '',
+  });
 }
 
 /** The server that the library assumes if it finds no kubeconfig (2.0.1, `loadFromDefault`). */
