@@ -1,5 +1,6 @@
 /** Reports the progress of an archive in the status of its EtcdBackup and as metrics. Pure. */
 
+import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { transitionTime } from '../../api/transition-time.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
@@ -37,7 +38,7 @@ function archivingConditionOf({
   isSnapshotting,
   problem,
   gap,
-}: ArchiveState): Pick<Condition, 'status' | 'reason' | 'message'> {
+}: ArchiveState): BackupProblem & Pick<Condition, 'status'> {
   if (isSnapshotting) {
     return {
       status: 'Unknown',

@@ -1,5 +1,6 @@
 /** Builds the status that reports the progress and result of a backup in its EtcdBackup. */
 
+import type { BackupReason } from '../../api/backup-reasons.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { BackupManifest } from '../../catalog/manifest.ts';
@@ -59,7 +60,7 @@ export function completedStatus(
 /** Returns the Ready condition. Until the backup completes, the transition time is the start time. */
 function readyCondition(
   status: 'True' | 'False',
-  reason: string,
+  reason: BackupReason,
   message: string,
   { observedGeneration, startTime }: RunStart,
   lastTransitionTime = startTime,

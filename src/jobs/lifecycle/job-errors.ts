@@ -1,5 +1,6 @@
 /** Distinguishes errors that a retry can fix from errors that require a change by the user. */
-import type { Problem } from '../../model/problem.ts';
+import type { BackupProblem, BackupReason } from '../../api/backup-reasons.ts';
+import { asExternalReason } from '../../api/condition-reasons.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 
 const PERMANENT_CODES: readonly string[] = [
@@ -14,12 +15,14 @@ export function isPermanent(error: unknown): boolean {
 }
 
 /** Converts an error code to a condition reason in CamelCase. */
-export function reasonOf(code: string | undefined): string {
+export function reasonOf(code: string | undefined): BackupReason {
   return code === undefined
     ? 'BackupFailed'
-    : code.toLowerCase().replaceAll(/(^|_)([a-z])/g, (_, _gap, letter: string) => letter.toUpperCase());
+    : asExternalReason(
+        code.toLowerCase().replaceAll(/(^|_)([a-z])/g, (_, _gap, letter: string) => letter.toUpperCase()),
+      );
 }
 
-export function problemOf(error: unknown): Problem {
+export function problemOf(error: unknown): BackupProblem {
   return { reason: reasonOf(errorCode(error)), message: `${errorText(error)}.` };
 }

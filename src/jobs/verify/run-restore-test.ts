@@ -3,10 +3,10 @@
  * EtcdBackup status.
  */
 
+import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { transitionTime } from '../../api/transition-time.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { Problem } from '../../model/problem.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
   BACKUP_CONFIG_VARIABLE,
@@ -38,7 +38,7 @@ export async function runRestoreTest(
   const before = await readBackupStatus(status.api, config.backup, signal);
   const report = (
     conditionStatus: Condition['status'],
-    problem: Problem,
+    problem: BackupProblem,
     lastVerifiedTime: string | undefined,
   ): Promise<void> => {
     const verified = { type: 'Verified', status: conditionStatus };

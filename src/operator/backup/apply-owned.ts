@@ -1,7 +1,8 @@
 /** Applies the objects of an EtcdBackup, without touching objects of the same name that have another owner. */
+
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
 import { failureText } from '../../adapters/kube/outcome.ts';
-import type { Problem } from '../../model/problem.ts';
+import type { BackupProblem } from '../../api/backup-reasons.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { appliedKindOf, CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
 import { MANAGED_BY } from '../../resources/labels.ts';
@@ -51,8 +52,8 @@ export async function applyOwned(
   objects: readonly AppliedObject[],
   { jobs, deploymentOf }: Workloads,
   signal: AbortSignal,
-): Promise<Problem | undefined> {
-  let problem: Problem | undefined;
+): Promise<BackupProblem | undefined> {
+  let problem: BackupProblem | undefined;
   for (const object of objects) {
     const {
       kind,

@@ -1,9 +1,9 @@
 /** Decides the next step for an EtcdBackup without a schedule. */
 
+import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { timeSpanMs } from '../../api/time-span.ts';
 import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
-import type { Problem } from '../../model/problem.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
@@ -19,7 +19,7 @@ export type ObservedBackup = Pick<
   readonly nowMs: number;
   readonly job: Pick<CachedJob, 'failure' | 'isComplete'> | undefined;
   /** Why its Job cannot be created, cannot start, or has failed. */
-  readonly problem: Problem | undefined;
+  readonly problem: BackupProblem | undefined;
   /** Whether a schedule's Job created this object, and therefore takes the backup itself. */
   readonly isCarriedOut: boolean;
   /** Undefined if the cluster cannot be backed up yet. */
@@ -46,7 +46,7 @@ export function planBackup(observed: ObservedBackup): BackupPlan {
     return planReport(observed, 'Failed', { reason: 'SpecInvalid', message: `${observed.invalid}.` });
   }
   if (job?.failure !== undefined) {
-    const cause = problem ?? { reason: 'JobFailed', message: sentenceOf(job.failure) };
+    const cause: BackupProblem = problem ?? { reason: 'JobFailed', message: sentenceOf(job.failure) };
     return planReport(observed, 'Failed', {
       ...cause,
       message: `${cause.message} Kubernetes has stopped retrying.`,
@@ -70,7 +70,7 @@ export function planBackup(observed: ObservedBackup): BackupPlan {
     : { kind: 'wait' };
 }
 
-export function clusterMissing({ clusterName }: EtcdBackupSpec): Problem {
+export function clusterMissing({ clusterName }: EtcdBackupSpec): BackupProblem {
   const message = `The EtcdCluster ${clusterName} does not exist in this namespace, or has not formed yet. Backups start once it has formed.`;
   return { reason: 'ClusterMissing', message };
 }
@@ -88,7 +88,7 @@ function planExpiry({ ttl }: EtcdBackupSpec, status: EtcdBackupStatus, nowMs: nu
 export function planReport(
   { generation, status, nowMs }: Pick<ObservedBackup, 'generation' | 'status' | 'nowMs'>,
   phase: BackupPhase,
-  { reason, message }: Problem,
+  { reason, message }: BackupProblem,
 ): BackupPlan {
   const current = status.conditions?.find(({ type }) => type === 'Ready');
   if (status.phase === phase && current?.reason === reason && current.message === message) {

@@ -2,6 +2,8 @@
 
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { BackupProblem } from '../../api/backup-reasons.ts';
+import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem.ts';
 import { CHECKED_ANNOTATION } from '../../resources/backup/check-job.ts';
 import { JOB } from '../../resources/kinds.ts';
@@ -29,7 +31,7 @@ export type CachedJob = {
 };
 
 /** How the main container of a Pod exited. `problem` is undefined for exit code 0. */
-type Exit = { readonly code: number; readonly atMs: number; readonly problem: Problem | undefined };
+type Exit = { readonly code: number; readonly atMs: number; readonly problem: BackupProblem | undefined };
 
 export type CachedJobPod = {
   readonly namespace: string;
@@ -112,7 +114,10 @@ const podSchema = v.object({
 const reportSchema = v.pipe(
   v.string(),
   v.parseJson(),
-  v.object({ reason: v.pipe(v.string(), v.regex(/^[A-Za-z0-9]+$/)), message: v.string() }),
+  v.object({
+    reason: v.pipe(v.string(), v.regex(/^[A-Za-z0-9]+$/), v.transform(asExternalReason)),
+    message: v.string(),
+  }),
 );
 
 export function readJobPod(object: LiveObject): CachedJobPod {
@@ -151,7 +156,7 @@ function exitOf(state: v.InferOutput<typeof stateSchema>): Exit | undefined {
   }
   const { exitCode: code, reason, message, finishedAt } = state.terminated;
   const report = v.safeParse(reportSchema, message);
-  const otherwise =
+  const otherwise: BackupProblem =
     reason === 'OOMKilled'
       ? { reason, message: 'its container ran out of memory; raise the memory limit in resources.' }
       : {

@@ -2,9 +2,9 @@
 
 import { createHash } from 'node:crypto';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { transitionTime } from '../../api/transition-time.ts';
-import type { Problem } from '../../model/problem.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { archiveDeployment, archiveNameOf } from '../../resources/backup/archive-deployment.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
@@ -87,7 +87,7 @@ async function applyAndCheckHealth(
   workloads: Workloads,
   cache: ScheduleCache,
   signal: AbortSignal,
-): Promise<Problem | undefined> {
+): Promise<BackupProblem | undefined> {
   if (backup.invalid !== undefined) {
     return { reason: 'SpecInvalid', message: `${backup.invalid}.` };
   }
@@ -197,7 +197,7 @@ async function expireArchiveStatus(
   const { name, namespace, uid, resourceVersion, generation, spec, status } = backup;
   const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
   const nowMs = nowMsOf(deps);
-  const verdict =
+  const verdict: BackupProblem =
     cluster !== undefined && isPaused({ backup, cluster })
       ? {
           reason: 'Suspended',

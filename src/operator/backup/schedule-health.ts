@@ -3,9 +3,9 @@
  * counts as unhealthy.
  */
 
+import type { BackupProblem, BackupReason } from '../../api/backup-reasons.ts';
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
-import type { Problem } from '../../model/problem.ts';
 import { maxLagMsOf } from '../../resources/backup/backup-job.ts';
 import { ARCHIVE_REPORT_MS } from '../../resources/backup/backup-job-config.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
@@ -16,12 +16,12 @@ export type ObservedRun = {
   readonly name: string;
   readonly createdAtMs: number;
   readonly isFinished: boolean;
-  readonly problem: Problem | undefined;
+  readonly problem: BackupProblem | undefined;
 };
 
 /** The problem of each task of a schedule, in order of precedence. */
 export type ScheduleProblems = {
-  readonly [task in 'backup' | 'archive' | 'check' | 'drill']: Problem | undefined;
+  readonly [task in 'backup' | 'archive' | 'check' | 'drill']: BackupProblem | undefined;
 };
 
 export type ScheduleFacts = {
@@ -36,10 +36,10 @@ export type ScheduleFacts = {
   readonly backups: readonly ObservedRun[];
   readonly drills: readonly ObservedRun[];
   /** Undefined if no check is needed. */
-  readonly check: { readonly problem: Problem | undefined } | undefined;
+  readonly check: { readonly problem: BackupProblem | undefined } | undefined;
   /** The last Warning about the CronJob of the backups. */
   readonly cronWarning: string | undefined;
-  readonly archivePod: Problem | undefined;
+  readonly archivePod: BackupProblem | undefined;
   /** How long the operator has seen no new report from the archive. */
   readonly archiveSilentMs: number;
   /** The result of the last call. A cause is retained while Kubernetes retries, and after its Job was removed. */
@@ -80,7 +80,7 @@ export function backupDueMs({
   return nextRunMs(spec.schedule, spec.timeZone, lastSuccessMs ?? sinceMs);
 }
 
-function backupProblem(facts: ScheduleFacts): Problem | undefined {
+function backupProblem(facts: ScheduleFacts): BackupProblem | undefined {
   const { nowMs, lastSuccessMs, cronWarning, spec } = facts;
   const dueMs = backupDueMs(facts);
   if (dueMs === undefined) {
@@ -93,11 +93,14 @@ function backupProblem(facts: ScheduleFacts): Problem | undefined {
     const message = `The last backup is dated ${timestampOf(lastSuccessMs ?? 0)}, which is in the future; synchronize the clocks of the nodes.`;
     return { reason: 'ClockSkewed', message };
   }
-  const task = { noun: 'backup', reason: 'BackupOverdue', runs: facts.backups, dueMs, doneMs: lastSuccessMs };
-  return taskProblem({ ...task, previous: facts.previous.backup, warning: cronWarning }, facts);
+  const task = { noun: 'backup', runs: facts.backups, dueMs, doneMs: lastSuccessMs };
+  return taskProblem(
+    { ...task, reason: 'BackupOverdue', previous: facts.previous.backup, warning: cronWarning },
+    facts,
+  );
 }
 
-function drillProblem(facts: ScheduleFacts, schedule: string): Problem | undefined {
+function drillProblem(facts: ScheduleFacts, schedule: string): BackupProblem | undefined {
   const { status, spec, sinceMs, lastSuccessMs } = facts;
   const verified = status.conditions?.find(({ type }) => type === 'Verified');
   if (verified?.status === 'False') {
@@ -108,22 +111,28 @@ function drillProblem(facts: ScheduleFacts, schedule: string): Problem | undefin
   // A test that ran before the first backup had nothing to restore.
   const fromMs = verified?.status === 'Unknown' ? (lastSuccessMs ?? facts.nowMs) : (doneMs ?? sinceMs);
   const dueMs = nextRunMs(schedule, zone, fromMs) ?? Infinity;
-  const task = { noun: 'restore test', reason: 'RestoreTestOverdue', runs: facts.drills, dueMs, doneMs };
-  return taskProblem({ ...task, previous: facts.previous.drill, warning: undefined }, facts);
+  const task = { noun: 'restore test', runs: facts.drills, dueMs, doneMs };
+  return taskProblem(
+    { ...task, reason: 'RestoreTestOverdue', previous: facts.previous.drill, warning: undefined },
+    facts,
+  );
 }
 
 type ScheduledTask = {
   readonly noun: string;
-  readonly reason: string;
+  readonly reason: BackupReason;
   readonly runs: readonly ObservedRun[];
   readonly dueMs: number;
   /** The time of the last success. */
   readonly doneMs: number | undefined;
-  readonly previous: Problem | undefined;
+  readonly previous: BackupProblem | undefined;
   readonly warning: string | undefined;
 };
 
-function taskProblem(task: ScheduledTask, { nowMs, isSettling, status }: ScheduleFacts): Problem | undefined {
+function taskProblem(
+  task: ScheduledTask,
+  { nowMs, isSettling, status }: ScheduleFacts,
+): BackupProblem | undefined {
   const { noun, reason, dueMs, doneMs = 0, previous, warning } = task;
   const isDue = nowMs >= dueMs;
   // An older Job that has not finished keeps Kubernetes from starting the next one.
@@ -153,7 +162,7 @@ function taskProblem(task: ScheduledTask, { nowMs, isSettling, status }: Schedul
   return { reason, message: `The ${noun} that was due at ${timestampOf(dueMs)} is missing: ${cause}` };
 }
 
-function archiveProblem(facts: ScheduleFacts, maxLagMs: number): Problem | undefined {
+function archiveProblem(facts: ScheduleFacts, maxLagMs: number): BackupProblem | undefined {
   const { status, archivePod, archiveSilentMs, nowMs } = facts;
   const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
   if (archivePod !== undefined) {

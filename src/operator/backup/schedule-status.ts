@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
+import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { Problem } from '../../model/problem.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/read-backup.ts';
@@ -70,13 +70,13 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
 export function scheduleStatusOf(
   backup: CachedBackup,
   cluster: Cluster | undefined,
-  problem: Problem | undefined,
+  problem: BackupProblem | undefined,
   nowMs: number,
 ): EtcdBackupStatus & { readonly conditions: readonly [Condition, ...Condition[]] } {
   const { status, generation } = backup;
   const lastSuccessMs = lastSuccessMsOf(backup, cluster);
   const predecessor = predecessorText(backup, cluster);
-  const condition = (type: string, verdict: Problem & Pick<Condition, 'status'>): Condition => ({
+  const condition = (type: string, verdict: BackupProblem & Pick<Condition, 'status'>): Condition => ({
     ...{
       type,
       ...verdict,
@@ -128,7 +128,7 @@ function healthyVerdict(
   { spec, status }: CachedBackup,
   cluster: Cluster | undefined,
   lastSuccessMs: number | undefined,
-): Problem & Pick<Condition, 'status'> {
+): BackupProblem & Pick<Condition, 'status'> {
   if (spec.suspend === true || cluster?.isHibernated === true) {
     const why = spec.suspend === true ? 'spec.suspend is true' : `${spec.clusterName} is hibernated`;
     return { status: 'Unknown', reason: 'Suspended', message: `No backups are taken, because ${why}.` };

@@ -1,5 +1,7 @@
 /** Derives, from its Pods and from Warning Events, why a Job or an archive makes no progress. */
 
+import type { BackupProblem } from '../../api/backup-reasons.ts';
+import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { StuckObject } from '../cluster/observe/stuck-objects.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './read-workloads.ts';
@@ -39,16 +41,17 @@ export function stuckObjects(
 export function jobProblem(
   title: string,
   job: CachedJob,
-  reported: Problem | undefined,
+  reported: BackupProblem | undefined,
   context: PodContext,
-): Problem | undefined {
+): BackupProblem | undefined {
   if (job.isComplete) {
     return undefined;
   }
   const subject = `${title} ${job.name}`;
   const pods = context.pods.filter((pod) => pod.job?.uid === job.uid);
   const warning = pods.length === 0 && reported === undefined ? context.warningOf(job.uid) : undefined;
-  const jobFailure = job.failure === undefined ? undefined : { reason: 'JobFailed', message: job.failure };
+  const jobFailure: BackupProblem | undefined =
+    job.failure === undefined ? undefined : { reason: 'JobFailed', message: job.failure };
   return (
     podsProblem(subject, { ...context, pods }) ??
     cannotStart(subject, job.failure === undefined ? warning : undefined) ??
@@ -59,7 +62,7 @@ export function jobProblem(
 export function archivePodProblem(
   deployment: CachedDeployment | undefined,
   context: PodContext,
-): Problem | undefined {
+): BackupProblem | undefined {
   const subject = 'The archive';
   const pods = context.pods.filter(
     ({ isDeleted, phase }) => !isDeleted && phase !== 'Failed' && phase !== 'Succeeded',
@@ -72,27 +75,31 @@ export function archivePodProblem(
 }
 
 /** Returns the problem of the newest Pod that has one. */
-function podsProblem(subject: string, { pods, warningOf, nowMs }: PodContext): Problem | undefined {
+function podsProblem(subject: string, { pods, warningOf, nowMs }: PodContext): BackupProblem | undefined {
   return pods
     .toSorted((a, b) => b.createdAtMs - a.createdAtMs)
     .map(({ uid, phase, obstacle, exit, lastExit, createdAtMs }) => {
       const isEarly = obstacle?.reason === 'Unschedulable' && nowMs - createdAtMs <= SETTLE_MS;
       const crash = obstacle?.reason === 'CrashLoopBackOff' ? lastExit?.problem : undefined;
+      const podFailure =
+        phase === 'Failed' && obstacle !== undefined
+          ? { reason: asExternalReason(obstacle.reason), message: obstacle.message }
+          : undefined;
       const failure =
-        phase === 'Failed' && obstacle?.reason !== 'PodFailed' ? obstacle : (exit?.problem ?? crash);
+        phase === 'Failed' && obstacle?.reason !== 'PodFailed' ? podFailure : (exit?.problem ?? crash);
       return (
-        hasFailed(subject, failure ?? (phase === 'Failed' ? obstacle : undefined)) ??
+        hasFailed(subject, failure ?? podFailure) ??
         cannotStart(subject, isEarly ? undefined : (obstacle ?? warningOf(uid)))
       );
     })
     .find((problem) => problem !== undefined);
 }
 
-function hasFailed(subject: string, cause: Problem | undefined): Problem | undefined {
+function hasFailed(subject: string, cause: BackupProblem | undefined): BackupProblem | undefined {
   return cause && { reason: cause.reason, message: `${subject} failed: ${sentenceOf(cause.message)}` };
 }
 
-function cannotStart(subject: string, cause: Problem | undefined): Problem | undefined {
+function cannotStart(subject: string, cause: Problem | undefined): BackupProblem | undefined {
   return cause && { reason: 'PodWaits', message: `${subject} cannot start: ${sentenceOf(cause.message)}` };
 }
 

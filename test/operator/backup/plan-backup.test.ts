@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { asExternalReason } from '../../../src/api/condition-reasons.ts';
 import { type ObservedBackup, planBackup } from '../../../src/operator/backup/plan-backup.ts';
 import { versionOf } from '../../support/a-render-input.ts';
 
@@ -64,7 +65,7 @@ describe('an EtcdBackup', () => {
   });
 
   it('says why its Pod cannot start', () => {
-    const problem = { reason: 'PodWaits', message: 'No node.' };
+    const problem = { reason: 'PodWaits', message: 'No node.' } as const;
     assert.deepEqual(reportOf({ job: { failure: undefined, isComplete: false }, problem }), [
       'Pending',
       'PodWaits',
@@ -84,7 +85,7 @@ describe('an EtcdBackup', () => {
     const refused = {
       type: 'Ready',
       status: 'False',
-      reason: 'StoreForbidden',
+      reason: asExternalReason('StoreForbidden'),
       message: 's3://backups/x: the access key is not known there: correct the Secret.',
       lastTransitionTime: '2026-03-01T11:59:00Z',
     } as const;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { asExternalReason } from '../../../src/api/condition-reasons.ts';
 import type { Condition } from '../../../src/api/types/kubernetes.ts';
 import type { ObservedRun, ScheduleFacts } from '../../../src/operator/backup/schedule-health.ts';
 import { scheduleProblems } from '../../../src/operator/backup/schedule-health.ts';
@@ -14,7 +15,7 @@ const SPEC = {
   local: { claimName: 'b' },
   schedule: '0 2 * * *',
 } as const;
-const CAUSE = { reason: 'StoreForbidden', message: 'The backup Job failed.' };
+const CAUSE = { reason: asExternalReason('StoreForbidden'), message: 'The backup Job failed.' };
 
 const run = (more: Partial<ObservedRun> = {}): ObservedRun => ({
   name: 'job',
