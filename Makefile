@@ -210,7 +210,7 @@ install: ## Install the CRDs and the operator; IMAGE=NAME:TAG must be available 
 	@sed 's|quorate:$(VERSION)$$|$(IMAGE)|' manifests/install.yaml | $(KUBECTL) apply $(APPLY_FLAGS) -f -
 	@if $(KUBECTL) api-resources --api-group=admissionregistration.k8s.io --output=name | grep -q '^validatingadmissionpolicies\.'; \
 	then $(KUBECTL) apply $(APPLY_FLAGS) -f manifests/admission.yaml; \
-	else echo 'Skipping the admission policies, because ValidatingAdmissionPolicy needs Kubernetes 1.30 or newer. docs/operations.md describes how objects are validated without them.' >&2; fi
+	else echo 'Skipping the admission policies, because ValidatingAdmissionPolicy needs Kubernetes 1.30 or newer. docs/install/installation.md describes how objects are validated without them.' >&2; fi
 	@$(KUBECTL) --namespace quorate-system rollout status deployment/quorate-operator --timeout=120s
 
 .PHONY: uninstall

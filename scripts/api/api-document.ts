@@ -18,7 +18,7 @@ operator uses when the field is absent.
 The API server enforces the validation rules on Kubernetes 1.25 or newer. An older API server accepts invalid objects, and
 the operator reports the error in their status. Rules marked with * cannot be expressed in a schema. They are enforced by
 the chart's ValidatingAdmissionPolicy (Kubernetes 1.30 or newer), and by the webhook if it is enabled
-([operations.md](operations.md#what-is-refused-and-by-whom)).
+(see [Admission control](../install/installation.md#admission-control)).
 `;
 
 /** Renders the complete API reference. */

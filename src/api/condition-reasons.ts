@@ -1,6 +1,7 @@
 /**
- * All condition reasons that the operator defines. `docs/operations.md` explains each of them. Conditions can also
- * carry reasons that are copied from agents (`docs/reference/errors.md`), kubelets and Kubernetes controllers.
+ * All reasons that the operator defines for the conditions of an EtcdCluster. `docs/reference/status.md` explains each.
+ * Conditions can also carry reasons that are copied from agents (`docs/reference/errors.md`), kubelets and Kubernetes
+ * controllers.
  */
 export const CONDITION_REASONS = [
   // Healthy, or a normal operation is in progress

@@ -82,7 +82,7 @@ function agentOptions(): readonly Option[] {
 
 function webhookOptions(): readonly Option[] {
   return [
-    new Option('--webhook', 'enable the validating admission webhook (see docs/operations.md)'),
+    new Option('--webhook', 'enable the validating admission webhook (see docs/install/installation.md)'),
     new Option('--webhook-bind-address <address>', 'address on which the webhook serves HTTPS')
       .env('QUORATE_WEBHOOK_BIND_ADDRESS')
       .argParser(parseWebhookAddress)
@@ -188,7 +188,7 @@ function parseLeaseName(text: string): string {
 }
 
 const HELP = `
-The operator never changes a cluster's etcd membership and never deletes data. It writes Kubernetes objects,
+The operator never changes a cluster's etcd membership. It writes Kubernetes objects,
 scales the StatefulSet, replaces Pods one at a time when their template changes, and updates the status. The
 agents do everything else, even while no operator is running.
 

@@ -1,6 +1,6 @@
 /**
- * The reasons of an EtcdRestore's Ready condition. `docs/how-to/restore.md` explains each. In addition, the Job's error codes
- * appear as reasons, such as `BackupKeyWrong` for BACKUP_KEY_WRONG.
+ * The reasons of an EtcdRestore's Ready condition. `docs/reference/status.md` explains each. In addition, the Job's
+ * error codes appear as reasons, such as `BackupKeyWrong` for BACKUP_KEY_WRONG.
  */
 export const RESTORE_REASONS = [
   // Waiting to start

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { admit } from '../../../src/model/restore/admission.ts';
 import type { RestoreRequest } from '../../../src/model/restore/facts.ts';
-import { RESTORE_REASONS } from '../../../src/model/restore/reasons.ts';
 import { readStoredState } from '../../../src/model/restore/stored-state.ts';
 import { CLUSTER } from '../../support/a-member-view.ts';
 import { aRequest, RestoreRun, someMembers } from './restore-driver.ts';
@@ -72,12 +70,4 @@ it('a restore record of a newer format is not used', () => {
   const { data } = new RestoreRun(aRequest('back'));
   const restores = JSON.stringify({ format: 3, history: [], revisionFloor: 0 });
   assert.match(JSON.stringify(readStoredState({ ...data, restores })), /a newer release wrote it/);
-});
-
-it('the manual explains every reason of a restore', () => {
-  const manual = readFileSync(new URL('../../../docs/how-to/restore.md', import.meta.url), 'utf8');
-  assert.deepEqual(
-    RESTORE_REASONS.filter((reason) => !manual.includes(`\`${reason}\``)),
-    [],
-  );
 });

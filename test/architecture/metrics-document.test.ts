@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { Registry } from 'prom-client';
+import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
+import { NO_ARCHIVE } from '../../src/jobs/archive/archive-state.ts';
+import { archiveMetricsOf } from '../../src/jobs/archive/report-archive.ts';
+import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
+import { namesUnder } from './reference-tables.ts';
+import { readText } from './source-files.ts';
+
+const PAGE = readText('docs/reference/metrics.md');
+
+function documentedUnder(heading: string): readonly string[] {
+  return namesUnder(PAGE, heading)
+    .map((name) => name.replace(/\{.*/, ''))
+    .toSorted();
+}
+
+/** Returns the names of the metrics that quorate defines, without the standard process metrics. */
+function namesIn(registry: Registry): readonly string[] {
+  return registry
+    .getMetricsAsArray()
+    .map(({ name }) => name)
+    .filter((name) => /^(etcd|quorate)_/.test(name))
+    .toSorted();
+}
+
+describe('docs/reference/metrics.md', () => {
+  it('lists exactly the metrics of the operator', () => {
+    assert.deepEqual(
+      documentedUnder('## Operator metrics'),
+      namesIn(createOperatorMetrics(() => 0).registry),
+    );
+  });
+
+  it('lists exactly the metrics of the agent', () => {
+    const metrics = createAgentMetrics();
+    metrics.registerCertificateExpiry(() => []);
+    assert.deepEqual(documentedUnder('## Agent metrics'), namesIn(metrics.registry));
+  });
+
+  it('lists exactly the metrics of the archive', () => {
+    const text = archiveMetricsOf({ ...NO_ARCHIVE, newestRevision: 1n, newestAtMs: 0, confirmedAtMs: 0 }, 0);
+    const names = [...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name = '']) => name);
+    assert.deepEqual(documentedUnder('## Archive metrics'), names.toSorted());
+  });
+});
