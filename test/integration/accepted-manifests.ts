@@ -1,6 +1,6 @@
-/** Manifests that other projects' users have, and what must be read back of each object in them. */
+/** Manifests as users of other etcd operators write them, and the values that must be read back. */
 
-/** By the file's name under `manifests/`, one record of paths and values for each object in it. */
+/** For each file in `manifests/`, one record of paths and expected values for each object in the file. */
 export const ACCEPTED: Readonly<Record<string, readonly Readonly<Record<string, unknown>>[]>> = {
   'cluster-with-everything-of-the-sample.yaml': [
     {

@@ -1,4 +1,6 @@
-/** What no schema can say, said by ValidatingAdmissionPolicies on a real API server. */
+/**
+ * Tests the ValidatingAdmissionPolicies, which enforce the rules that a schema cannot express, on a real API server.
+ */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -22,7 +24,7 @@ const OPERATORS = 'operators';
 const CANARY = 'canary';
 const LIMITS = 'limits';
 const LIMITS_PATH = `/api/v1/namespaces/${OPERATORS}/configmaps`;
-/** The server compiles a policy, and learns of other limits, within a second or two. */
+/** The API server compiles a policy, and loads changed limits, within a second or two. */
 const IN_FORCE_MS_MAX = 20_000;
 const POLL_MS = 50;
 
@@ -51,20 +53,23 @@ async function install(name: string, spec: PolicySpec, paramRef: object | undefi
     validationActions: ['Deny'],
     ...(paramRef === undefined ? {} : { paramRef }),
   };
-  const made = [
+  const created = [
     await api.send('POST', `${ADMISSION}/validatingadmissionpolicies`, { metadata: { name }, spec }),
     await api.send('POST', `${ADMISSION}/validatingadmissionpolicybindings`, {
       metadata: { name },
       spec: binding,
     }),
   ];
-  for (const answer of made) {
+  for (const answer of created) {
     assert.equal(answer.status, 201, messageOf(answer));
   }
 }
 
-/** The canary's own limit grows with every step, so that what it may tells which limits are in force. */
-async function limit(limits: Readonly<Record<string, string>>): Promise<void> {
+/**
+ * Sets the limits and waits until they are in effect. The limit of the canary namespace grows with each call, so its
+ * largest accepted volume shows which limits are in effect.
+ */
+async function setLimits(limits: Readonly<Record<string, string>>): Promise<void> {
   step += 1;
   const data = { ...limits, [`${CANARY}.max-size`]: '9', [`${CANARY}.max-volume-size`]: `${step}Gi` };
   const object = { metadata: { name: LIMITS }, data };
@@ -85,20 +90,20 @@ async function tryVolumes(sizeGi: number): Promise<number> {
   return (await create(api, anObject('EtcdCluster', { metadata, spec }), '?dryRun=All')).status;
 }
 
-describe('a request is judged by a policy as by the table', () => {
+describe('the policies give the expected verdict for each request', () => {
   let current = '';
   for (const each of NAMED_CASES) {
     it(each.title, async () => {
-      const wanted = JSON.stringify(each.request.limits);
-      if (wanted !== current) {
-        await limit(each.request.limits);
-        current = wanted;
+      const limitsJson = JSON.stringify(each.request.limits);
+      if (limitsJson !== current) {
+        await setLimits(each.request.limits);
+        current = limitsJson;
       }
       await assertVerdict(api, each);
     });
   }
 
-  it('and the server has nothing to say about the policies themselves', async () => {
+  it('and the API server reports no type checking warning for the policies', async () => {
     const { body } = await api.send('GET', `${ADMISSION}/validatingadmissionpolicies`);
     const items = valueAt(body, 'items');
     assert.ok(Array.isArray(items) && items.length === 2);
@@ -108,8 +113,8 @@ describe('a request is judged by a policy as by the table', () => {
   });
 });
 
-describe('limits that nobody has set', () => {
-  it('limit nothing', async () => {
+describe('without a limits ConfigMap', () => {
+  it('no limit applies', async () => {
     assert.equal(await tryVolumes(1_000), 422);
     await api.send('DELETE', `${LIMITS_PATH}/${LIMITS}`);
     const deadline = AbortSignal.timeout(IN_FORCE_MS_MAX);
@@ -124,7 +129,7 @@ schemaAndPolicyAgree('EtcdBackup', BACKUP_CASES);
 schemaAndPolicyAgree('EtcdRestore', RESTORE_CASES);
 
 function schemaAndPolicyAgree<Spec>(kind: KindName, cases: readonly RuleCase<Spec>[]): void {
-  describe(`schema and policy together say of an ${kind} what the table says`, () => {
+  describe(`the schema and the policies together enforce the rules of an ${kind}`, () => {
     for (const { title, breaks, object } of cases) {
       it(`${breaks ?? 'none'}: broken by ${title}`, async () => {
         const answer = await create(api, anObject(kind, object), '?dryRun=All');

@@ -1,4 +1,4 @@
-/** Every rule of the table, said by the webhook to a real API server whose schemas know none of them. */
+/** Tests that the webhook enforces every validation rule, on a real API server whose schemas have no rules. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -29,7 +29,7 @@ const PORT = 9443;
 const CONFIGURATION = `/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/${NAME}.${OPERATORS}`;
 const SECRET = `/api/v1/namespaces/${OPERATORS}/secrets/${NAME}-webhook`;
 const LIMITS = `/api/v1/namespaces/${OPERATORS}/configmaps`;
-/** The server learns of a webhook within a second or so. */
+/** The API server starts to call a new webhook within about a second. */
 const IN_FORCE_MS_MAX = 20_000;
 const POLL_MS = 50;
 const EVEN = { metadata: { name: 'canary', namespace: NAMESPACE }, spec: { size: 2 } };
@@ -37,7 +37,7 @@ const EVEN = { metadata: { name: 'canary', namespace: NAMESPACE }, spec: { size:
 const undo = new AsyncDisposableStack();
 const log: CapturedLog = captureLog();
 let api: RealApiClient;
-/** Starts one more operator's webhook at the same address. */
+/** Starts the webhook of another operator instance at the same address. */
 let startWebhook: () => Promise<{ readonly webhook: Webhook; stop(): Promise<void> }>;
 let current: Awaited<ReturnType<typeof startWebhook>>;
 
@@ -80,14 +80,14 @@ before(
     };
     current = await startWebhook();
     undo.defer(() => current.stop());
-    await untilAsked(422);
+    await untilEvenSizeReturns(422);
   },
   { timeout: START_TIMEOUT_MS },
 );
 after(() => undo.disposeAsync());
 
-/** Waits until an even size is answered by `status`: 422 when the webhook is asked, 201 when nobody is. */
-async function untilAsked(status: number): Promise<void> {
+/** Waits until a request with an even size returns `status`: 422 if the webhook is called, and 201 if it is not. */
+async function untilEvenSizeReturns(status: number): Promise<void> {
   const deadline = AbortSignal.timeout(IN_FORCE_MS_MAX);
   for (;;) {
     const answer = await create(api, anObject('EtcdCluster', EVEN), '?dryRun=All');
@@ -95,32 +95,32 @@ async function untilAsked(status: number): Promise<void> {
       return;
     }
     const seen = `${answer.status} ${messageOf(answer)} ${JSON.stringify(log.lines)}`;
-    assert.ok(!deadline.aborted, `not ${status} in time; seen last: ${seen}`);
+    assert.ok(!deadline.aborted, `timed out waiting for status ${status}; the last response was: ${seen}`);
     await delay(POLL_MS);
   }
 }
 
-judgesAlike('EtcdCluster', CLUSTER_CASES, CLUSTER_CHANGES);
-judgesAlike('EtcdBackup', BACKUP_CASES, BACKUP_CHANGES);
-judgesAlike('EtcdRestore', RESTORE_CASES, RESTORE_CHANGES);
+describeSameVerdicts('EtcdCluster', CLUSTER_CASES, CLUSTER_CHANGES);
+describeSameVerdicts('EtcdBackup', BACKUP_CASES, BACKUP_CHANGES);
+describeSameVerdicts('EtcdRestore', RESTORE_CASES, RESTORE_CHANGES);
 
-function judgesAlike<Spec>(
+function describeSameVerdicts<Spec>(
   kind: KindName,
   cases: readonly RuleCase<Spec>[],
   changes: readonly TransitionCase<Spec>[],
 ): void {
-  describe(`the webhook judges an ${kind} as the schema does`, () => {
+  describe(`the webhook validates an ${kind} as the schema does`, () => {
     for (const { title, breaks, object } of cases) {
       it(title, async () => {
         const answer = await create(api, anObject(kind, object), '?dryRun=All');
-        sameVerdict(answer, kind, breaks, 201);
+        assertSameVerdict(answer, kind, breaks, 201);
       });
     }
     for (const { title, breaks, before: old, next } of changes) {
       it(title, async () => {
         const made = await create(api, anObject(kind, old));
         assert.equal(made.status, 201, messageOf(made));
-        // Some rules hold from the first data on.
+        // Some rules apply only after the cluster has formed.
         const formed = { ...Object(made.body), status: { clusterID: 'c1' } };
         const seen = await api.send('PUT', `${pathOf(made.body)}/status`, formed);
         assert.equal(seen.status, 200, messageOf(seen));
@@ -128,13 +128,13 @@ function judgesAlike<Spec>(
         const changed = { ...anObject(kind, next), metadata };
         const answer = await api.send('PUT', `${pathOf(made.body)}?dryRun=All`, changed);
         await api.send('DELETE', pathOf(made.body));
-        sameVerdict(answer, kind, breaks, 200);
+        assertSameVerdict(answer, kind, breaks, 200);
       });
     }
   });
 }
 
-function sameVerdict(
+function assertSameVerdict(
   answer: RealApiAnswer,
   kind: KindName,
   breaks: string | undefined,
@@ -148,7 +148,7 @@ function sameVerdict(
   }
 }
 
-describe('a request is judged by the webhook as by the table', () => {
+describe('the webhook gives the expected verdict for each request', () => {
   let known = '';
   for (const each of NAMED_CASES) {
     it(each.title, async () => {
@@ -165,8 +165,8 @@ describe('a request is judged by the webhook as by the table', () => {
   }
 });
 
-describe('a refusal', () => {
-  it('names the field, so that kubectl can', async () => {
+describe('a rejection', () => {
+  it('includes the field path, so that kubectl can print it', async () => {
     const answer = await create(api, anObject('EtcdCluster', EVEN), '?dryRun=All');
     const causes = valueAt(answer.body, 'details.causes');
     const message = messageIn('EtcdCluster', 'odd-size');
@@ -175,23 +175,23 @@ describe('a refusal', () => {
 });
 
 describe('the webhook', () => {
-  it('is known to the API server by a CA whose key stays in the operator’s namespace', async () => {
+  it('is registered with a CA whose key stays in the operator’s namespace', async () => {
     const bundle = valueAt((await api.send('GET', CONFIGURATION)).body, 'webhooks.0.clientConfig.caBundle');
     const data = Object((await api.send('GET', SECRET)).body)['data'];
     assert.equal(bundle, data['ca.crt']);
     assert.deepEqual(Object.keys(data).toSorted(), ['ca.crt', 'ca.key']);
   });
 
-  it('keeps nobody from anything while no operator runs, and is back with the CA it had', async () => {
+  it('blocks no request while no operator runs, and reuses its CA after a restart', async () => {
     const before = (await api.send('GET', SECRET)).body;
     await current.stop();
-    await untilAsked(201);
+    await untilEvenSizeReturns(201);
     current = await startWebhook();
-    await untilAsked(422);
+    await untilEvenSizeReturns(422);
     assert.deepEqual((await api.send('GET', SECRET)).body, before);
   });
 
-  it('warns of nothing but what it was meant to', () => {
+  it('logs no warning', () => {
     assert.deepEqual(
       log.lines.filter(({ level }) => level === 'warn'),
       [],

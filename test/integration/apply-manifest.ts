@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { type RealApiAnswer, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 
-/** As `kubectl apply --server-side` does, and with no field that the server does not know. */
+/** Applies an object like `kubectl apply --server-side`, and rejects fields that the API server does not know. */
 export async function applyManifest(api: RealApiClient, object: unknown): Promise<RealApiAnswer> {
   const query = '?fieldManager=test&force=true&fieldValidation=Strict';
   const path = `${await collectionPath(api, object)}/${valueAt(object, 'metadata.name')}${query}`;
   return api.send('PATCH', path, object, { contentType: 'application/apply-patch+yaml' });
 }
 
-/** Where the server says objects of this kind are. */
+/** Returns the collection path for the kind of `object`, from API discovery. */
 async function collectionPath(api: RealApiClient, object: unknown): Promise<string> {
   const version = String(valueAt(object, 'apiVersion'));
   const group = version.includes('/') ? `/apis/${version}` : `/api/${version}`;

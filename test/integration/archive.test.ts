@@ -1,4 +1,4 @@
-/** What stores the changes of a schedule, on a real API server: made, taken away, and heard in the status. */
+/** Tests the archive Deployment of a continuous backup on a real API server: its creation, status and removal. */
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it, type TestContext } from 'node:test';
@@ -20,8 +20,8 @@ import type { ObservedSchedule } from '../../src/resources/read/observed-cluster
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createLogger } from '../../src/runtime/logger.ts';
 import { timestampOf } from '../../src/runtime/timestamp.ts';
+import { aResolvedBackup } from '../resources/backup/resolved-backup-fixture.ts';
 import { someSettings } from '../resources/resolved-spec-fixture.ts';
-import { versionOf } from '../support/a-render-input.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   conditionOf,
@@ -49,7 +49,7 @@ const SCHEDULE = {
   },
 };
 
-/** One backup of that schedule, as its Job has reported it. */
+/** One backup of that schedule, as its Job reports it. */
 const { schedule: _, continuous: __, ...RUN_SPEC } = SCHEDULE.spec;
 const RUN = {
   ...SCHEDULE,
@@ -83,8 +83,8 @@ async function apiAs(t: TestContext, fieldManager: string) {
   return createHttpObjectApi({ transport, fieldManager });
 }
 
-describe('a schedule with continuous', () => {
-  it('has a Deployment for as long as it wants one, and a status that each writes its part of', async (t) => {
+describe('a schedule with continuous backup', () => {
+  it('has a Deployment while continuous is set, and a status to which the operator, Job and archive each write their part', async (t) => {
     const { client } = server;
     const created = await create(client, SCHEDULE);
     assert.equal(valueAt(created.body, 'spec.continuous.maxLag'), '10s');
@@ -98,7 +98,7 @@ describe('a schedule with continuous', () => {
       }
     });
     const stop = new AbortController();
-    const keeping = createBackupController({
+    const running = createBackupController({
       ...{
         childOf: () => undefined,
         events: { record: () => {} },
@@ -109,17 +109,7 @@ describe('a schedule with continuous', () => {
       writer: api,
       settings: someSettings(),
       namespaces: undefined,
-      clusterOf: () => ({
-        name: 'demo',
-        uid: 'uid-c',
-        generation: 1,
-        version: versionOf('3.6.16'),
-        tls: { client: 'plain', peer: 'plain' },
-        podTemplate: undefined,
-        image: 'quay.io/coreos/etcd:v3.6.16',
-        volumeSize: '10Gi',
-        storageClassName: undefined,
-      }),
+      clusterOf: () => aResolvedBackup().cluster,
       clock: systemClock,
       random: seededRandom,
       schedules,
@@ -127,7 +117,7 @@ describe('a schedule with continuous', () => {
     }).run(stop.signal);
     t.after(async () => {
       stop.abort();
-      await keeping;
+      await running;
     });
     const isArchive = (object: unknown): boolean => valueAt(object, 'metadata.name') === 'nightly-archive';
     const deployment = await client.until(DEPLOYMENTS, isArchive, t.signal);
@@ -162,8 +152,8 @@ describe('a schedule with continuous', () => {
       confirmedAtMs: 0,
     };
     const status = archiveStatusOf(state, undefined, 1, 0);
-    const told = await archive.applyStatus(ETCD_BACKUP, { metadata, status }, t.signal);
-    assert.ok(told.kind === 'done', JSON.stringify(told));
+    const applied = await archive.applyStatus(ETCD_BACKUP, { metadata, status }, t.signal);
+    assert.ok(applied.kind === 'done', JSON.stringify(applied));
     const isReady = (object: unknown): boolean =>
       conditionOf(object, 'Ready') === 'True' && valueAt(object, 'status.archive') !== undefined;
     const body = await client.until(BACKUPS, isReady, t.signal);
@@ -177,13 +167,16 @@ describe('a schedule with continuous', () => {
     await client.send('PATCH', pathOf(SCHEDULE), change, { contentType: 'application/merge-patch+json' });
     const gone = await Array.fromAsync(until(events, ({ kind }) => kind === 'deleted'));
     assert.equal(gone.at(-1)?.kind, 'deleted');
-    const quiet = await client.until(
+    const withoutArchive = await client.until(
       BACKUPS,
       (object) =>
         valueAt(object, 'metadata.name') === 'nightly' && valueAt(object, 'status.archive') === undefined,
       t.signal,
     );
-    assert.deepEqual([conditionOf(quiet, 'Ready'), conditionOf(quiet, 'Archiving')], ['True', undefined]);
+    assert.deepEqual(
+      [conditionOf(withoutArchive, 'Ready'), conditionOf(withoutArchive, 'Archiving')],
+      ['True', undefined],
+    );
   });
 });
 
@@ -193,14 +186,14 @@ async function listed(api: ObjectReader, t: TestContext): Promise<ObjectPage> {
   return page.value;
 }
 
-/** The last one is the first of which it is so. */
+/** Yields events up to and including the first event that satisfies `isLast`. */
 async function* until(
   events: AsyncIterable<WatchEvent>,
-  isSo: (event: WatchEvent) => boolean,
+  isLast: (event: WatchEvent) => boolean,
 ): AsyncGenerator<WatchEvent, void, undefined> {
   for await (const event of events) {
     yield event;
-    if (isSo(event)) {
+    if (isLast(event)) {
       return;
     }
   }

@@ -1,4 +1,4 @@
-/** Who may create an EtcdBackup or an EtcdRestore, on a real API server. */
+/** Tests which users may create an EtcdBackup or an EtcdRestore, on a real API server. */
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -53,7 +53,7 @@ const CASES: Readonly<Record<string, readonly [object, readonly string[]]>> = {
 };
 
 let server: ServerWithKinds;
-const ask = (user: string, object: object) =>
+const dryRunAs = (user: string, object: object) =>
   server.client.send('POST', `${collectionOf(object)}?dryRun=All`, object, { user });
 
 before(
@@ -74,10 +74,10 @@ before(
     await create(`${ADMISSION}/validatingadmissionpolicybindings`, 'authors', {
       spec: { policyName: 'authors', validationActions: ['Deny'] },
     });
-    // The server has no event for a policy that takes effect.
+    // Poll, because the API server has no event for a policy that takes effect.
     while (
-      !/you need the permission/.test(
-        messageOf(await ask('developer', anObject('EtcdRestore', { metadata, spec: RESTORE }))),
+      !/ValidatingAdmissionPolicy 'authors'/.test(
+        messageOf(await dryRunAs('developer', anObject('EtcdRestore', { metadata, spec: RESTORE }))),
       )
     ) {
       await delay(50);
@@ -90,7 +90,7 @@ after(() => server[Symbol.asyncDispose]());
 for (const [what, [object, allowed]] of Object.entries(CASES)) {
   it(`checks the author of ${what}`, async () => {
     for (const user of Object.keys(USERS)) {
-      const answer = await ask(user, object);
+      const answer = await dryRunAs(user, object);
       assert.equal(answer.status, allowed.includes(user) ? 201 : 403, `${user}: ${messageOf(answer)}`);
     }
   });

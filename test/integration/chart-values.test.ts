@@ -23,7 +23,7 @@ const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 /** A loopback address that no other test uses. */
 const HOST = '127.91.19.1';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 let helm = '';
 
 type Values = Readonly<Record<string, unknown>>;
@@ -38,7 +38,7 @@ async function install(values: Values, release?: string): Promise<Installed> {
   const texts = await renderTemplates(ROOT, helm, options, release);
   const stored: unknown[] = [];
   for (const text of texts) {
-    const response = await applyManifest(ground.client(), parse(text, { uniqueKeys: true }));
+    const response = await applyManifest(testbed.client(), parse(text, { uniqueKeys: true }));
     assert.ok(response.status < 300, `${messageOf(response)}\n${text}`);
     assert.deepEqual(response.warnings, [], text);
     stored.push(response.body);
@@ -171,11 +171,11 @@ async function installMonitoringCrd(kind: string): Promise<void> {
   const versions = [{ name: 'v1', served: true, storage: true, schema }];
   const names = { kind, plural: `${singular}s`, singular };
   const spec = { group, scope: 'Namespaced', names, versions };
-  const { status } = await ground.client().send('POST', CRDS, { metadata: { name }, spec });
+  const { status } = await testbed.client().send('POST', CRDS, { metadata: { name }, spec });
   assert.equal(status, 201);
   const isServed = (object: unknown): boolean =>
     valueAt(object, 'metadata.name') === name && conditionOf(object, 'Established') === 'True';
-  await untilObject(ground.client(), CRDS, `${kind} to be served`, isServed);
+  await untilObject(testbed.client(), CRDS, `${kind} to be served`, isServed);
 }
 
 describe('the chart', () => {
@@ -183,7 +183,7 @@ describe('the chart', () => {
     async () => {
       helm = await ensureGoTool(HELM);
       for (const name of [RELEASE_NAMESPACE, 'one']) {
-        await ground.client().send('POST', '/api/v1/namespaces', { metadata: { name } });
+        await testbed.client().send('POST', '/api/v1/namespaces', { metadata: { name } });
       }
       for (const kind of ['ServiceMonitor', 'PodMonitor', 'PrometheusRule']) {
         await installMonitoringCrd(kind);
@@ -250,7 +250,7 @@ describe('the chart', () => {
           env: {
             ...Object.fromEntries(variables),
             POD_NAMESPACE: RELEASE_NAMESPACE,
-            KUBECONFIG: await kubeconfigFor(t, ground.server()),
+            KUBECONFIG: await kubeconfigFor(t, testbed.server()),
           },
           stdio: ['ignore', 'pipe', 'inherit'],
         },
@@ -263,10 +263,10 @@ describe('the chart', () => {
         operator.kill();
         await once(operator, 'close');
       });
-      const unmanaged = await createCluster(ground, await ground.namespace(), 'demo');
-      await createCluster(ground, 'one', 'demo');
+      const unmanaged = await createCluster(testbed, await testbed.namespace(), 'demo');
+      await createCluster(testbed, 'one', 'demo');
       const sets = '/apis/apps/v1/namespaces/one/statefulsets';
-      const set = await untilObject(ground.client(), sets, 'a StatefulSet', (each) => each !== undefined);
+      const set = await untilObject(testbed.client(), sets, 'a StatefulSet', (each) => each !== undefined);
       const containers = Object(valueAt(set, 'spec.template.spec.containers')) as readonly unknown[];
       const agent = containers.find((each) => valueAt(each, 'name') === 'agent');
       assert.partialDeepStrictEqual(agent, {
@@ -281,7 +281,7 @@ describe('the chart', () => {
       const hooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
       const service = readField(installed, ['Service', '-webhook', 'metadata/name']);
       await untilObject(
-        ground.client(),
+        testbed.client(),
         hooks,
         `the webhook at ${service}`,
         (each) => valueAt(each, 'webhooks.0.clientConfig.service.name') === service,

@@ -1,4 +1,4 @@
-/** Our kinds on a real API server: installed, filled with defaults, pruned, judged. */
+/** Tests the CRDs on a real API server: installation, defaults, pruning and validation. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,7 +36,7 @@ describe('the definitions', () => {
     }
   });
 
-  it('answer to their short names', async () => {
+  it('have the expected short names', async () => {
     const { body } = await api.send('GET', API);
     const found = valueAt(body, 'resources');
     assert.ok(Array.isArray(found));
@@ -45,13 +45,13 @@ describe('the definitions', () => {
   });
 });
 
-describe('a manifest from elsewhere', () => {
+describe('a manifest written for another operator', () => {
   it('has an expectation for each file', () => {
     assert.deepEqual(readdirSync(MANIFESTS).toSorted(), Object.keys(ACCEPTED).toSorted());
   });
 
   for (const [file, expected] of Object.entries(ACCEPTED)) {
-    it(`is accepted and means what it says: ${file}`, async () => {
+    it(`is accepted and stored with the expected values: ${file}`, async () => {
       const documents = parseAllDocuments(readFileSync(join(MANIFESTS, file), 'utf8'));
       assert.equal(documents.length, expected.length);
       for (const [index, document] of documents.entries()) {
@@ -65,7 +65,7 @@ describe('a manifest from elsewhere', () => {
     });
   }
 
-  it('is told of a field that is pruned', async () => {
+  it('gets a warning about a field that is pruned', async () => {
     const text = readFileSync(join(MANIFESTS, 'cluster-with-an-unknown-field.yaml'), 'utf8');
     const object = parse(text.replace('namespace: default', 'namespace: here'));
     const lax = await create(api, object, '?dryRun=All&fieldValidation=Warn');
@@ -80,24 +80,24 @@ describe('a field', () => {
   for (const [title, spec, message] of [
     ['a size below 0', { size: -1 }, /spec\.size.* greater than or equal to 0/],
     ['a size above 9', { size: 101 }, /spec\.size.* less than or equal to 9/],
-    ['an even size', { size: 4 }, /size must be odd .* use the next odd number/],
-    ['a size that is no number', { size: '3' }, /spec\.size.* must be of type integer/],
+    ['an even size', { size: 4 }, /spec\.size.*\bodd\b/],
+    ['a size that is not a number', { size: '3' }, /spec\.size.* must be of type integer/],
     ['an empty version', { version: '' }, /spec\.version.* should match/],
     ['a version without a patch', { version: '3.5' }, /spec\.version.* should match/],
-    ['an old version', { version: 'v3.4.23' }, /version must be 3\.5, 3\.6 or 3\.7/],
-    ['a repository with a blank', { repository: 'a b' }, /spec\.repository.* should match/],
-    ['a quantity that is none', { storage: { size: '1GB' } }, /spec\.storage\.size/],
-    ['a medium that is none', { storage: { medium: 'Disk' } }, /spec\.storage\.medium.*supported values/],
-    ['a label that is none', { podTemplate: { metadata: { labels: { a: '!' } } } }, /labels\.a/],
+    ['an old version', { version: 'v3.4.23' }, /spec\.version.*3\.5, 3\.6 or 3\.7/],
+    ['a repository with a space', { repository: 'a b' }, /spec\.repository.* should match/],
+    ['an invalid quantity', { storage: { size: '1GB' } }, /spec\.storage\.size/],
+    ['an unknown medium', { storage: { medium: 'Disk' } }, /spec\.storage\.medium.*supported values/],
+    ['an invalid label', { podTemplate: { metadata: { labels: { a: '!' } } } }, /labels\.a/],
     [
-      'two variables of one name',
+      'two variables with the same name',
       { podTemplate: { env: [{ name: 'A' }, { name: 'A' }] } },
       /Duplicate value/,
     ],
     ['a cron line of four fields', { maintenance: { defrag: { schedule: '0 2 * *' } } }, /schedule/],
     ['a recovery to the first generation', { recovery: { generation: 1, from: 'Survivor' } }, /generation/],
   ] as const) {
-    it(`is refused: ${title}`, async () => {
+    it(`is rejected: ${title}`, async () => {
       const answer = await create(
         api,
         anObject('EtcdCluster', { metadata: { name: 'demo' }, spec }),
@@ -108,7 +108,7 @@ describe('a field', () => {
     });
   }
 
-  it('has its default although nobody wrote a spec', async () => {
+  it('has its default even if the object has no spec', async () => {
     const bare = { apiVersion: 'etcd.etcd.io/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'bare' } };
     const made = await create(api, bare, '?dryRun=All');
     const spec = { size: 3, version: 'v3.6.16', repository: 'quay.io/coreos/etcd', pause: false };
@@ -141,7 +141,7 @@ describe('a field', () => {
     });
   });
 
-  it('of Kubernetes is passed through as it is', async () => {
+  it('with a Kubernetes type is passed through unchanged', async () => {
     const affinity = { podAntiAffinity: { anything: [{ weight: 1 }] } };
     const env = [{ name: 'A', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } }];
     const podTemplate = { affinity, tolerations: [{ operator: 'Exists' }], env };
@@ -159,7 +159,7 @@ describe('a subresource', () => {
   const metadata = { name: 'scaled', namespace: 'here' };
   before(() => create(api, anObject('EtcdCluster', { metadata, spec: {} })));
 
-  it('status is written apart from the spec', async () => {
+  it('status is written separately from the spec', async () => {
     const { body } = await api.send('GET', path);
     const status = {
       phase: 'Running',
@@ -180,7 +180,7 @@ describe('a subresource', () => {
     assert.deepEqual(valueAt(byStatus, 'status'), status);
   });
 
-  it('status refuses a phase nobody knows', async () => {
+  it('status rejects an unknown phase', async () => {
     const contentType = 'application/merge-patch+json';
     const patch = { status: { phase: 'Sleeping' } };
     const answer = await api.send('PATCH', `${path}/status`, patch, { contentType });
@@ -199,15 +199,15 @@ describe('a subresource', () => {
     assert.equal(valueAt((await api.send('GET', path)).body, 'spec.size'), 1);
   });
 
-  it('scale refuses an even size with the same words', async () => {
+  it('scale rejects an even size with the message of the same rule', async () => {
     const { body } = await api.send('GET', `${path}/scale`);
     const answer = await api.send('PUT', `${path}/scale`, { ...Object(body), spec: { replicas: 2 } });
-    assert.match(messageOf(answer), /size must be odd/);
+    assert.match(messageOf(answer), /\bodd\b/);
   });
 });
 
-describe('the columns', () => {
-  it('are those of the API, the wide ones last', async () => {
+describe('the printer columns', () => {
+  it('match the API, with the wide columns last', async () => {
     const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io';
     const names = await Promise.all(
       Object.values(PLURALS).map(async (plural) => {

@@ -1,4 +1,4 @@
-/** A real API server with our kinds, and somebody on call who has the rights of an ordinary user of one namespace. */
+/** Starts a real API server with the CRDs, and runs the plugin as users with ordinary RBAC roles in one namespace. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,12 +10,12 @@ import { installKinds, START_TIMEOUT_MS } from '../support/real-api-server-kinds
 import { type Outcome, runProgram } from '../support/run-program.ts';
 import { kubeconfigFor } from './operator-config.ts';
 
-/** What kubectl runs, from the sources. */
+/** The entry point of the plugin, run from source. */
 const PROGRAM = join(import.meta.dirname, '..', '..', 'src', 'plugin', 'main.ts');
 const INSTALL = join(import.meta.dirname, '..', '..', 'manifests', 'install.yaml');
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
-/** Who may read, who may also write, and who may do nothing in the namespace. */
+/** The role of each user in the namespace. `stranger` has no role. */
 const USERS = { viewer: 'view', editor: 'edit', stranger: undefined } as const;
 export type User = keyof typeof USERS;
 
@@ -24,7 +24,7 @@ export const NAMESPACE = 'on-call';
 export type CtlGround = {
   readonly server: () => RealApiServer;
   readonly client: () => RealApiClient;
-  /** Types `kubectl etcd …` as `user`. */
+  /** Runs `kubectl etcd …` as `user`. */
   readonly type: (t: TestContext, user: User, ...args: readonly string[]) => Promise<Outcome>;
 };
 
@@ -39,29 +39,29 @@ export function aCtlGround(): CtlGround {
       const client = stack.use(createRealApiClient(server));
       await installKinds(client, signal);
       await client.send('POST', '/api/v1/namespaces', { metadata: { name: NAMESPACE } });
-      await entitle(client);
+      await bindRoles(client);
       found = { server, client };
     },
     { timeout: START_TIMEOUT_MS },
   );
   after(() => stack.disposeAsync());
-  const ground = (): NonNullable<typeof found> => {
+  const testbed = (): NonNullable<typeof found> => {
     assert.ok(found !== undefined);
     return found;
   };
   return {
-    server: () => ground().server,
-    client: () => ground().client,
+    server: () => testbed().server,
+    client: () => testbed().client,
     type: async (t, user, ...args) => {
-      const { server } = ground();
+      const { server } = testbed();
       const kubeconfig = await kubeconfigFor(t, server, server.tokenOf(user));
       return runProgram(PROGRAM, [...args, '--kubeconfig', kubeconfig, '-n', NAMESPACE]);
     },
   };
 }
 
-/** Without controllers nobody aggregates roles, so each user is bound to all that his role is made of. */
-async function entitle(client: RealApiClient): Promise<void> {
+/** Binds each user to all parts of their role, because no controller runs that would aggregate the roles. */
+async function bindRoles(client: RealApiClient): Promise<void> {
   const roles = parseAllDocuments(readFileSync(INSTALL, 'utf8'))
     .map((document) => document.toJS())
     .filter(({ kind, metadata }) => kind === 'ClusterRole' && /-(view|edit)$/.test(metadata.name));

@@ -1,4 +1,4 @@
-/** `kubectl etcd` against a real API server. Nobody runs its clusters: they are as this test says. */
+/** Runs `kubectl etcd` against a real API server. No operator runs, so the test writes the status of each cluster. */
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import { parse } from 'yaml';
@@ -6,30 +6,37 @@ import { valueAt } from '../support/real-api-server-client.ts';
 import { aCtlGround, NAMESPACE } from './ctl-kit.ts';
 import { API } from './own-objects.ts';
 
-const ground = aCtlGround();
-const PLACE = `${API}/namespaces/${NAMESPACE}`;
+const testbed = aCtlGround();
+const NAMESPACE_PATH = `${API}/namespaces/${NAMESPACE}`;
 const MERGE = { contentType: 'application/merge-patch+json' };
 
-type Given = { readonly kind: string; readonly plural: string; readonly name: string };
+type ObjectRef = { readonly kind: string; readonly plural: string; readonly name: string };
 
-async function make({ kind, plural, name }: Given, spec: object, status: object): Promise<void> {
+async function createWithStatus(
+  { kind, plural, name }: ObjectRef,
+  spec: object,
+  status: object,
+): Promise<void> {
   const object = {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind,
     metadata: { name, namespace: NAMESPACE },
     spec,
   };
-  const made = await ground.client().send('POST', `${PLACE}/${plural}`, object);
+  const made = await testbed.client().send('POST', `${NAMESPACE_PATH}/${plural}`, object);
   assert.equal(made.status, 201, String(valueAt(made.body, 'message')));
-  const told = await ground.client().send('PATCH', `${PLACE}/${plural}/${name}/status`, { status }, MERGE);
-  assert.equal(told.status, 200, String(valueAt(told.body, 'message')));
+  const patched = await testbed
+    .client()
+    .send('PATCH', `${NAMESPACE_PATH}/${plural}/${name}/status`, { status }, MERGE);
+  assert.equal(patched.status, 200, String(valueAt(patched.body, 'message')));
 }
 
 const lost = {
   type: 'QuorumLost',
   status: 'True',
   reason: 'QuorumLost',
-  message: 'Nobody answers. Gone: broken-0 (its volume is empty). Left: broken-2 (term 4, entry 8).',
+  message:
+    'No member responds. Lost members: broken-0 (volume is empty). Surviving members: broken-2 (term 4, entry 8).',
   lastTransitionTime: '2026-03-01T12:00:00Z',
 };
 
@@ -43,69 +50,68 @@ describe('kubectl etcd on a real API server', () => {
       observedGeneration: 1,
     };
     const cluster = { kind: 'EtcdCluster', plural: 'etcdclusters' };
-    await make({ ...cluster, name: 'demo' }, { size: 1 }, { ...common, phase: 'Running' });
-    await make(
+    await createWithStatus({ ...cluster, name: 'demo' }, { size: 1 }, { ...common, phase: 'Running' });
+    await createWithStatus(
       { ...cluster, name: 'broken' },
       { size: 3 },
       { ...common, phase: 'Failed', conditions: [lost] },
     );
     const spec = { clusterName: 'demo', storageType: 'Local', local: { claimName: 'backups' } };
     const status = { phase: 'Completed', completionTime: '2026-03-01T12:00:00Z', etcdRevision: 7 };
-    await make({ kind: 'EtcdBackup', plural: 'etcdbackups', name: 'first' }, spec, status);
+    await createWithStatus({ kind: 'EtcdBackup', plural: 'etcdbackups', name: 'first' }, spec, status);
   });
 
-  it('tells whoever may view the namespace how its clusters are, and why', async (t) => {
-    const listed = await ground.type(t, 'viewer', 'status');
+  it('shows the status and the diagnosis of clusters to a user with the view role', async (t) => {
+    const listed = await testbed.type(t, 'viewer', 'status');
     assert.deepEqual([listed.code, listed.stdout.split('\n').length], [0, 4]);
     assert.match(listed.stdout, /^broken +Failed +0\/3 /m);
-    const { code, stdout } = await ground.type(t, 'viewer', 'why', 'broken', '-o', 'yaml');
+    const { code, stdout } = await testbed.type(t, 'viewer', 'why', 'broken', '-o', 'yaml');
     assert.equal(code, 1);
     assert.match(String(valueAt(parse(stdout), 'troubles.0.remedy')), /^kubectl .* describe etcd broken$/);
   });
 
-  it('suggests the name that was meant, and tells a stranger which role to ask for', async (t) => {
-    const near = await ground.type(t, 'viewer', 'members', 'dmeo');
+  it('suggests a similar name, and tells a user without access which role to request', async (t) => {
+    const near = await testbed.type(t, 'viewer', 'members', 'dmeo');
     assert.deepEqual([near.code, near.stdout], [1, '']);
-    assert.match(near.stderr, /no EtcdCluster "dmeo" in namespace on-call; did you mean demo\?/);
-    const stranger = await ground.type(t, 'stranger', 'status');
-    assert.match(stranger.stderr, /you may not list etcdclusters .* ask for the role view there/);
+    assert.match(near.stderr, /"dmeo".* namespace on-call\b.* demo\?/);
+    const stranger = await testbed.type(t, 'stranger', 'status');
+    assert.match(stranger.stderr, /list etcdclusters .*on-call.* view role/);
   });
 
-  it('offers whoever may only look no change, before anything is begun', async (t) => {
+  it('denies every change to a user with the view role before anything starts', async (t) => {
     for (const args of [
       ['backup', 'demo'],
       ['recover', 'broken', '--yes'],
       ['restore', 'demo', '--dry-run'],
     ]) {
-      const { code, stdout, stderr } = await ground.type(t, 'viewer', ...args);
+      const { code, stdout, stderr } = await testbed.type(t, 'viewer', ...args);
       assert.deepEqual([code, stdout], [1, ''], args.join(' '));
-      assert.match(
-        stderr,
-        /you may not (create|patch) etcd\w+ in namespace on-call: ask for the role edit there/,
-      );
+      assert.match(stderr, /(create|patch) etcd\w+ in namespace on-call\b.* edit role/);
     }
   });
 
-  it('makes a backup like the last one', async (t) => {
-    const { code, stdout } = await ground.type(t, 'editor', 'backup', 'demo', '--no-wait', '-o', 'json');
+  it('creates a backup with the settings of the last backup', async (t) => {
+    const { code, stdout } = await testbed.type(t, 'editor', 'backup', 'demo', '--no-wait', '-o', 'json');
     assert.equal(code, 0);
-    const made = await ground.client().send('GET', `${PLACE}/etcdbackups/${JSON.parse(stdout).name}`);
+    const made = await testbed
+      .client()
+      .send('GET', `${NAMESPACE_PATH}/etcdbackups/${JSON.parse(stdout).name}`);
     assert.deepEqual(valueAt(made.body, 'spec.local'), { claimName: 'backups' });
   });
 
-  it('has the API server judge a restore, which it prints and does not make', async (t) => {
-    const { code, stdout } = await ground.type(t, 'editor', 'restore', 'demo', '--dry-run', '-o', 'yaml');
+  it('validates a restore with a server-side dry run, prints it, and does not create it', async (t) => {
+    const { code, stdout } = await testbed.type(t, 'editor', 'restore', 'demo', '--dry-run', '-o', 'yaml');
     assert.equal(code, 0);
     assert.partialDeepStrictEqual(parse(stdout), { kind: 'EtcdRestore', spec: { clusterName: 'demo' } });
-    const all = await ground.client().send('GET', `${PLACE}/etcdrestores`);
+    const all = await testbed.client().send('GET', `${NAMESPACE_PATH}/etcdrestores`);
     assert.deepEqual(valueAt(all.body, 'items'), []);
   });
 
-  it('declares a recovery of the next generation, and changes nothing else of the spec', async (t) => {
-    const { code, stderr } = await ground.type(t, 'editor', 'recover', 'broken', '--yes', '--no-wait');
+  it('requests a recovery to the next generation, and changes nothing else in the spec', async (t) => {
+    const { code, stderr } = await testbed.type(t, 'editor', 'recover', 'broken', '--yes', '--no-wait');
     assert.equal(code, 0, stderr);
-    assert.match(stderr, /Gone: broken-0 .* Left: broken-2/);
-    const { body } = await ground.client().send('GET', `${PLACE}/etcdclusters/broken`);
+    assert.ok(stderr.includes(lost.message), stderr);
+    const { body } = await testbed.client().send('GET', `${NAMESPACE_PATH}/etcdclusters/broken`);
     assert.deepEqual(valueAt(body, 'spec.recovery'), { generation: 2, from: 'Survivor' });
     assert.equal(valueAt(body, 'spec.size'), 3);
   });

@@ -1,4 +1,4 @@
-/** `make install` on a real API server, which has no controllers: nobody rolls the operator out. */
+/** Runs `make install` against a real API server. The operator never starts, because no controllers run. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -34,8 +34,8 @@ after(async () => {
 
 type Shell = (command: string) => Promise<void>;
 
-/** Runs commands as somebody types them who has access. */
-async function aShell(t: TestContext): Promise<Shell> {
+/** Returns a shell with administrator access to the API server. */
+async function openShell(t: TestContext): Promise<Shell> {
   const kubeconfig = await kubeconfigFor(t, server);
   const kubectl = join(dirname(kubeconfig), 'kubectl');
   await writeFile(kubectl, `#!/bin/sh\ncase "$*" in *' rollout '*) exit 0;; esac\nexec '${KUBECTL}' "$@"\n`);
@@ -43,14 +43,14 @@ async function aShell(t: TestContext): Promise<Shell> {
   const env = { ...process.env, KUBECONFIG: kubeconfig, KUBECTL: kubectl, IMAGE, HOME: dirname(kubeconfig) };
   return async (command) => {
     const child = spawn('/bin/sh', ['-c', command], { cwd: ROOT, env, stdio: ['ignore', 'ignore', 'pipe'] });
-    const [complaint, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
-    assert.equal(code, 0, complaint);
+    const [stderr, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
+    assert.equal(code, 0, stderr);
   };
 }
 
 describe('make install', () => {
-  it('works again after somebody has edited the Deployment: what it states holds, what was added stays', async (t) => {
-    const run = await aShell(t);
+  it('reverts manual edits of its own Deployment fields when it runs again, and keeps fields that were added', async (t) => {
+    const run = await openShell(t);
     await run('make install');
     const asInstalled = valueAt((await api.send('GET', DEPLOYMENT)).body, 'spec.template.spec');
     assert.equal(valueAt(asInstalled, 'containers.0.image'), IMAGE);

@@ -27,13 +27,13 @@ export type ObjectApi = ObjectReader & ObjectWriter & RecordClient & PodEvictor;
 /** A real API server for a test file. */
 export type RealServer = {
   readonly server: () => RealApiServer;
-  /** Our client, as another field manager if one is named; closed with the test. */
+  /** Returns quorate's API client, optionally with another field manager. The client is closed after the test. */
   readonly api: (t: TestContext, fieldManager?: string) => Promise<ObjectApi>;
-  /** A new namespace. */
+  /** Creates a namespace. */
   readonly namespace: (t: TestContext) => Promise<string>;
 };
 
-/** Starts it before the file's tests, and ends it after them. */
+/** Starts an API server before the tests of the file, and stops it afterwards. */
 export function aRealServer(): RealServer {
   let running: RealApiServer | undefined;
   before(async () => {
@@ -63,7 +63,7 @@ export function aRealServer(): RealServer {
   };
 }
 
-/** The credentials that a kubeconfig file for this server gives. */
+/** Returns the credentials that are read from a kubeconfig file for this server. */
 export async function credentialsOf(
   t: TestContext,
   server: Pick<RealApiServer, 'url' | 'ca' | 'token'>,
@@ -84,7 +84,7 @@ export async function credentialsOf(
   return found.credentials;
 }
 
-/** A ConfigMap as somebody wants it. */
+/** Returns a ConfigMap to apply. */
 export function aConfigMap(
   namespace: string,
   name: string,
@@ -93,11 +93,11 @@ export function aConfigMap(
   return { metadata: { name, namespace }, data };
 }
 
-/** The etcd behind a server, by its JSON gateway: for what no client of Kubernetes can do. */
+/** Direct access to the etcd of an API server, for changes that no Kubernetes client can make. */
 export type BackingEtcd = {
-  /** Removes an object behind the API server's back. */
+  /** Deletes an object without the API server noticing. */
   readonly removeKey: (key: string) => Promise<void>;
-  /** Forgets all that happened up to now. */
+  /** Compacts the history up to the current revision. */
   readonly compact: () => Promise<void>;
 };
 
@@ -123,7 +123,7 @@ export async function backingEtcdOf(server: RealApiServer): Promise<BackingEtcd>
   };
 }
 
-/** What the API server that listens on this address was told; it is a child of ours. */
+/** Returns the etcd URL from the command line of the API server at `address`, which this test process started. */
 async function etcdUrlOf(address: string): Promise<string> {
   for (const pid of await readdir('/proc')) {
     const flags = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');

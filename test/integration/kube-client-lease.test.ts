@@ -17,19 +17,19 @@ import { aRealServer, credentialsOf } from './kube-client-kit.ts';
 const real = aRealServer();
 const TIMES = { leaseDurationMs: 3_000, renewDeadlineMs: 2_000, retryPeriodMs: 200, renewPeriodMs: 500 };
 
-/** A process that runs for leader on the real server. */
+/** A participant in the leader election on the real API server. */
 type Candidate = {
-  /** Its time as leader, once it leads. */
+  /** Resolves with the term when the candidate becomes the leader. */
   readonly leading: Promise<Term>;
   readonly isLeader: () => boolean;
-  /** Ends it in order. */
+  /** Stops the candidate gracefully. */
   readonly stop: () => void;
-  /** Cuts it off from the API server for good. */
+  /** Permanently disconnects the candidate from the API server. */
   readonly cutOff: () => Promise<void>;
   readonly end: Promise<ElectionOutcome>;
 };
 
-async function aCandidate(t: TestContext, namespace: string, identity: string): Promise<Candidate> {
+async function startCandidate(t: TestContext, namespace: string, identity: string): Promise<Candidate> {
   const transport = createHttpTransport(await credentialsOf(t, real.server()));
   const stop = new AbortController();
   const leading = Promise.withResolvers<Term>();
@@ -67,21 +67,21 @@ async function aCandidate(t: TestContext, namespace: string, identity: string): 
 }
 
 describe('a lease election on a real API server', () => {
-  it('has one leader at a time: one that stops hands over, one that is cut off loses', async (t) => {
+  it('has one leader at a time: a stopped leader releases the Lease, and a disconnected leader loses it', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const record = async () => {
       const lease = await api.read(LEASE, { namespace, name: 'quorate-operator' }, t.signal);
       return lease.kind === 'done' ? readLease(lease.value) : undefined;
     };
-    const a = await aCandidate(t, namespace, 'a');
+    const a = await startCandidate(t, namespace, 'a');
     await a.leading;
-    const b = await aCandidate(t, namespace, 'b');
+    const b = await startCandidate(t, namespace, 'b');
     a.stop();
     const bTerm = await b.leading;
     assert.deepEqual([await a.end, a.isLeader()], ['stopped', false]);
     assert.partialDeepStrictEqual(await record(), { holder: 'b', durationSeconds: 3, transitions: 1 });
 
-    const c = await aCandidate(t, namespace, 'c');
+    const c = await startCandidate(t, namespace, 'c');
     await b.cutOff();
     const lost = new Promise<string>((resolve) =>
       bTerm.signal.addEventListener('abort', () => resolve('b stops working')),
@@ -93,9 +93,9 @@ describe('a lease election on a real API server', () => {
     assert.partialDeepStrictEqual(await record(), { holder: 'c', transitions: 2 });
   });
 
-  it('lets two that come at once not both lead', async (t) => {
+  it('elects only one of several simultaneous candidates', async (t) => {
     const namespace = await real.namespace(t);
-    const candidates = await Promise.all(['a', 'b', 'c'].map((name) => aCandidate(t, namespace, name)));
+    const candidates = await Promise.all(['a', 'b', 'c'].map((name) => startCandidate(t, namespace, name)));
     for (let left = [...candidates]; left.length > 0; ) {
       await Promise.race(left.map((each) => each.leading));
       const leaders = left.filter((each) => each.isLeader());

@@ -11,18 +11,18 @@ import { aConfigMap, aRealServer, backingEtcdOf, CONFIG_MAP, type ObjectApi } fr
 
 const real = aRealServer();
 
-/** A reflector of the ConfigMaps of a namespace, and a mirror that knows nothing but what it was told. */
+/** A reflector of the ConfigMaps in a namespace, and a mirror that is built only from its change callbacks. */
 type Followed = {
   readonly reflector: Reflector<string>;
   readonly mirror: ReadonlyMap<string, string>;
   readonly news: readonly ReflectorNotification[];
-  /** Resolves when it holds; asked again at each change. */
+  /** Resolves when `holds` returns true. It is evaluated after each change. */
   readonly until: (holds: () => boolean) => Promise<void>;
 };
 
 function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
   const mirror = new Map<string, string>();
-  const news: ReflectorNotification[] = [];
+  const notifications: ReflectorNotification[] = [];
   let wake = (): void => {};
   const reflector = createReflector<string>({
     reader: api,
@@ -30,11 +30,11 @@ function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
     namespaces: [namespace],
     transform: (object) => object.metadata.resourceVersion,
     onChange: (change) => {
-      note(change);
+      applyChange(change);
       wake();
     },
     onNotification: (each) => {
-      news.push(each);
+      notifications.push(each);
       wake();
     },
     clock: systemClock,
@@ -49,7 +49,7 @@ function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
   return {
     reflector,
     mirror,
-    news,
+    news: notifications,
     until: async (holds) => {
       while (!holds()) {
         await new Promise<void>((resolve) => {
@@ -59,9 +59,9 @@ function follow(t: TestContext, api: ObjectApi, namespace: string): Followed {
     },
   };
 
-  function note(change: Change<string>): void {
+  function applyChange(change: Change<string>): void {
     const known = mirror.get(change.key);
-    assert.equal(known, change.kind === 'added' ? undefined : textOf(change.old), 'nothing was left out');
+    assert.equal(known, change.kind === 'added' ? undefined : textOf(change.old), 'no change was skipped');
     if (change.kind === 'removed') {
       mirror.delete(change.key);
     } else {
@@ -83,7 +83,7 @@ async function listed(t: TestContext, api: ObjectApi, namespace: string): Promis
   return new Map(page.value.items.map(entry));
 }
 
-/** Creates, changes and removes a few ConfigMaps, some of which come back, until told to stop. */
+/** Creates, updates, deletes and re-creates a few ConfigMaps until `signal` aborts. */
 async function churn(api: ObjectApi, namespace: string, signal: AbortSignal): Promise<number> {
   let done = 0;
   for (let round = 0; !signal.aborted; round++) {
@@ -93,7 +93,7 @@ async function churn(api: ObjectApi, namespace: string, signal: AbortSignal): Pr
         ? await api.remove(CONFIG_MAP, { namespace, name }, {}, signal)
         : await api.apply(CONFIG_MAP, aConfigMap(namespace, name, { round: String(round) }), signal);
     done += outcome.kind === 'done' ? 1 : 0;
-    // An API server that is down refuses in no time: leave it the machine to come up on.
+    // Requests to a stopped API server fail immediately. Wait longer, to leave CPU for its restart.
     await delay(outcome.kind === 'unknown' ? 100 : 1);
   }
   return done;
@@ -102,30 +102,30 @@ async function churn(api: ObjectApi, namespace: string, signal: AbortSignal): Pr
 describe('a reflector on a real API server', () => {
   it('loses no change while the API server is killed and comes back, twice', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
-    const { reflector, mirror, until, news } = follow(t, await real.api(t), namespace);
+    const { reflector, mirror, until, news: notifications } = follow(t, await real.api(t), namespace);
     const stop = new AbortController();
     const churning = churn(api, namespace, stop.signal);
     for (let outage = 0; outage < 2; outage++) {
       const before = mirror.size;
       await until(() => mirror.size !== before);
       await real.server().stop('SIGKILL');
-      await until(() => news.at(-1)?.kind === 'failed');
+      await until(() => notifications.at(-1)?.kind === 'failed');
       await real.server().start(t.signal);
     }
     stop.abort();
     assert.ok((await churning) > 0);
     const expected = await listed(t, api, namespace);
     await until(() => sameEntries(mirror, expected));
-    assert.deepEqual(new Map(reflector.all().map((kept) => [kept.key, textOf(kept)])), expected);
+    assert.deepEqual(new Map(reflector.all().map((cached) => [cached.key, textOf(cached)])), expected);
   });
 
-  it('finds out what happened while its point was compacted away', async (t) => {
+  it('catches up on changes after its resource version was compacted', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     for (const name of ['stays', 'vanishes']) {
       const made = await api.apply(CONFIG_MAP, aConfigMap(namespace, name), t.signal);
       assert.equal(made.kind, 'done');
     }
-    const { mirror, until, news } = follow(t, await real.api(t), namespace);
+    const { mirror, until, news: notifications } = follow(t, await real.api(t), namespace);
     await until(() => mirror.size === 2);
     const [point = ''] = [...(await listed(t, api, namespace)).values()].map((text) => text.split(' ')[1]);
     const etcd = await backingEtcdOf(real.server());
@@ -135,9 +135,9 @@ describe('a reflector on a real API server', () => {
     await real.server().start(t.signal);
     await until(() => mirror.size === 1);
     assert.deepEqual([...mirror.keys()], [`${namespace}/stays`]);
-    // It was told so, or had failed so often by then that it listed anyway.
+    // The reflector listed again, either because the watch returned "gone" or because of repeated failures.
     assert.equal(await endOfWatchFrom(api, namespace, point, t.signal), 'gone');
-    assert.ok(news.some((each) => each.kind === 'listed' && each.corrections === 1));
+    assert.ok(notifications.some((each) => each.kind === 'listed' && each.corrections === 1));
   });
 });
 

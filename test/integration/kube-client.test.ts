@@ -42,8 +42,8 @@ describe('server-side apply on a real API server', () => {
     assert.partialDeepStrictEqual(changed['spec'], { replicas: 5, podManagementPolicy: 'OrderedReady' });
   });
 
-  it('gives up a field that it does not name any more, and leaves alone what others wrote', async (t) => {
-    const [ours, theirs] = [await real.api(t), await real.api(t, 'somebody-else')];
+  it('removes a field that it no longer applies, and keeps the fields of other managers', async (t) => {
+    const [ours, theirs] = [await real.api(t), await real.api(t, 'another-manager')];
     const namespace = await real.namespace(t);
     done(await ours.apply(CONFIG_MAP, aConfigMap(namespace, 'a', { one: '1', two: '2' }), t.signal));
     done(await theirs.apply(CONFIG_MAP, aConfigMap(namespace, 'a', { three: '3' }), t.signal));
@@ -51,7 +51,7 @@ describe('server-side apply on a real API server', () => {
     assert.deepEqual(now['data'], { two: '2', three: '3' });
   });
 
-  it('takes back a field that another changed', async (t) => {
+  it('reclaims a field that another manager changed', async (t) => {
     const [ours, theirs] = [await real.api(t), await real.api(t, 'kubectl')];
     const namespace = await real.namespace(t);
     const made = done(await ours.apply(CONFIG_MAP, aConfigMap(namespace, 'a', { one: '1' }), t.signal));
@@ -60,18 +60,18 @@ describe('server-side apply on a real API server', () => {
     assert.deepEqual(now['data'], { one: '1' });
   });
 
-  it('makes nothing anew that is gone, where a UID says what is meant', async (t) => {
+  it('does not re-create a deleted object if the request has a UID', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
-    const wanted = aConfigMap(namespace, 'a');
-    const meant = {
-      ...wanted,
-      metadata: { ...wanted.metadata, uid: 'c5f2a3f6-0000-4000-8000-000000000000' },
+    const desired = aConfigMap(namespace, 'a');
+    const withUid = {
+      ...desired,
+      metadata: { ...desired.metadata, uid: 'c5f2a3f6-0000-4000-8000-000000000000' },
     };
-    assert.equal((await api.apply(CONFIG_MAP, meant, t.signal)).kind, 'conflict');
+    assert.equal((await api.apply(CONFIG_MAP, withUid, t.signal)).kind, 'conflict');
     assert.equal((await api.read(CONFIG_MAP, { namespace, name: 'a' }, t.signal)).kind, 'not-found');
   });
 
-  it('writes a status and nothing else, and only of what is there', async (t) => {
+  it('writes only the status, and only for an existing object', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const name = { name: 'a', namespace };
     const status = { metadata: name, spec: { replicas: 9 }, status: { replicas: 2, observedGeneration: 1 } };
@@ -83,7 +83,7 @@ describe('server-side apply on a real API server', () => {
     assert.equal(again.metadata.resourceVersion, written.metadata.resourceVersion);
   });
 
-  it('is refused in words when it makes no sense', async (t) => {
+  it('returns the reason and message of a rejected request', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const negative = await api.apply(STATEFUL_SET, aStatefulSet(namespace, -1), t.signal);
     assert.ok(negative.kind === 'refused');
@@ -93,12 +93,16 @@ describe('server-side apply on a real API server', () => {
     assert.equal(nowhere.kind, 'not-found');
     const unknown = { apiVersion: 'example.com/v1', kind: 'Thing', plural: 'things' };
     const typeless = await api.read(unknown, { namespace, name: 'a' }, t.signal);
-    assert.equal(typeless.kind === 'refused' && typeless.status, 404, 'no object is absent by this');
+    assert.equal(
+      typeless.kind === 'refused' && typeless.status,
+      404,
+      'an unknown resource type is not reported as a missing object',
+    );
   });
 });
 
-describe('removing on a real API server', () => {
-  it('removes what is meant, and nothing of the same name', async (t) => {
+describe('deletion on a real API server', () => {
+  it('deletes only the object with the given UID and resource version', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const name = { namespace, name: 'a' };
     const made = done(await api.apply(CONFIG_MAP, aConfigMap(namespace, 'a'), t.signal));
@@ -111,7 +115,7 @@ describe('removing on a real API server', () => {
     assert.equal((await api.remove(CONFIG_MAP, name, { uid }, t.signal)).kind, 'not-found');
   });
 
-  it('evicts the Pod that is meant, and no other of its name', async (t) => {
+  it('evicts only the Pod with the given UID', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const pod = { metadata: { name: 'a', namespace }, spec: { containers: [{ name: 'c', image: 'i' }] } };
     const { uid } = done(await api.create(POD, pod, t.signal)).metadata;
@@ -121,20 +125,22 @@ describe('removing on a real API server', () => {
     assert.equal((await api.evict(pod.metadata, uid, t.signal)).kind, 'not-found');
   });
 
-  it('accepts the removal of what a finalizer keeps', async (t) => {
+  it('accepts the deletion of an object with a finalizer', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
-    const kept = aConfigMap(namespace, 'a');
+    const guarded = aConfigMap(namespace, 'a');
     const finalizers = ['etcd.etcd.io/test'];
-    done(await api.apply(CONFIG_MAP, { ...kept, metadata: { ...kept.metadata, finalizers } }, t.signal));
-    done(await api.remove(CONFIG_MAP, kept.metadata, { propagation: 'Background' }, t.signal));
-    const leaving = done(await api.read(CONFIG_MAP, kept.metadata, t.signal));
+    done(
+      await api.apply(CONFIG_MAP, { ...guarded, metadata: { ...guarded.metadata, finalizers } }, t.signal),
+    );
+    done(await api.remove(CONFIG_MAP, guarded.metadata, { propagation: 'Background' }, t.signal));
+    const leaving = done(await api.read(CONFIG_MAP, guarded.metadata, t.signal));
     assert.notEqual(leaving.metadata.deletionTimestamp, undefined);
     const { uid } = leaving.metadata;
-    done(await api.apply(CONFIG_MAP, { metadata: { ...kept.metadata, uid } }, t.signal));
-    assert.equal((await api.read(CONFIG_MAP, kept.metadata, t.signal)).kind, 'not-found');
+    done(await api.apply(CONFIG_MAP, { metadata: { ...guarded.metadata, uid } }, t.signal));
+    assert.equal((await api.read(CONFIG_MAP, guarded.metadata, t.signal)).kind, 'not-found');
   });
 
-  it('keeps the owner until the garbage collector has come, in the foreground', async (t) => {
+  it('keeps an owner until garbage collection with foreground propagation', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const name = { namespace, name: 'a' };
     done(await api.apply(CONFIG_MAP, aConfigMap(namespace, 'a'), t.signal));
@@ -145,7 +151,7 @@ describe('removing on a real API server', () => {
 });
 
 describe('reading on a real API server', () => {
-  it('lists page by page what the selector selects', async (t) => {
+  it('lists the objects that match a selector, page by page', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     for (const name of ['a', 'b', 'c', 'd', 'e']) {
       const map = aConfigMap(namespace, name);
@@ -167,7 +173,7 @@ describe('reading on a real API server', () => {
     assert.equal(pages[0]?.resourceVersion, pages[1]?.resourceVersion);
   });
 
-  it('watches from a version until its time is up', async (t) => {
+  it('watches from a resource version until the timeout', async (t) => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const made = done(await api.apply(CONFIG_MAP, aConfigMap(namespace, 'a'), t.signal));
     const query = { namespace, timeoutSeconds: 1, silenceMsMax: 30_000 };
@@ -184,7 +190,7 @@ describe('reading on a real API server', () => {
 });
 
 describe('credentials on a real API server', () => {
-  it('are refused when they are wrong, and never sent to a stranger', async (t) => {
+  it('are rejected if they are wrong, and are never sent to an untrusted server', async (t) => {
     const { url, ca, token } = real.server();
     const open = async (server: { url: string; ca: string; token: string }) => {
       const transport = createHttpTransport(await credentialsOf(t, server));
@@ -194,7 +200,7 @@ describe('credentials on a real API server', () => {
     const stranger = await open({ url, ca, token: 'wrong' });
     const refused = await stranger.read(NAMESPACE, { name: 'default' }, t.signal);
     assert.equal(refused.kind === 'refused' && refused.status, 401);
-    // Trusting nobody in particular, this is nobody we know.
+    // Without a CA, the client does not trust the server's certificate.
     const unknown = await (await open({ url, ca: '', token })).read(NAMESPACE, { name: 'default' }, t.signal);
     assert.match(unknown.kind === 'unknown' ? unknown.why : '', /self.signed certificate/);
   });
@@ -209,7 +215,7 @@ describe('Events on a real API server', () => {
     const [api, namespace] = [await real.api(t), await real.namespace(t)];
     const map = done(await api.apply(CONFIG_MAP, aConfigMap(namespace, 'a'), t.signal));
     const stop = new AbortController();
-    const news: RecorderNotification[] = [];
+    const notifications: RecorderNotification[] = [];
     let wake = Promise.withResolvers<void>();
     const recorder = createEventRecorder({
       events: api,
@@ -217,7 +223,7 @@ describe('Events on a real API server', () => {
       clock: systemClock,
       random: seededRandom,
       onNotification: (each) => {
-        news.push(each);
+        notifications.push(each);
         wake.resolve();
         wake = Promise.withResolvers();
       },
@@ -225,13 +231,13 @@ describe('Events on a real API server', () => {
     const running = recorder.run(stop.signal);
     const subject = { apiVersion: 'v1', kind: 'ConfigMap', namespace, name: 'a', uid: map.metadata.uid };
     for (const message of ['held', 'held', 'let go']) {
-      const told = wake.promise;
+      const notified = wake.promise;
       recorder.record(subject, { type: 'Normal', reason: 'Scaling', message });
-      await told;
+      await notified;
     }
     stop.abort();
     await running;
-    assert.deepEqual(news, Array(3).fill({ kind: 'written' }));
+    assert.deepEqual(notifications, Array(3).fill({ kind: 'written' }));
     const { items } = done(await api.list(EVENT, { namespace, limit: 10 }, t.signal));
     const events = items.map((each) => [each['message'], each['count'], each['reportingComponent']]);
     assert.deepEqual(events.toSorted(), [

@@ -8,23 +8,23 @@ import { untilDeleted } from './until-deleted.ts';
 const HOSTNAME = 'kubernetes.io/hostname';
 const MERGE = { contentType: 'application/merge-patch+json' };
 
-/** Declares a node lost that has the volume of a member, and waits until the operator has given that volume up. */
-export async function loseNode(ground: OperatorGround, namespace: string): Promise<void> {
-  const cluster = await createCluster(ground, namespace, 'far', { size: 3 });
+/** Marks the node that has a member's volume as out of service, and waits until the operator deletes the PVC. */
+export async function loseNode(testbed: OperatorGround, namespace: string): Promise<void> {
+  const cluster = await createCluster(testbed, namespace, 'far', { size: 3 });
   await cluster.right();
-  const client = ground.client();
+  const client = testbed.client();
   const [claim, pod] = ['persistentvolumeclaims/data-far-2', 'pods/far-2'].map(
     (name) => `/api/v1/namespaces/${namespace}/${name}`,
   ) as [string, string];
   const uid = valueAt(await done(client.send('GET', claim)), 'metadata.uid');
   await makeNodeWithVolume(client, { namespace, name: 'data-far-2', uid });
   await done(client.send('PATCH', claim, { spec: { volumeName: 'on-a-lost-node' } }, MERGE));
-  // Nobody makes the Pod anew but we, and no node takes it.
-  ground.played().hold(cluster.key, 'controller', cluster.name);
+  // Pause the fake StatefulSet controller, so that the test can re-create the Pod as unschedulable.
+  testbed.played().hold(cluster.key, 'controller', cluster.name);
   const { metadata, spec } = (await done(client.send('GET', pod))) as Record<string, Record<string, unknown>>;
   await done(client.send('DELETE', pod));
   while ((await client.send('GET', pod)).status !== 404) {
-    // It ends within moments.
+    // The Pod terminates almost immediately.
   }
   const { name, labels, annotations, ownerReferences } = metadata ?? {};
   const { nodeName: _, ...unplaced } = spec ?? {};
@@ -32,7 +32,7 @@ export async function loseNode(ground: OperatorGround, namespace: string): Promi
   await done(client.send('POST', `/api/v1/namespaces/${namespace}/pods`, successor));
   await done(client.send('PATCH', `${pod}/status`, { status: UNSCHEDULABLE }, MERGE));
   await untilDeleted(client, claim);
-  ground.played().letGo(cluster.key, 'controller', cluster.name);
+  testbed.played().letGo(cluster.key, 'controller', cluster.name);
 }
 
 const UNSCHEDULABLE = {

@@ -1,4 +1,7 @@
-/** What the operator does about certificates, on a real API server. Played agents speak no TLS, so there are no Pods. */
+/**
+ * Tests how the operator manages certificates on a real API server. No Pods run, because fake agents do not support
+ * TLS.
+ */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
@@ -20,25 +23,29 @@ import {
 } from './operator-kit.ts';
 
 const DAY_MS = 86_400_000;
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 
-/** A cluster without Pods: its StatefulSet is all that an operator makes of it. */
-async function aCluster(
+/** Creates a cluster without Pods. The operator gets as far as creating the StatefulSet. */
+async function createClusterWithoutPods(
   t: TestContext,
   name: string,
   spec: EtcdClusterSpec,
   prepare: (namespace: string) => Promise<void> = async () => {},
 ): Promise<PlayedCluster> {
-  await startOperator(t, ground).ready;
-  const namespace = await ground.namespace();
+  await startOperator(t, testbed).ready;
+  const namespace = await testbed.namespace();
   await prepare(namespace);
-  ground.played().hold(`${namespace}/${name}`, 'controller', name);
-  return createCluster(ground, namespace, name, spec);
+  testbed.played().hold(`${namespace}/${name}`, 'controller', name);
+  return createCluster(testbed, namespace, name, spec);
 }
 
-async function give(namespace: string, name: string, texts: Readonly<Record<string, string>>): Promise<void> {
+async function createSecret(
+  namespace: string,
+  name: string,
+  texts: Readonly<Record<string, string>>,
+): Promise<void> {
   const object = { metadata: { name }, stringData: texts };
-  const answer = await ground.client().send('POST', `/api/v1/namespaces/${namespace}/secrets`, object);
+  const answer = await testbed.client().send('POST', `/api/v1/namespaces/${namespace}/secrets`, object);
   assert.equal(answer.status, 201, JSON.stringify(answer.body));
 }
 
@@ -47,14 +54,14 @@ async function textsOf(
   namespace: string,
   name: string,
 ): Promise<ReadonlyMap<string, string>> {
-  const secret = await ground.api().read(SECRET, { namespace, name }, t.signal);
+  const secret = await testbed.api().read(SECRET, { namespace, name }, t.signal);
   assert.ok(secret.kind === 'done', JSON.stringify(secret));
   return dataIn(secret.value);
 }
 
 async function untilSet({ namespace }: PlayedCluster): Promise<string> {
   const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
-  return JSON.stringify(await untilObject(ground.client(), sets, 'the StatefulSet', () => true));
+  return JSON.stringify(await untilObject(testbed.client(), sets, 'the StatefulSet', () => true));
 }
 
 async function ownCertificates(
@@ -72,19 +79,19 @@ async function ownCertificates(
 }
 
 describe('certificates on a real API server', { timeout: 300_000 }, () => {
-  it('are shown though they are in Secrets of the names that the operator would take, which stay as they are', async (t) => {
-    const given = new Map<string, Readonly<Record<string, string>>>();
-    const cluster = await aCluster(
+  it('are used from user-provided Secrets that have the operator’s default names, without changing those Secrets', async (t) => {
+    const provided = new Map<string, Readonly<Record<string, string>>>();
+    const cluster = await createClusterWithoutPods(
       t,
       'etcd',
       { size: 1, security: { tls: { certificateSecret: 'etcd-server-tls', caSecret: 'etcd-ca' } } },
       async (namespace) => {
         const { ca, leaf } = await ownCertificates([`*.etcd-peer.${namespace}.svc.cluster.local`]);
-        given.set('etcd-server-tls', { 'tls.crt': leaf.certificate, 'tls.key': leaf.key });
-        given.set('etcd-ca', { 'ca.crt': ca.certificate });
-        given.set('etcd-client-tls', { 'tls.crt': 'theirs' });
-        for (const [name, texts] of given) {
-          await give(namespace, name, texts);
+        provided.set('etcd-server-tls', { 'tls.crt': leaf.certificate, 'tls.key': leaf.key });
+        provided.set('etcd-ca', { 'ca.crt': ca.certificate });
+        provided.set('etcd-client-tls', { 'tls.crt': 'theirs' });
+        for (const [name, texts] of provided) {
+          await createSecret(namespace, name, texts);
         }
       },
     );
@@ -92,20 +99,20 @@ describe('certificates on a real API server', { timeout: 300_000 }, () => {
     assert.ok(set.includes('"name":"etcd-server-tls-quorate"') && set.includes('"name":"etcd-peer-tls"'));
     assert.ok(!set.includes('"name":"etcd-server-tls"'));
     const { namespace } = cluster;
-    const shown = await textsOf(t, namespace, 'etcd-server-tls-quorate');
-    assert.equal(shown.get('tls.crt'), given.get('etcd-server-tls')?.['tls.crt']);
-    for (const [name, texts] of given) {
+    const mounted = await textsOf(t, namespace, 'etcd-server-tls-quorate');
+    assert.equal(mounted.get('tls.crt'), provided.get('etcd-server-tls')?.['tls.crt']);
+    for (const [name, texts] of provided) {
       assert.deepEqual(Object.fromEntries(await textsOf(t, namespace, name)), texts);
     }
-    const told = await cluster.until('told', (each) => conditionOf(each, 'TLSReady')?.status === 'True');
-    assert.match(
-      String(conditionOf(told, 'TLSReady')?.message),
-      /clients is in Secret etcd-client-tls-quorate/,
-    );
+    const live = await cluster.until('reported', (each) => conditionOf(each, 'TLSReady')?.status === 'True');
+    assert.match(String(conditionOf(live, 'TLSReady')?.message), /Secret etcd-client-tls-quorate\b/);
   });
 
   it('are renewed while the cluster is paused, and nothing else is changed', async (t) => {
-    const cluster = await aCluster(t, 'demo', { size: 1, security: { tls: { rotationPeriod: '4s' } } });
+    const cluster = await createClusterWithoutPods(t, 'demo', {
+      size: 1,
+      security: { tls: { rotationPeriod: '4s' } },
+    });
     await untilSet(cluster);
     const { namespace } = cluster;
     await cluster.edit({
@@ -114,16 +121,16 @@ describe('certificates on a real API server', { timeout: 300_000 }, () => {
     const before = await textsOf(t, namespace, 'demo-peer-tls');
     const secrets = `/api/v1/namespaces/${namespace}/secrets`;
     const renewed = await untilObject(
-      ground.client(),
+      testbed.client(),
       secrets,
-      'another certificate of peers',
+      'a renewed peer certificate',
       (each) =>
         valueAt(each, 'metadata.name') === 'demo-peer-tls' &&
         dataIn(each as LiveObject).get('tls.crt') !== before.get('tls.crt'),
     );
     const facts = readCertificate(dataIn(renewed as LiveObject).get('tls.crt') ?? '');
     assert.ok(facts?.dnsNames.includes(`${podNameOf('demo', 8)}.demo-peer.${namespace}.svc.cluster.local`));
-    const set = await ground.api().read(STATEFUL_SET, { namespace, name: 'demo' }, t.signal);
+    const set = await testbed.api().read(STATEFUL_SET, { namespace, name: 'demo' }, t.signal);
     assert.equal(set.kind === 'done' && valueAt(set.value, 'spec.replicas'), 1);
   });
 });

@@ -5,11 +5,11 @@ import type { TestContext } from 'node:test';
 import type { OperatorConfig } from '../../src/operator/operator-config.ts';
 import type { RealApiServer } from '../support/real-api-server.ts';
 
-/** A kubeconfig of its own for whoever has this token; for who may do everything unless given. */
+/** Writes a temporary kubeconfig for `token`, which defaults to the administrator's token. Returns its path. */
 export async function kubeconfigFor(
   t: TestContext,
-  { url, ca, token: everything }: RealApiServer,
-  token = everything,
+  { url, ca, token: adminToken }: RealApiServer,
+  token = adminToken,
 ): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-operator-'));
   t.after(() => rm(folder, { recursive: true, force: true }));
@@ -25,7 +25,7 @@ export async function kubeconfigFor(
   return path;
 }
 
-/** What an operator is told that serves one namespace, where its Lease is, too. */
+/** Returns the configuration of an operator that manages one namespace and keeps its Lease there. */
 export function configWith(kubeconfig: string, namespace: string): OperatorConfig {
   return {
     namespaces: [namespace],

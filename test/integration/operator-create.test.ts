@@ -1,4 +1,4 @@
-/** A cluster comes to be, and goes. */
+/** Tests the creation and deletion of a cluster. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { APPLIED_KINDS, STATEFUL_SET } from '../../src/resources/kinds.ts';
@@ -21,9 +21,9 @@ import {
   untilObject,
 } from './operator-kit.ts';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 
-/** What a cluster called demo consists of. */
+/** The objects of a cluster named demo. */
 const OBJECTS = [
   'ConfigMap/demo-config',
   'ConfigMap/demo-formation',
@@ -39,12 +39,12 @@ const PODS = ['demo-0', 'demo-1', 'demo-2'];
 const CLAIMS = ['data-demo-0', 'data-demo-1', 'data-demo-2'];
 
 describe('a cluster that is created', () => {
-  it('gets all its objects, and a status that tells the truth', async (t) => {
-    const namespace = await ground.namespace();
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
+  it('gets all its objects and an accurate status', async (t) => {
+    const namespace = await testbed.namespace();
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
     const live = await cluster.right();
-    const objects = await objectsOf(ground.client(), cluster);
+    const objects = await objectsOf(testbed.client(), cluster);
     assert.deepEqual([...objects.keys()].toSorted(), OBJECTS);
     const uid = valueAt(live, 'metadata.uid');
     for (const [name, object] of objects) {
@@ -52,8 +52,8 @@ describe('a cluster that is created', () => {
       assert.equal(valueAt(object, 'metadata.ownerReferences.0.controller'), true, name);
     }
     assert.deepEqual(valueAt(live, 'metadata.finalizers'), ['etcd.etcd.io/finalizer']);
-    assert.deepEqual([await podsOf(ground.client(), cluster), membersIn(live)], [PODS, PODS]);
-    const etcd = ground.played().etcdOf(cluster.key, 'demo-0');
+    assert.deepEqual([await podsOf(testbed.client(), cluster), membersIn(live)], [PODS, PODS]);
+    const etcd = testbed.played().etcdOf(cluster.key, 'demo-0');
     assert.partialDeepStrictEqual(valueAt(live, 'status'), {
       phase: 'Running',
       size: 3,
@@ -69,13 +69,13 @@ describe('a cluster that is created', () => {
     });
     assert.equal(conditionOf(live, 'Available')?.status, 'True');
     assert.equal(conditionOf(live, 'Degraded')?.status, 'False');
-    assert.deepEqual(ground.troubles, []);
+    assert.deepEqual(testbed.troubles, []);
   });
 
-  it('has its record before any agent could look for it, its volumes claimed, and its set at last', async (t) => {
-    const namespace = await ground.namespace();
-    const { watched } = startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+  it('gets its formation record first, then its PVCs, and its StatefulSet last', async (t) => {
+    const namespace = await testbed.namespace();
+    const { watched } = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     await cluster.right();
     const writes = watched.calls.filter((call) => call.namespace === namespace && isWrite(call)).map(textOf);
     assert.deepEqual(writes.slice(0, 2), ['apply EtcdCluster demo', 'create ConfigMap demo-formation']);
@@ -87,32 +87,39 @@ describe('a cluster that is created', () => {
     }
   });
 
-  it('tells its story in Events, each thing once', async (t) => {
-    const namespace = await ground.namespace();
-    const operator = startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
+  it('gets each Event exactly once', async (t) => {
+    const namespace = await testbed.namespace();
+    const operator = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
     await cluster.right();
-    await untilObject(ground.client(), `/api/v1/namespaces/${namespace}/events`, 'the last Event', (event) =>
-      /now Running/.test(String(valueAt(event, 'message'))),
+    await untilObject(
+      testbed.client(),
+      `/api/v1/namespaces/${namespace}/events`,
+      'the Event for the phase Running',
+      (event) =>
+        valueAt(event, 'reason') === 'PhaseChanged' && /Running/.test(String(valueAt(event, 'message'))),
     );
     await operator.stop();
-    const events = await eventsOf(ground.client(), cluster);
+    const events = await eventsOf(testbed.client(), cluster);
     assert.deepEqual(
       events.filter(({ count }) => count !== 1),
       [],
     );
-    const said = events.map(({ reason, message }) => `${reason}: ${message}`);
-    assert.equal(new Set(said).size, said.length, 'no two Events say the same');
+    const texts = events.map(({ reason, message }) => `${reason}: ${message}`);
+    assert.equal(new Set(texts).size, texts.length, 'no Event is duplicated');
     const joined = events.filter(({ reason }) => reason === 'MemberJoined');
     assert.equal(joined.length, 3);
-    assert.ok(said.includes('PhaseChanged: Creating, now Running.'), said.join('\n'));
+    assert.ok(
+      texts.some((text) => /^PhaseChanged: .*Creating.*Running/.test(text)),
+      texts.join('\n'),
+    );
   });
 
-  it('of one name in two namespaces is two clusters', async (t) => {
-    startOperator(t, ground);
-    const namespaces = [await ground.namespace(), await ground.namespace()];
+  it('with the same name in two namespaces gives two independent clusters', async (t) => {
+    startOperator(t, testbed);
+    const namespaces = [await testbed.namespace(), await testbed.namespace()];
     const clusters = await Promise.all(
-      namespaces.map((namespace) => createCluster(ground, namespace, 'demo', { size: 1 })),
+      namespaces.map((namespace) => createCluster(testbed, namespace, 'demo', { size: 1 })),
     );
     const live = await Promise.all(clusters.map((cluster) => cluster.right()));
     const [one, other] = live.map((each) => valueAt(each, 'status.clusterID'));
@@ -121,12 +128,12 @@ describe('a cluster that is created', () => {
 });
 
 describe('a cluster that is deleted', () => {
-  it('goes in order: the set and its Pods, then everything else, the finalizer before that; volumes stay', async (t) => {
-    const namespace = await ground.namespace();
-    const { watched } = startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
+  it('keeps its finalizer and other objects until its Pods and StatefulSet are gone, and retains its volumes', async (t) => {
+    const namespace = await testbed.namespace();
+    const { watched } = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
     await cluster.right();
-    const played = ground.played();
+    const played = testbed.played();
     played.hold(cluster.key, 'end', 'demo-1');
     let goneAtLast: readonly string[] = [];
     watched.fate = ({ verb, kind }) => {
@@ -137,35 +144,35 @@ describe('a cluster that is deleted', () => {
     };
     await cluster.remove();
     const waiting = await cluster.until(
-      'waiting for the Pod that is left',
+      'waiting for the remaining Pod',
       (each) =>
         /demo-1/.test(String(conditionOf(each, 'Progressing')?.message)) ||
         valueAt(each, 'status.currentReplicas') === 1,
     );
     assert.equal(valueAt(waiting, 'status.phase'), 'Deleting');
     assert.deepEqual(valueAt(waiting, 'metadata.finalizers'), ['etcd.etcd.io/finalizer']);
-    assert.deepEqual([...(await objectsOf(ground.client(), cluster)).keys()].toSorted(), OBJECTS);
-    const set = await ground.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
+    assert.deepEqual([...(await objectsOf(testbed.client(), cluster)).keys()].toSorted(), OBJECTS);
+    const set = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
     assert.ok(valueAt(set.body, 'metadata.deletionTimestamp') !== undefined);
 
     played.letGo(cluster.key, 'end', 'demo-1');
     await cluster.gone();
     assert.deepEqual(goneAtLast.toSorted(), ['demo', ...PODS]);
-    assert.equal(goneAtLast.at(-1), 'demo', 'the set is gone after its Pods');
-    assert.deepEqual(await claimsOf(ground.client(), cluster), CLAIMS);
+    assert.equal(goneAtLast.at(-1), 'demo', 'the StatefulSet is deleted after its Pods');
+    assert.deepEqual(await claimsOf(testbed.client(), cluster), CLAIMS);
     assert.equal(
       played.facts.filter(({ cluster: key, what }) => key === cluster.key && what === 'member left').length,
       0,
     );
   });
 
-  it('leaves nothing of itself in the operator: one of the same name is a new one', async (t) => {
-    const namespace = await ground.namespace();
-    startOperator(t, ground);
+  it('leaves no state in the operator, so a cluster with the same name is a new cluster', async (t) => {
+    const namespace = await testbed.namespace();
+    startOperator(t, testbed);
     const storage = { medium: 'Ephemeral' } as const;
     const ids: unknown[] = [];
     for (let round = 0; round < 3; round++) {
-      const cluster = await createCluster(ground, namespace, 'demo', { size: 1, storage });
+      const cluster = await createCluster(testbed, namespace, 'demo', { size: 1, storage });
       ids.push(valueAt(await cluster.right(), 'status.clusterID'));
       await cluster.remove();
       await cluster.gone();
@@ -174,19 +181,19 @@ describe('a cluster that is deleted', () => {
     assert.equal(new Set(ids).size, 3, ids.join());
   });
 
-  it('may be followed by one of its name before the garbage collector has seen that it is gone', async (t) => {
-    const namespace = await ground.namespace();
-    const { watched } = startOperator(t, ground);
+  it('can be re-created before the garbage collector has removed its objects', async (t) => {
+    const namespace = await testbed.namespace();
+    const { watched } = startOperator(t, testbed);
     const storage = { medium: 'Ephemeral' } as const;
-    const before = await createCluster(ground, namespace, 'demo', { size: 1, storage });
+    const before = await createCluster(testbed, namespace, 'demo', { size: 1, storage });
     const right = await before.right();
     const clusterID = valueAt(right, 'status.clusterID');
-    ground.played().hold(before.key, 'garbage');
+    testbed.played().hold(before.key, 'garbage');
     await before.remove();
     await before.gone();
-    const after = await createCluster(ground, namespace, 'demo', { size: 1, storage });
-    await after.until('looked at', (each) => valueAt(each, 'status.observedGeneration') === 1);
-    ground.played().letGo(before.key, 'garbage');
+    const after = await createCluster(testbed, namespace, 'demo', { size: 1, storage });
+    await after.until('reconciled', (each) => valueAt(each, 'status.observedGeneration') === 1);
+    testbed.played().letGo(before.key, 'garbage');
     assert.notEqual(valueAt(await after.right(), 'status.clusterID'), clusterID);
     const isOfBefore = ({ sent }: ApiCall) =>
       (valueAt(sent, 'metadata.uid') ?? valueAt(sent, 'uid')) === valueAt(right, 'metadata.uid');
@@ -194,15 +201,15 @@ describe('a cluster that is deleted', () => {
     assert.equal(
       ofBefore.at(-1)?.verb,
       'removeFinalizer',
-      'its status could by then be that of the next one',
+      'a later status write could overwrite the status of the new cluster',
     );
   });
 });
 
-describe('a record of a cluster that had the name before', () => {
-  it('is waited for, and not taken over, where nobody has removed it yet', async (t) => {
-    const namespace = await ground.namespace();
-    startOperator(t, ground);
+describe('the formation record of an earlier cluster with the same name', () => {
+  it('is not adopted, and the new cluster waits until it is deleted', async (t) => {
+    const namespace = await testbed.namespace();
+    startOperator(t, testbed);
     const record = JSON.stringify({
       phase: 'Formed',
       clusterUid: 'before',
@@ -213,26 +220,29 @@ describe('a record of a cluster that had the name before', () => {
     const path = `/api/v1/namespaces/${namespace}/configmaps`;
     const labels = { 'etcd.etcd.io/cluster': 'demo', 'app.kubernetes.io/managed-by': 'quorate' };
     const ownerReferences = [ownerReferenceOf('demo', 'before')];
-    const made = await ground.client().send('POST', path, {
+    const made = await testbed.client().send('POST', path, {
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name: 'demo-formation', labels, ownerReferences },
       data: { record },
     });
     assert.equal(made.status, 201, JSON.stringify(made.body));
-    const after = await createCluster(ground, namespace, 'demo', {
+    const after = await createCluster(testbed, namespace, 'demo', {
       size: 1,
       storage: { medium: 'Ephemeral' },
     });
-    const looked = await after.until('looked at', (each) => valueAt(each, 'status.observedGeneration') === 1);
-    assert.equal(valueAt(looked, 'status.clusterID'), undefined);
-    assert.equal((await ground.client().send('DELETE', `${path}/demo-formation`)).status, 200);
+    const reconciled = await after.until(
+      'reconciled',
+      (each) => valueAt(each, 'status.observedGeneration') === 1,
+    );
+    assert.equal(valueAt(reconciled, 'status.clusterID'), undefined);
+    assert.equal((await testbed.client().send('DELETE', `${path}/demo-formation`)).status, 200);
     assert.notEqual(valueAt(await after.right(), 'status.clusterID'), 'c0ffee');
   });
 });
 
 async function untilNoObjects(cluster: PlayedCluster): Promise<void> {
   for (const type of APPLIED_KINDS) {
-    await untilNone(ground, type, cluster);
+    await untilNone(testbed, type, cluster);
   }
 }

@@ -1,4 +1,4 @@
-/** The API server fails, refuses or forgets; agents fall silent; specs ask for what cannot be had. */
+/** Tests API server outages, rejected requests, unresponsive agents, and specs that refer to missing objects. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { STATEFUL_SET } from '../../src/resources/kinds.ts';
@@ -18,15 +18,15 @@ import {
   warnOf,
 } from './operator-kit.ts';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 
 describe('an API server that is killed and comes back', () => {
-  it('in the midst of five creations costs none of them, and tells nothing twice', async (t) => {
-    const { watched } = startOperator(t, ground);
-    const namespace = await ground.namespace();
+  it('during the creation of five clusters delays them without failing any or duplicating an Event', async (t) => {
+    const { watched } = startOperator(t, testbed);
+    const namespace = await testbed.namespace();
     const names = ['a', 'b', 'c', 'd', 'e'];
     const created = await Promise.all(
-      names.map((name) => createCluster(ground, namespace, name, { size: 3 })),
+      names.map((name) => createCluster(testbed, namespace, name, { size: 3 })),
     );
     const started = Promise.withResolvers<void>();
     watched.fate = ({ verb, kind }) => {
@@ -36,184 +36,190 @@ describe('an API server that is killed and comes back', () => {
       return 'pass';
     };
     await started.promise;
-    await ground.server().stop('SIGKILL');
-    await ground.server().start(t.signal);
+    await testbed.server().stop('SIGKILL');
+    await testbed.server().start(t.signal);
     for (const cluster of created) {
       await cluster.right();
       assert.deepEqual(
-        (await eventsOf(ground.client(), cluster)).filter(({ count }) => count !== 1),
+        (await eventsOf(testbed.client(), cluster)).filter(({ count }) => count !== 1),
         [],
       );
     }
   });
 
-  it('and has forgotten what happened meanwhile: what is missing is found by a list', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 1 });
+  it('with a compacted history is listed again, so that a missing object is re-created', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
     await cluster.right();
-    const etcd = await backingEtcdOf(ground.server());
-    await ground.server().stop('SIGKILL');
+    const etcd = await backingEtcdOf(testbed.server());
+    await testbed.server().stop('SIGKILL');
     await etcd.removeKey(`/registry/services/specs/${cluster.namespace}/demo-client`);
     await etcd.compact();
-    await ground.server().start(t.signal);
+    await testbed.server().start(t.signal);
     await untilObject(
-      ground.client(),
+      testbed.client(),
       `/api/v1/namespaces/${cluster.namespace}/services`,
-      'the Service made anew',
+      'the re-created Service',
       (object) => valueAt(object, 'metadata.name') === 'demo-client',
     );
     await cluster.right();
   });
 });
 
-describe('a call that fails', () => {
-  it('is made again: a status that could not be written is written later, and its Events told once', async (t) => {
-    const { watched } = startOperator(t, ground);
+describe('a failed API call', () => {
+  it('is retried: the status is written later, and its Events are emitted once', async (t) => {
+    const { watched } = startOperator(t, testbed);
     let failures = 4;
     watched.fate = ({ verb }) => {
       const fails = verb === 'applyStatus' && failures > 0;
       failures -= Number(fails);
       return fails ? (failures % 2 === 0 ? 'cut' : 'lose') : 'pass';
     };
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     assert.equal(failures, 0);
-    const said = (await eventsOf(ground.client(), cluster)).map(({ message }) => message);
-    assert.equal(new Set(said).size, said.length);
+    const messages = (await eventsOf(testbed.client(), cluster)).map(({ message }) => message);
+    assert.equal(new Set(messages).size, messages.length);
   });
 });
 
-describe('an agent that falls silent', () => {
-  it('is named at once, and so is that etcd still serves there all the same; its next word heals it', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+describe('an agent that stops responding', () => {
+  it('makes the cluster Degraded but still Available, until the agent responds again', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
-    const voice = ground.played().voiceOf(cluster.key, 'demo-1');
-    await voice?.silence();
+    const agent = testbed.played().voiceOf(cluster.key, 'demo-1');
+    await agent?.silence();
     const degraded = await cluster.until(
       'degraded',
       (each) => conditionOf(each, 'Degraded')?.reason === 'AgentsSilent',
     );
-    assert.match(String(conditionOf(degraded, 'Degraded')?.message), /demo-1 .*etcd still serves there/);
+    assert.match(String(conditionOf(degraded, 'Degraded')?.message), /demo-1\b.*still serving/);
     assert.equal(conditionOf(degraded, 'Available')?.status, 'True');
-    await voice?.speak();
+    await agent?.speak();
     await cluster.until('well', (each) => conditionOf(each, 'Degraded')?.status === 'False');
   });
 
-  it('before its first report is named after a while', async (t) => {
-    const namespace = await ground.namespace();
-    ground.played().hold(`${namespace}/demo`, 'agent', 'demo-0');
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+  it('before its first report is mentioned in the status', async (t) => {
+    const namespace = await testbed.namespace();
+    testbed.played().hold(`${namespace}/demo`, 'agent', 'demo-0');
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     await cluster.until('with a Pod', (each) => valueAt(each, 'status.currentReplicas') === 1);
-    await ground.played().voiceOf(cluster.key, 'demo-0')?.silence();
-    await cluster.until('waiting', (each) =>
-      /does not answer|No agent has answered/i.test(String(valueAt(each, 'status.message'))),
-    );
-    await ground.played().voiceOf(cluster.key, 'demo-0')?.speak();
-    ground.played().letGo(cluster.key, 'agent', 'demo-0');
+    await testbed.played().voiceOf(cluster.key, 'demo-0')?.silence();
+    await cluster.until('waiting', (each) => /agent.*respond/i.test(String(valueAt(each, 'status.message'))));
+    await testbed.played().voiceOf(cluster.key, 'demo-0')?.speak();
+    testbed.played().letGo(cluster.key, 'agent', 'demo-0');
     await cluster.right();
   });
 });
 
-describe('Kubernetes that refuses', () => {
-  it('an object by a quota is quoted in a condition and an Event, and tried again', async (t) => {
-    const namespace = await ground.namespace();
+describe('a rejection by Kubernetes', () => {
+  it('of an object that exceeds a quota is quoted in a condition and an Event, and the request is retried', async (t) => {
+    const namespace = await testbed.namespace();
     const quota = `/api/v1/namespaces/${namespace}/resourcequotas`;
     const hard = { 'count/services': '0' };
-    await ground.client().send('POST', quota, { metadata: { name: 'none' }, spec: { hard } });
+    await testbed.client().send('POST', quota, { metadata: { name: 'none' }, spec: { hard } });
     const contentType = 'application/merge-patch+json';
     const status = { hard, used: { 'count/services': '0' } };
-    await ground.client().send('PATCH', `${quota}/none/status`, { status }, { contentType });
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
-    const refused = await cluster.until(
+    await testbed.client().send('PATCH', `${quota}/none/status`, { status }, { contentType });
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
+    const rejected = await cluster.until(
       'refused',
       (each) => conditionOf(each, 'Progressing')?.reason === 'ObjectRefused',
     );
     assert.match(
-      String(conditionOf(refused, 'Progressing')?.message),
+      String(conditionOf(rejected, 'Progressing')?.message),
       /Service demo-.* exceeded quota: none/,
     );
-    await untilEvent(ground, cluster, 'ObjectRefused');
-    await ground.client().send('DELETE', `${quota}/none`);
+    await untilEvent(testbed, cluster, 'ObjectRefused');
+    await testbed.client().send('DELETE', `${quota}/none`);
     await cluster.right();
   });
 
-  it('Pods is quoted by what it warns the set of', async (t) => {
-    const namespace = await ground.namespace();
+  it('of a Pod is quoted from the Warning on the StatefulSet', async (t) => {
+    const namespace = await testbed.namespace();
     const key = `${namespace}/demo`;
-    ground.played().hold(key, 'controller', 'demo');
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+    testbed.played().hold(key, 'controller', 'demo');
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
-    const set = await untilObject(ground.client(), sets, 'the set', () => true);
+    const set = await untilObject(testbed.client(), sets, 'the StatefulSet', () => true);
     await warnOf(
-      ground,
+      testbed,
       STATEFUL_SET,
       set,
       'FailedCreate',
       'create Pod demo-0 in StatefulSet demo failed: exceeded quota: none',
     );
-    await cluster.until('quoting it', (each) =>
+    await cluster.until('quoting the Warning', (each) =>
       /exceeded quota: none/.test(String(conditionOf(each, 'Progressing')?.message)),
     );
     const triedAt = (each: unknown): unknown =>
       Reflect.get(Object(valueAt(each, 'metadata.annotations')), 'etcd.etcd.io/tried-at');
     await untilObject(
-      ground.client(),
+      testbed.client(),
       sets,
-      'its controller told to try again',
+      'the annotation that makes the StatefulSet controller retry',
       (each) => typeof triedAt(each) === 'string',
     );
-    ground.played().letGo(key, 'controller', 'demo');
+    testbed.played().letGo(key, 'controller', 'demo');
     await cluster.right();
-    await untilObject(ground.client(), sets, 'the set left in peace', (each) => triedAt(each) === undefined);
+    await untilObject(
+      testbed.client(),
+      sets,
+      'the removal of that annotation',
+      (each) => triedAt(each) === undefined,
+    );
   });
 });
 
-/** What a spec may name that is not there; each with the reason that is told. */
-const NOT_THERE: readonly (readonly [tls: object, reason: string])[] = [
+/** TLS settings that refer to missing objects, each with the expected reason. */
+const MISSING_SOURCES: readonly (readonly [tls: object, reason: string])[] = [
   [{ certificateSecret: 'own-tls', caSecret: 'own-ca' }, 'SecretMissing'],
   [{ caSecret: 'own-ca' }, 'SecretMissing'],
   [{ issuerRef: { name: 'house' } }, 'IssuerUnavailable'],
 ];
 
-describe('a spec whose certificates are not to be had', () => {
-  for (const [tls, reason] of NOT_THERE) {
-    it(`starts nothing and says so (${reason} of ${JSON.stringify(tls)}); corrected, it comes`, async (t) => {
-      const namespace = await ground.namespace();
-      startOperator(t, ground);
-      const cluster = await createCluster(ground, namespace, 'demo', { size: 1, security: { tls } });
-      const told = await cluster.until('told', (each) => conditionOf(each, 'TLSReady')?.reason === reason);
-      assert.equal(valueAt(told, 'status.phase'), 'Failed');
-      assert.deepEqual(await podsOf(ground.client(), cluster), []);
-      const set = await ground.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
+describe('a spec whose certificates are unavailable', () => {
+  for (const [tls, reason] of MISSING_SOURCES) {
+    it(`starts no Pod and reports ${reason} for ${JSON.stringify(tls)}, until the spec is corrected`, async (t) => {
+      const namespace = await testbed.namespace();
+      startOperator(t, testbed);
+      const cluster = await createCluster(testbed, namespace, 'demo', { size: 1, security: { tls } });
+      const failed = await cluster.until(
+        'reported',
+        (each) => conditionOf(each, 'TLSReady')?.reason === reason,
+      );
+      assert.equal(valueAt(failed, 'status.phase'), 'Failed');
+      assert.deepEqual(await podsOf(testbed.client(), cluster), []);
+      const set = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
       assert.equal(set.status, 404);
       await cluster.edit({ spec: { security: null } });
       await cluster.right();
     });
   }
 
-  it('leaves what runs as it is', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 1 });
+  it('does not change a running cluster', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
     await cluster.right();
     const before = await generationOf(cluster);
     await cluster.edit({ spec: { size: 3, security: { tls: { caSecret: 'own-ca' } } } });
-    const told = await cluster.until(
-      'told',
+    const failed = await cluster.until(
+      'reported',
       (each) => conditionOf(each, 'TLSReady')?.reason === 'SecretMissing',
     );
-    assert.equal(conditionOf(told, 'Available')?.status, 'True');
+    assert.equal(conditionOf(failed, 'Available')?.status, 'True');
     assert.equal(await generationOf(cluster), before);
     await cluster.edit({ spec: { security: null } });
     await cluster.right();
-    assert.equal((await podsOf(ground.client(), cluster)).length, 3);
+    assert.equal((await podsOf(testbed.client(), cluster)).length, 3);
   });
 });
 
 async function generationOf(cluster: PlayedCluster): Promise<unknown> {
-  const { body } = await ground.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
+  const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
   return valueAt(body, 'metadata.generation');
 }

@@ -1,4 +1,4 @@
-/** Operators at work on a real API server, with everything below it played. */
+/** Runs operators against a real API server, with fake controllers, kubelets and agents. */
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -35,22 +35,22 @@ import { seededRandom } from '../support/test-seed.ts';
 import { type ObjectApi, type WatchedApi, watchApi } from '../support/watched-object-api.ts';
 import { API } from './own-objects.ts';
 
-/** Far longer than anything takes on a busy machine; what was seen last is told when it runs out. */
-const PATIENCE_MS = 60_000;
+/** Much longer than any step takes on a busy machine. On a timeout, the error shows the last observed object. */
+const WAIT_TIMEOUT_MS = 60_000;
 
 export type OperatorGround = {
   readonly server: () => RealApiServer;
   readonly client: () => RealApiClient;
-  /** The same server by our own client, which may do everything. */
+  /** Returns quorate's own client for the same server, with administrator access. */
   readonly api: () => ObjectApi;
   readonly played: () => PlayedKubernetes;
-  /** What went wrong in the played controllers. */
+  /** The errors in the fake controllers. */
   readonly troubles: readonly string[];
-  /** A new namespace. */
+  /** Creates a namespace. */
   readonly namespace: () => Promise<string>;
 };
 
-/** Starts an API server with our kinds, and those who play, before the tests of a file. */
+/** Starts an API server with the CRDs, and the fake controllers, before the tests of a file. */
 export function anOperatorGround(
   options: Partial<PlayedOptions> = {},
   serverOptions: RealApiServerOptions = {},
@@ -58,7 +58,7 @@ export function anOperatorGround(
   const undo = new AsyncDisposableStack();
   const troubles: string[] = [];
   let started: Started | undefined;
-  const ground = (): Started => {
+  const testbed = (): Started => {
     assert.ok(started !== undefined);
     return started;
   };
@@ -75,21 +75,21 @@ export function anOperatorGround(
       const played = undo.use(await playKubernetes({ server, onTrouble, ...options }));
       const transport = transportTo(server, {});
       undo.defer(() => transport.close());
-      const api = createHttpObjectApi({ transport, fieldManager: 'somebody' });
+      const api = createHttpObjectApi({ transport, fieldManager: 'test-admin' });
       started = { server, client, api, played };
     },
     { timeout: START_TIMEOUT_MS },
   );
   after(() => undo.disposeAsync());
   return {
-    server: () => ground().server,
-    client: () => ground().client,
-    api: () => ground().api,
-    played: () => ground().played,
+    server: () => testbed().server,
+    client: () => testbed().client,
+    api: () => testbed().api,
+    played: () => testbed().played,
     troubles,
     namespace: async () => {
       const name = `test-${randomBytes(6).toString('hex')}`;
-      const { status } = await ground().client.send('POST', '/api/v1/namespaces', { metadata: { name } });
+      const { status } = await testbed().client.send('POST', '/api/v1/namespaces', { metadata: { name } });
       assert.equal(status, 201);
       return name;
     },
@@ -106,29 +106,29 @@ type Started = {
 export type StartedOperator = {
   readonly watched: WatchedApi;
   readonly log: CapturedLog;
-  /** Resolves once it has read everything and works. */
+  /** Resolves once the operator has synced its caches and is reconciling. */
   readonly ready: Promise<void>;
-  /** Tells it to stop, and waits until it has. */
+  /** Stops the operator gracefully and waits until it has stopped. */
   readonly stop: () => Promise<void>;
-  /** Ends it like SIGKILL: no call of it reaches the server any more. */
+  /** Stops the operator as SIGKILL would: none of its later calls reach the API server. */
   readonly kill: () => Promise<void>;
 };
 
 export type OperatorOptions = {
   readonly namespaces?: readonly string[];
-  /** As whom it speaks to the API server; may everything unless given. */
+  /** The user that the operator impersonates. Defaults to an administrator. */
   readonly user?: string;
-  /** Called before it makes its first call. */
+  /** Called before the operator makes its first API call. */
   readonly onStart?: (watched: WatchedApi) => void;
 };
 
-/** An operator that works until the test ends, or until it is stopped. */
+/** Starts an operator that runs until it is stopped or the test ends. */
 export function startOperator(
   t: TestContext,
-  ground: OperatorGround,
+  testbed: OperatorGround,
   options: OperatorOptions = {},
 ): StartedOperator {
-  const server = ground.server();
+  const server = testbed.server();
   const { namespaces, user } = options;
   const transport = transportTo(server, user === undefined ? {} : { 'impersonate-user': user });
   const watched = watchApi(createHttpObjectApi({ transport, fieldManager: 'quorate' }));
@@ -181,34 +181,34 @@ function transportTo(server: RealApiServer, headers: Readonly<Record<string, str
   });
 }
 
-/** A cluster on the server, as a person handles it. */
+/** An EtcdCluster on the API server, with the actions of a user. */
 export type PlayedCluster = {
   readonly namespace: string;
   readonly name: string;
   /** `NAMESPACE/NAME`. */
   readonly key: string;
-  /** What the server has. */
+  /** Reads the current object. */
   readonly read: () => Promise<unknown>;
-  /** Merges `change` into the object; returns its generation. */
+  /** Merges `change` into the object and returns the new generation. */
   readonly edit: (change: object) => Promise<number>;
-  /** `options`: of the request (meta/v1 DeleteOptions). */
+  /** Deletes the object. `options` are the meta/v1 DeleteOptions of the request. */
   readonly remove: (options?: object) => Promise<void>;
-  /** Waits for the object to be so; what it was last is told if it never is. */
-  readonly until: (what: string, isWanted: (cluster: unknown) => boolean) => Promise<unknown>;
-  /** Waits until the status says that all is as wanted, for the spec as it is now. */
+  /** Waits until the object matches. On a timeout, the error shows its last status. */
+  readonly until: (what: string, matches: (cluster: unknown) => boolean) => Promise<unknown>;
+  /** Waits until the status reports that the cluster matches its current spec. */
   readonly right: () => Promise<unknown>;
   /** Waits until the object is gone. */
   readonly gone: () => Promise<void>;
 };
 
 export async function createCluster(
-  ground: OperatorGround,
+  testbed: OperatorGround,
   namespace: string,
   name: string,
   spec: EtcdClusterSpec = {},
   annotations: Readonly<Record<string, string>> = {},
 ): Promise<PlayedCluster> {
-  const client = ground.client();
+  const client = testbed.client();
   const collection = `${API}/namespaces/${namespace}/etcdclusters`;
   const object = {
     apiVersion: 'etcd.etcd.io/v1alpha1',
@@ -220,12 +220,12 @@ export async function createCluster(
   assert.equal(created.status, 201, JSON.stringify(created.body));
   const path = `${collection}/${name}`;
   const uid = valueAt(created.body, 'metadata.uid');
-  const until: PlayedCluster['until'] = (what, isWanted) =>
+  const until: PlayedCluster['until'] = (what, matches) =>
     untilObject(
       client,
       collection,
       `${name} to be ${what}`,
-      (each) => valueAt(each, 'metadata.uid') === uid && isWanted(each),
+      (each) => valueAt(each, 'metadata.uid') === uid && matches(each),
     );
   return {
     namespace,
@@ -243,37 +243,37 @@ export async function createCluster(
       assert.equal(removed.status, 200, JSON.stringify(removed.body));
     },
     until,
-    right: () => until('right', isRight),
-    gone: () => untilGone(ground, { namespace }, String(uid)),
+    right: () => until('settled', isRight),
+    gone: () => untilGone(testbed, { namespace }, String(uid)),
   };
 }
 
 function untilGone(
-  ground: OperatorGround,
+  testbed: OperatorGround,
   { namespace }: Pick<PlayedCluster, 'namespace'>,
   uid: string,
 ): Promise<void> {
-  return untilOnly(ground.api(), ETCD_CLUSTER, { namespace }, ({ metadata }) => metadata.uid !== uid);
+  return untilOnly(testbed.api(), ETCD_CLUSTER, { namespace }, ({ metadata }) => metadata.uid !== uid);
 }
 
-/** Waits until no object of this kind bears the name of this cluster as a label. */
+/** Waits until no object of this type has the label of this cluster. */
 export function untilNone(
-  ground: OperatorGround,
+  testbed: OperatorGround,
   type: ResourceType,
   { namespace, name }: Pick<PlayedCluster, 'namespace' | 'name'>,
 ): Promise<void> {
   const labelSelector = `${CLUSTER_LABEL}=${name}`;
-  return untilOnly(ground.api(), type, { namespace, labelSelector }, () => false);
+  return untilOnly(testbed.api(), type, { namespace, labelSelector }, () => false);
 }
 
-/** Waits until every object in `scope` may stay. */
+/** Waits until only objects for which `mayStay` is true remain in `scope`. */
 async function untilOnly(
   api: ObjectApi,
   type: ResourceType,
   scope: ObjectScope,
   mayStay: (object: LiveObject) => boolean,
 ): Promise<void> {
-  const signal = AbortSignal.timeout(PATIENCE_MS);
+  const signal = AbortSignal.timeout(WAIT_TIMEOUT_MS);
   const page = await api.list(type, { ...scope, limit: 500 }, signal);
   assert.ok(page.kind === 'done', JSON.stringify(page));
   const { items, resourceVersion } = page.value;
@@ -290,7 +290,7 @@ async function untilOnly(
   throw new Error(`waited for each ${type.kind} of ${scope.namespace} to be gone`);
 }
 
-/** Whether the status says, of the spec as it is, that all is as wanted and nothing is under way. */
+/** Returns whether the status is current, Ready is True, and no change is in progress. */
 export function isRight(cluster: unknown): boolean {
   const generation = valueAt(cluster, 'metadata.generation');
   return (
@@ -320,36 +320,36 @@ export function conditionOf(object: unknown, type: string): SeenCondition | unde
       };
 }
 
-/** Watches the list at `collection` until an object in it is as wanted, however often the server breaks off. */
+/** Watches `collection` until one of its objects matches. Restarts the watch whenever it is interrupted. */
 export async function untilObject(
   client: RealApiClient,
   collection: string,
   what: string,
-  isWanted: (object: unknown) => boolean,
+  matches: (object: unknown) => boolean,
 ): Promise<unknown> {
-  const signal = AbortSignal.timeout(PATIENCE_MS);
+  const signal = AbortSignal.timeout(WAIT_TIMEOUT_MS);
   let last: unknown;
-  const look = (object: unknown): boolean => {
+  const check = (object: unknown): boolean => {
     last = object;
-    return isWanted(object);
+    return matches(object);
   };
   for (;;) {
     try {
-      return await client.until(collection, look, signal);
+      return await client.until(collection, check, signal);
     } catch (cause) {
       if (signal.aborted) {
         const seen = JSON.stringify(valueAt(last, 'status') ?? last, null, 1);
-        throw new Error(`waited for ${what}; seen last:\n${seen}`, { cause });
+        throw new Error(`timed out waiting for ${what}; the last observed object was:\n${seen}`, { cause });
       }
       await pause(WATCH_AGAIN_MS, signal);
     }
   }
 }
 
-/** A server that is just starting ends watches of kinds that it has yet to learn. */
+/** The delay before a new watch. A starting API server closes watches of kinds that it has not loaded yet. */
 const WATCH_AGAIN_MS = 100;
 
-/** The objects of a collection, such as `/api/v1/namespaces/a/pods`. */
+/** Returns the objects of a collection, such as `/api/v1/namespaces/a/pods`. */
 export async function listAt(client: RealApiClient, collection: string): Promise<readonly unknown[]> {
   const { status, body } = await client.send('GET', collection);
   assert.equal(status, 200, JSON.stringify(body));
@@ -360,7 +360,7 @@ export async function listAt(client: RealApiClient, collection: string): Promise
 
 export type SeenEvent = { readonly reason: string; readonly message: string; readonly count: number };
 
-/** The Events about this cluster. */
+/** Returns the Events about this cluster. */
 export async function eventsOf(client: RealApiClient, cluster: PlayedCluster): Promise<readonly SeenEvent[]> {
   const all = await listAt(client, `/api/v1/namespaces/${cluster.namespace}/events`);
   return all
@@ -372,7 +372,7 @@ export async function eventsOf(client: RealApiClient, cluster: PlayedCluster): P
     }));
 }
 
-/** Path of the child object of this kind and name. */
+/** Returns the path of the child object with this type and name. */
 export function pathIn(
   { namespace }: Pick<PlayedCluster, 'namespace'>,
   type: ResourceType,
@@ -381,7 +381,7 @@ export function pathIn(
   return resourcePath(type, { namespace, name });
 }
 
-/** Everything of a cluster that its operator has made, as `KIND/NAME`, whatever became of it since. */
+/** Returns the existing objects that the operator created for a cluster, keyed by `KIND/NAME`. */
 export async function objectsOf(
   client: RealApiClient,
   { namespace, name }: Pick<PlayedCluster, 'namespace' | 'name'>,
@@ -396,7 +396,7 @@ export async function objectsOf(
   return found;
 }
 
-/** Names of the Pods of a cluster that exist, by ordinal. */
+/** Returns the names of the existing Pods of a cluster, sorted. */
 export async function podsOf(
   client: RealApiClient,
   { namespace, name }: PlayedCluster,
@@ -405,7 +405,7 @@ export async function podsOf(
   return (await listAt(client, path)).map((pod) => String(valueAt(pod, 'metadata.name'))).toSorted();
 }
 
-/** Names of the volumes of a cluster. */
+/** Returns the names of the PVCs of a cluster. */
 export async function claimsOf(
   client: RealApiClient,
   { namespace, name }: PlayedCluster,
@@ -414,26 +414,30 @@ export async function claimsOf(
   return (await listAt(client, path)).map((claim) => String(valueAt(claim, 'metadata.name'))).toSorted();
 }
 
-/** The names in `status.members`. */
+/** Returns the names in `status.members`. */
 export function membersIn(cluster: unknown): readonly string[] {
   const members = valueAt(cluster, 'status.members');
   return Array.isArray(members) ? members.map((member) => String(valueAt(member, 'name'))) : [];
 }
 
-/** Waits until an Event about this cluster gives this reason; Events are written a little after what they tell. */
-export function untilEvent(ground: OperatorGround, cluster: PlayedCluster, reason: string): Promise<unknown> {
+/** Waits for an Event with this reason about the cluster. Events are written shortly after the status. */
+export function untilEvent(
+  testbed: OperatorGround,
+  cluster: PlayedCluster,
+  reason: string,
+): Promise<unknown> {
   const events = `/api/v1/namespaces/${cluster.namespace}/events`;
   return untilObject(
-    ground.client(),
+    testbed.client(),
     events,
     `the Event ${reason}`,
     (event) => valueAt(event, 'involvedObject.name') === cluster.name && valueAt(event, 'reason') === reason,
   );
 }
 
-/** Has a controller of Kubernetes warn of an object, in an Event. */
+/** Creates a Warning Event about an object, as a Kubernetes controller would. */
 export async function warnOf(
-  ground: OperatorGround,
+  testbed: OperatorGround,
   { apiVersion, kind }: ResourceType,
   object: unknown,
   reason: string,
@@ -448,19 +452,22 @@ export async function warnOf(
     source: { component: `${kind.toLowerCase()}-controller` },
   };
   const path = `/api/v1/namespaces/${namespace}/events`;
-  const { status, body } = await ground.client().send('POST', path, event);
+  const { status, body } = await testbed.client().send('POST', path, event);
   assert.equal(status, 201, JSON.stringify(body));
 }
 
-/** Ages are told in whole seconds: what is made from now on is younger than what was made before. */
-export async function untilNextSecond(ground: OperatorGround, namespace: string): Promise<void> {
+/**
+ * Waits until the clock of the API server reaches the next second. Creation timestamps have whole seconds, so objects
+ * created afterwards are then strictly newer.
+ */
+export async function untilNextSecond(testbed: OperatorGround, namespace: string): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/configmaps`;
   const now = async (): Promise<unknown> => {
-    const { body } = await ground.client().send('POST', path, { metadata: { generateName: 'age-' } });
+    const { body } = await testbed.client().send('POST', path, { metadata: { generateName: 'age-' } });
     return valueAt(body, 'metadata.creationTimestamp');
   };
   const first = await now();
   while ((await now()) === first) {
-    // Asked again: each question takes a few milliseconds.
+    // No delay is needed, because each request takes a few milliseconds.
   }
 }

@@ -1,4 +1,4 @@
-/** An API server that has lost the schema of EtcdCluster, and so lets anything pass. */
+/** Tests the operator on an API server that has no schema for EtcdCluster, and so accepts any spec. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -7,69 +7,69 @@ import { valueAt } from '../support/real-api-server-client.ts';
 import { anOperatorGround, conditionOf, listAt, startOperator, untilObject } from './operator-kit.ts';
 import { API, anObject, create, messageOf } from './own-objects.ts';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 const DEFINITION = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/etcdclusters.etcd.etcd.io';
-/** The server serves by a changed definition after a second or so. */
+/** The API server applies a changed CRD within about a second. */
 const IN_FORCE_MS_MAX = 20_000;
 const POLL_MS = 50;
 
-async function loseSchema(namespace: string): Promise<void> {
+async function removeSchema(namespace: string): Promise<void> {
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
   const patch = [
     { op: 'replace', path: '/spec/versions/0/schema', value: schema },
-    // By itself it would have the size be a number.
+    // The scale subresource would still require the size to be a number.
     { op: 'remove', path: '/spec/versions/0/subresources/scale' },
   ];
   const contentType = 'application/json-patch+json';
-  const lost = await ground.client().send('PATCH', DEFINITION, patch, { contentType });
+  const lost = await testbed.client().send('PATCH', DEFINITION, patch, { contentType });
   assert.equal(lost.status, 200, messageOf(lost));
   const deadline = AbortSignal.timeout(IN_FORCE_MS_MAX);
   const odd = anObject('EtcdCluster', { metadata: { name: 'odd', namespace }, spec: 'nothing' });
-  while ((await create(ground.client(), odd, '?dryRun=All')).status !== 201) {
+  while ((await create(testbed.client(), odd, '?dryRun=All')).status !== 201) {
     assert.ok(!deadline.aborted);
     await delay(POLL_MS);
   }
 }
 
 describe('a spec that no schema has checked', () => {
-  it('fails by name and makes nothing; corrected, the cluster comes up', async (t) => {
-    const namespace = await ground.namespace();
-    await loseSchema(namespace);
-    const { log } = startOperator(t, ground);
+  it('is reported with the invalid field and creates no StatefulSet, until it is corrected', async (t) => {
+    const namespace = await testbed.namespace();
+    await removeSchema(namespace);
+    const { log } = startOperator(t, testbed);
     const collection = `${API}/namespaces/${namespace}/etcdclusters`;
     const cases = [
-      ['null-template', { podTemplate: null }, 'spec.podTemplate must be an object, and is null'],
-      ['text-size', { size: '3' }, 'spec.size must be a whole number, and is a text'],
-      ['no-object', 7, 'spec must be an object, and is a number'],
+      ['null-template', { podTemplate: null }, /^spec\.podTemplate .*object.*null/],
+      ['text-size', { size: '3' }, /^spec\.size .*integer.*string/],
+      ['no-object', 7, /^spec .*object.*number/],
     ] as const;
     for (const [name, spec, message] of cases) {
       const made = await create(
-        ground.client(),
+        testbed.client(),
         anObject('EtcdCluster', { metadata: { name, namespace }, spec }),
       );
       assert.equal(made.status, 201, messageOf(made));
-      const told = await untilObject(
-        ground.client(),
+      const failed = await untilObject(
+        testbed.client(),
         collection,
-        `${name} told`,
+        `the status of ${name}`,
         (each) => valueAt(each, 'metadata.name') === name && conditionOf(each, 'Progressing') !== undefined,
       );
-      assert.equal(valueAt(told, 'status.phase'), 'Failed');
-      assert.equal(conditionOf(told, 'Progressing')?.reason, 'SpecInvalid');
-      assert.ok(String(valueAt(told, 'status.message')).startsWith(message));
+      assert.equal(valueAt(failed, 'status.phase'), 'Failed');
+      assert.equal(conditionOf(failed, 'Progressing')?.reason, 'SpecInvalid');
+      assert.match(String(valueAt(failed, 'status.message')), message);
     }
     const sets = await listAt(
-      ground.client(),
+      testbed.client(),
       `/apis/apps/v1/namespaces/${namespace}/${STATEFUL_SET.plural}`,
     );
     assert.deepEqual(sets, []);
     const patch = { spec: { size: 1 } };
     const contentType = 'application/merge-patch+json';
-    await ground.client().send('PATCH', `${collection}/text-size`, patch, { contentType });
+    await testbed.client().send('PATCH', `${collection}/text-size`, patch, { contentType });
     await untilObject(
-      ground.client(),
+      testbed.client(),
       collection,
-      'right',
+      'the phase Running',
       (each) => valueAt(each, 'metadata.name') === 'text-size' && valueAt(each, 'status.phase') === 'Running',
     );
     assert.deepEqual(

@@ -1,4 +1,4 @@
-/** Somebody else has a hand in a cluster's objects. */
+/** Tests how the operator responds when another client creates, edits or deletes the objects of a cluster. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
@@ -20,7 +20,7 @@ import {
   untilObject,
 } from './operator-kit.ts';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 const MERGE = { contentType: 'application/merge-patch+json' };
 
 function typeOf(kind: string): ResourceType {
@@ -29,7 +29,7 @@ function typeOf(kind: string): ResourceType {
   return type;
 }
 
-/** An object that was there before, of a name that the cluster called demo needs. */
+/** Preexisting objects whose names the cluster demo needs. */
 const FOREIGN: readonly (readonly [kind: string, name: string, fields: object])[] = [
   ['Service', 'demo-client', { spec: { ports: [{ port: 80 }], selector: { app: 'other' } } }],
   ['ConfigMap', 'demo-config', { data: { other: 'data' } }],
@@ -39,56 +39,56 @@ const FOREIGN: readonly (readonly [kind: string, name: string, fields: object])[
   ['PodDisruptionBudget', 'demo', { spec: { selector: { matchLabels: { app: 'other' } } } }],
 ];
 
-describe('an object that somebody else has made', () => {
+describe('an object of another owner', () => {
   for (const [kind, name, fields] of FOREIGN) {
-    it(`is not touched where it is the ${kind} ${name}, and named; once it is gone, the cluster comes`, async (t) => {
-      const namespace = await ground.namespace();
+    it(`is reported and not modified, and blocks the cluster until it is deleted: ${kind} ${name}`, async (t) => {
+      const namespace = await testbed.namespace();
       const path = pathIn({ namespace }, typeOf(kind), name);
-      const made = await ground
+      const made = await testbed
         .client()
         .send('POST', path.slice(0, path.lastIndexOf('/')), { metadata: { name }, ...fields });
       assert.equal(made.status, 201, JSON.stringify(made.body));
-      startOperator(t, ground);
-      const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
-      const hindered = await cluster.until(
+      startOperator(t, testbed);
+      const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
+      const blocked = await cluster.until(
         'hindered',
         (each) => conditionOf(each, 'Progressing')?.reason === 'NameTaken',
       );
-      assert.equal(valueAt(hindered, 'status.phase'), 'Failed');
-      assert.match(String(valueAt(hindered, 'status.message')), new RegExp(`${kind} ${name} exists`));
-      assert.deepEqual(await podsOf(ground.client(), cluster), []);
-      await untilEvent(ground, cluster, 'NameTaken');
-      assert.deepEqual((await ground.client().send('GET', path)).body, made.body);
-      await ground.client().send('DELETE', path);
+      assert.equal(valueAt(blocked, 'status.phase'), 'Failed');
+      assert.match(String(valueAt(blocked, 'status.message')), new RegExp(`${kind} ${name}\\b`));
+      assert.deepEqual(await podsOf(testbed.client(), cluster), []);
+      await untilEvent(testbed, cluster, 'NameTaken');
+      assert.deepEqual((await testbed.client().send('GET', path)).body, made.body);
+      await testbed.client().send('DELETE', path);
       await cluster.right();
     });
   }
 });
 
-describe('a NetworkPolicy that somebody has written for a cluster', () => {
+describe('a NetworkPolicy that a user has written for a cluster', () => {
   const LABELS = { 'etcd.etcd.io/cluster': 'demo', 'app.kubernetes.io/managed-by': 'quorate' };
   const spec = { podSelector: { matchLabels: { 'etcd.etcd.io/cluster': 'demo' } }, policyTypes: ['Egress'] };
   for (const count of [1, 2]) {
     const labels = Object.fromEntries(Object.entries(LABELS).slice(0, count));
-    it(`stays as it is, even with the cluster's name and ${Object.keys(labels).join(' and ')}`, async (t) => {
-      const namespace = await ground.namespace();
+    it(`is not modified, even with the cluster's name and ${Object.keys(labels).join(' and ')}`, async (t) => {
+      const namespace = await testbed.namespace();
       const path = pathIn({ namespace }, typeOf('NetworkPolicy'), 'demo');
       const policy = { metadata: { name: 'demo', labels }, spec };
-      const made = await ground.client().send('POST', path.slice(0, path.lastIndexOf('/')), policy);
+      const made = await testbed.client().send('POST', path.slice(0, path.lastIndexOf('/')), policy);
       assert.equal(made.status, 201, JSON.stringify(made.body));
-      startOperator(t, ground);
-      const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+      startOperator(t, testbed);
+      const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
       await cluster.right();
       await cluster.edit({ spec: { size: 3 } });
       await cluster.right();
-      assert.deepEqual((await ground.client().send('GET', path)).body, made.body);
+      assert.deepEqual((await testbed.client().send('GET', path)).body, made.body);
     });
   }
 });
 
-/** The garbage collector, where somebody deletes with `--cascade=orphan` (Kubernetes 1.34). */
+/** Acts as the garbage collector does after a deletion with `--cascade=orphan` (Kubernetes 1.34). */
 async function orphan(cluster: PlayedCluster): Promise<void> {
-  const client = ground.client();
+  const client = testbed.client();
   for (const key of (await objectsOf(client, cluster)).keys()) {
     const [kind = '', name = ''] = key.split('/');
     const change = { metadata: { ownerReferences: null } };
@@ -109,30 +109,34 @@ async function orphan(cluster: PlayedCluster): Promise<void> {
 
 describe('a cluster that is deleted with --cascade=orphan', () => {
   for (const when of ['before the operator sees it', 'while the operator works'] as const) {
-    it(`leaves all that it had, and no Pod ends: collected ${when}`, async (t) => {
-      const operator = startOperator(t, ground);
-      const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+    it(`keeps all its objects and Pods if they are orphaned ${when}`, async (t) => {
+      const operator = startOperator(t, testbed);
+      const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
       const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
-      const [pods, before] = [await podUidsOf(cluster), await objectsOf(ground.client(), cluster)];
+      const [pods, before] = [await podUidsOf(cluster), await objectsOf(testbed.client(), cluster)];
       if (when === 'before the operator sees it') {
         await operator.stop();
       }
       await cluster.remove({ propagationPolicy: 'Orphan' });
       await orphan(cluster);
       if (when === 'before the operator sees it') {
-        startOperator(t, ground);
+        startOperator(t, testbed);
       }
       await cluster.gone();
-      const after = await objectsOf(ground.client(), cluster);
+      const after = await objectsOf(testbed.client(), cluster);
       assert.deepEqual([...after.keys()], [...before.keys()]);
       assert.deepEqual(await podUidsOf(cluster), pods);
-      const anew = await createCluster(ground, cluster.namespace, 'demo', { size: 3 });
-      assert.equal(valueAt(await anew.right(), 'status.clusterID'), clusterID, 'it is taken up again');
+      const recreated = await createCluster(testbed, cluster.namespace, 'demo', { size: 3 });
+      assert.equal(
+        valueAt(await recreated.right(), 'status.clusterID'),
+        clusterID,
+        'the orphaned objects are adopted',
+      );
     });
   }
 });
 
-/** What people do to objects, and where. */
+/** Manual edits of the objects of a cluster. */
 const EDITS: readonly (readonly [kind: string, name: string, path: string, change: object])[] = [
   ['Service', 'demo-client', 'spec.selector', { spec: { selector: { app: 'other' } } }],
   ['Service', 'demo-peer', 'spec.publishNotReadyAddresses', { spec: { publishNotReadyAddresses: false } }],
@@ -148,20 +152,20 @@ const EDITS: readonly (readonly [kind: string, name: string, path: string, chang
   ['ConfigMap', 'demo-config', 'data', { data: { 'etcd-options.json': 'nonsense' } }],
 ];
 
-describe('an object that somebody edits', () => {
+describe('an object that a user edits', () => {
   for (const [kind, name, path, change] of EDITS) {
-    it(`is as it was a moment later: ${path} of ${kind} ${name}`, async (t) => {
-      startOperator(t, ground);
-      const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+    it(`is reverted: ${path} of ${kind} ${name}`, async (t) => {
+      startOperator(t, testbed);
+      const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
       await cluster.right();
-      const place = pathIn(cluster, typeOf(kind), name);
-      const before = valueAt((await ground.client().send('GET', place)).body, path);
-      const edited = await ground.client().send('PATCH', place, change, MERGE);
+      const objectPath = pathIn(cluster, typeOf(kind), name);
+      const before = valueAt((await testbed.client().send('GET', objectPath)).body, path);
+      const edited = await testbed.client().send('PATCH', objectPath, change, MERGE);
       assert.equal(edited.status, 200, JSON.stringify(edited.body));
       assert.notDeepEqual(valueAt(edited.body, path), before);
       await untilObject(
-        ground.client(),
-        place.slice(0, place.lastIndexOf('/')),
+        testbed.client(),
+        objectPath.slice(0, objectPath.lastIndexOf('/')),
         `${path} of ${kind} ${name} to be ${JSON.stringify(before)}`,
         (object) =>
           valueAt(object, 'metadata.name') === name &&
@@ -173,13 +177,13 @@ describe('an object that somebody edits', () => {
   }
 });
 
-describe('an object that somebody deletes', () => {
-  it('comes back, whichever it is, and no member notices', async (t) => {
-    const namespace = await ground.namespace();
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
+describe('an object that a user deletes', () => {
+  it('is re-created, whatever its kind, and no Pod is replaced', async (t) => {
+    const namespace = await testbed.namespace();
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
     const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
-    const before = await objectsOf(ground.client(), cluster);
+    const before = await objectsOf(testbed.client(), cluster);
     const pods = await podUidsOf(cluster);
     for (const [key, object] of before) {
       const [kind = '', name = ''] = key.split('/');
@@ -191,33 +195,33 @@ describe('an object that somebody deletes', () => {
     assert.deepEqual(await podUidsOf(cluster), pods);
   });
 
-  it('may be the set itself: all Pods are made anew, and their members resume', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('can be the StatefulSet: all Pods are re-created, and their members resume', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
     const path = pathIn(cluster, STATEFUL_SET, 'demo');
-    const uid = valueAt((await ground.client().send('GET', path)).body, 'metadata.uid');
+    const uid = valueAt((await testbed.client().send('GET', path)).body, 'metadata.uid');
     const pods = await podUidsOf(cluster);
     await deleteAndAwait(cluster, STATEFUL_SET, 'demo', uid);
     const resumed = (): number =>
-      ground
+      testbed
         .played()
         .facts.filter(({ cluster: key, what }) => key === cluster.key && what === 'member resumed').length;
-    await ground.played().until(() => resumed() === 3, AbortSignal.timeout(60_000));
+    await testbed.played().until(() => resumed() === 3, AbortSignal.timeout(60_000));
     const live = await cluster.right();
     assert.equal(valueAt(live, 'status.clusterID'), clusterID);
     assert.ok((await podUidsOf(cluster)).every((each) => !pods.includes(each)));
   });
 
-  it('may be the record: it is made anew, Formed, since its cluster ID is known', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('can be the formation record: it is re-created as Formed, because the cluster ID is known', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
     const path = pathIn(cluster, CONFIG_MAP, 'demo-formation');
-    const { body } = await ground.client().send('GET', path);
+    const { body } = await testbed.client().send('GET', path);
     await deleteAndAwait(cluster, CONFIG_MAP, 'demo-formation', valueAt(body, 'metadata.uid'));
-    const anew = (await ground.client().send('GET', path)).body;
-    assert.deepEqual(parseFormationRecord(String(valueAt(anew, 'data.record'))), {
+    const recreated = (await testbed.client().send('GET', path)).body;
+    assert.deepEqual(parseFormationRecord(String(valueAt(recreated, 'data.record'))), {
       ...parseFormationRecord(String(valueAt(body, 'data.record'))),
       clusterId: clusterID,
     });
@@ -231,11 +235,11 @@ async function deleteAndAwait(
   uid: unknown,
 ): Promise<void> {
   const path = pathIn(cluster, type, name);
-  const removed = await ground.client().send('DELETE', path);
+  const removed = await testbed.client().send('DELETE', path);
   assert.equal(removed.status, 200, JSON.stringify(removed.body));
   const collection = path.slice(0, path.lastIndexOf('/'));
   await untilObject(
-    ground.client(),
+    testbed.client(),
     collection,
     `another ${type.kind} ${name}`,
     (object) => valueAt(object, 'metadata.name') === name && valueAt(object, 'metadata.uid') !== uid,
@@ -243,7 +247,7 @@ async function deleteAndAwait(
 }
 
 async function podUidsOf({ namespace }: PlayedCluster): Promise<readonly unknown[]> {
-  const { body } = await ground.client().send('GET', `/api/v1/namespaces/${namespace}/pods`);
+  const { body } = await testbed.client().send('GET', `/api/v1/namespaces/${namespace}/pods`);
   const items = valueAt(body, 'items');
   return Array.isArray(items) ? items.map((item) => valueAt(item, 'metadata.uid')) : [];
 }

@@ -1,4 +1,6 @@
-/** What an operator costs the API server while nothing happens, and how little one cluster's trouble is another's. */
+/**
+ * Tests the load of an idle operator on the API server, and the isolation between the reconciles of different clusters.
+ */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { valueAt } from '../support/real-api-server-client.ts';
@@ -11,33 +13,33 @@ import {
   startOperator,
 } from './operator-kit.ts';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 
-/** Rounds until the last Event is written and the last sentence of the status has its final wording. */
+/** The maximum number of rounds until the last Event is written and the status stops changing. */
 const ROUNDS_MAX = 10;
 
 const callsFor = ({ calls }: WatchedApi, { namespace }: PlayedCluster): readonly ApiCall[] =>
   calls.filter((call) => call.namespace === namespace);
 
 /**
- * Everybody in the cluster says the same word once more, and then so much happens elsewhere that the operator
- * must have taken note of it.
+ * Makes every agent repeat its report. Then creates another cluster, by which time the operator must have processed the
+ * reports.
  */
-async function aRound(cluster: PlayedCluster, name: string): Promise<void> {
-  const played = ground.played();
-  const voices = ['demo-0', 'demo-1', 'demo-2'].map((pod) => played.voiceOf(cluster.key, pod));
-  const heard = Promise.all(voices.map((voice) => voice?.nextQuestion()));
+async function runRound(cluster: PlayedCluster, name: string): Promise<void> {
+  const played = testbed.played();
+  const agents = ['demo-0', 'demo-1', 'demo-2'].map((pod) => played.voiceOf(cluster.key, pod));
+  const received = Promise.all(agents.map((agent) => agent?.nextQuestion()));
   played.confirm(cluster.key);
-  // Who asks again has heard the answer before.
-  await heard;
-  const elsewhere = await createCluster(ground, await ground.namespace(), name, { size: 1 });
+  // The next request from the operator shows that it has received the previous response.
+  await received;
+  const elsewhere = await createCluster(testbed, await testbed.namespace(), name, { size: 1 });
   await elsewhere.right();
 }
 
 async function untilQuiet(watched: WatchedApi, cluster: PlayedCluster): Promise<void> {
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const before = callsFor(watched, cluster).length;
-    await aRound(cluster, `settling-${round}`);
+    await runRound(cluster, `settling-${round}`);
     if (callsFor(watched, cluster).length === before) {
       return;
     }
@@ -46,27 +48,27 @@ async function untilQuiet(watched: WatchedApi, cluster: PlayedCluster): Promise<
   assert.fail(`no round without calls; the last were ${last.join(', ')}`);
 }
 
-describe('a cluster in which nothing happens', () => {
-  it('costs no call, however often its agents confirm their words', async (t) => {
-    const { watched } = startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+describe('an idle cluster', () => {
+  it('causes no API call, however often its agents repeat their reports', async (t) => {
+    const { watched } = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     await untilQuiet(watched, cluster);
     const before = callsFor(watched, cluster).length;
     for (let round = 0; round < 3; round++) {
-      await aRound(cluster, `busy-${round}`);
+      await runRound(cluster, `busy-${round}`);
     }
     assert.deepEqual(callsFor(watched, cluster).slice(before).map(textOf), []);
   });
 
-  it('costs none after a restart of the operator but the first look', async (t) => {
-    const first = startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('causes no API call after an operator restart, except in the first reconcile', async (t) => {
+    const first = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     const version = valueAt(await cluster.right(), 'metadata.resourceVersion');
     await untilQuiet(first.watched, cluster);
     const settled = valueAt(await cluster.read(), 'metadata.resourceVersion');
     await first.stop();
-    const { watched } = startOperator(t, ground);
+    const { watched } = startOperator(t, testbed);
     await untilQuiet(watched, cluster);
     assert.equal(valueAt(await cluster.read(), 'metadata.resourceVersion'), settled, `after ${version}`);
     const objects = callsFor(watched, cluster).map(textOf);
@@ -76,9 +78,9 @@ describe('a cluster in which nothing happens', () => {
 });
 
 describe('an exception in the reconcile of one cluster', () => {
-  it('is no concern of any other, and the cluster comes once it is over', async (t) => {
-    const namespace = await ground.namespace();
-    const { watched, log } = startOperator(t, ground);
+  it('does not affect other clusters, and the cluster is created once the exceptions stop', async (t) => {
+    const namespace = await testbed.namespace();
+    const { watched, log } = startOperator(t, testbed);
     let isBroken = true;
     let thrown = 0;
     watched.fate = (call) => {
@@ -86,20 +88,20 @@ describe('an exception in the reconcile of one cluster', () => {
       thrown += Number(isHit);
       return isHit ? 'throw' : 'pass';
     };
-    const cursed = await createCluster(ground, namespace, 'cursed', { size: 1 });
+    const cursed = await createCluster(testbed, namespace, 'cursed', { size: 1 });
     const others = await Promise.all(
-      ['a', 'b', 'c'].map((name) => createCluster(ground, namespace, name, { size: 1 })),
+      ['a', 'b', 'c'].map((name) => createCluster(testbed, namespace, name, { size: 1 })),
     );
     await Promise.all(others.map((cluster) => cluster.right()));
-    await untilThrown(ground, namespace, () => thrown >= 3);
+    await untilThrown(testbed, namespace, () => thrown >= 3);
     assert.ok(log.lines.some(({ msg }) => /an exception at/.test(String(msg))));
     isBroken = false;
     await cursed.right();
   });
 
-  it('may be one that never ends: the others have workers left', async (t) => {
-    const namespace = await ground.namespace();
-    const { watched } = startOperator(t, ground);
+  it('or a reconcile that hangs leaves enough workers for the other clusters', async (t) => {
+    const namespace = await testbed.namespace();
+    const { watched } = startOperator(t, testbed);
     const released = Promise.withResolvers<void>();
     const send = watched.api.apply;
     watched.api.apply = async (type, object, signal) => {
@@ -108,19 +110,23 @@ describe('an exception in the reconcile of one cluster', () => {
       }
       return send(type, object, signal);
     };
-    const cursed = await createCluster(ground, namespace, 'cursed', { size: 1 });
+    const cursed = await createCluster(testbed, namespace, 'cursed', { size: 1 });
     for (const name of ['a', 'b', 'c']) {
-      await (await createCluster(ground, namespace, name, { size: 1 })).right();
+      await (await createCluster(testbed, namespace, name, { size: 1 })).right();
     }
     released.resolve();
     await cursed.right();
   });
 });
 
-/** Something happens elsewhere until it holds. */
-async function untilThrown(where: OperatorGround, namespace: string, holds: () => boolean): Promise<void> {
+/** Creates other clusters until `holds` returns true. */
+async function untilThrown(
+  environment: OperatorGround,
+  namespace: string,
+  holds: () => boolean,
+): Promise<void> {
   for (let round = 0; !holds() && round < ROUNDS_MAX; round++) {
-    await (await createCluster(where, namespace, `meanwhile-${round}`, { size: 1 })).right();
+    await (await createCluster(environment, namespace, `meanwhile-${round}`, { size: 1 })).right();
   }
   assert.ok(holds());
 }

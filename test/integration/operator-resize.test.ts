@@ -1,4 +1,4 @@
-/** The size of a cluster changes. */
+/** Tests scaling. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { STATEFUL_SET } from '../../src/resources/kinds.ts';
@@ -16,47 +16,47 @@ import {
   startOperator,
 } from './operator-kit.ts';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 
 const resized = (size: number): object => ({ spec: { size } });
 
 async function replicasOf(cluster: PlayedCluster): Promise<unknown> {
-  const { body } = await ground.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
+  const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
   return valueAt(body, 'spec.replicas');
 }
 
-/** What happened to the members of a cluster, such as `member left demo-2`. */
-function storyOf({ key }: PlayedCluster): readonly string[] {
-  return ground
+/** Returns the membership changes of a cluster, such as `member left demo-2`. */
+function memberChangesOf({ key }: PlayedCluster): readonly string[] {
+  return testbed
     .played()
     .facts.filter(({ cluster, what }) => cluster === key && what.startsWith('member'))
     .map(({ what, who }) => `${what} ${who}`);
 }
 
 describe('a cluster whose size is edited', () => {
-  it('goes up and down, and its members are its Pods at each stage', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 1 });
+  it('scales up and down, and its members match its Pods at each stage', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
     await cluster.right();
     for (const size of [3, 5, 3, 1]) {
       await cluster.edit(resized(size));
       const live = await cluster.right();
-      const wanted = Array.from({ length: size }, (_, ordinal) => `demo-${ordinal}`);
-      assert.deepEqual(membersIn(live), wanted);
-      assert.deepEqual(await podsOf(ground.client(), cluster), wanted);
+      const expected = Array.from({ length: size }, (_, ordinal) => `demo-${ordinal}`);
+      assert.deepEqual(membersIn(live), expected);
+      assert.deepEqual(await podsOf(testbed.client(), cluster), expected);
       assert.partialDeepStrictEqual(valueAt(live, 'status'), { phase: 'Running', size, readyReplicas: size });
     }
-    const left = storyOf(cluster).filter((line) => line.startsWith('member left'));
+    const left = memberChangesOf(cluster).filter((line) => line.startsWith('member left'));
     assert.deepEqual(
       left,
       ['4', '3', '2', '1'].map((ordinal) => `member left demo-${ordinal}`),
     );
-    assert.equal((await claimsOf(ground.client(), cluster)).length, 5, 'volumes stay');
+    assert.equal((await claimsOf(testbed.client(), cluster)).length, 5, 'the volumes are retained');
   });
 
-  it('ends up where it was wanted at last, however often it changes its mind', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('reaches the last requested size after several quick edits', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     for (const size of [1, 5, 7, 1, 3]) {
       await cluster.edit(resized(size));
     }
@@ -65,46 +65,53 @@ describe('a cluster whose size is edited', () => {
     assert.equal(await replicasOf(cluster), 3);
   });
 
-  it('hibernates at 0, where nobody leaves, and all come back', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('hibernates at size 0 without removing a member, and resumes with all members', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     await cluster.edit(resized(0));
-    const asleep = await cluster.until('asleep', (each) => valueAt(each, 'status.phase') === 'Stopped');
-    assert.deepEqual(await podsOf(ground.client(), cluster), []);
-    assert.deepEqual(membersIn(asleep), ['demo-0', 'demo-1', 'demo-2'], 'who was a member is remembered');
+    const hibernated = await cluster.until('asleep', (each) => valueAt(each, 'status.phase') === 'Stopped');
+    assert.deepEqual(await podsOf(testbed.client(), cluster), []);
+    assert.deepEqual(
+      membersIn(hibernated),
+      ['demo-0', 'demo-1', 'demo-2'],
+      'the status still lists the members',
+    );
     await cluster.edit(resized(3));
     await cluster.right();
-    const story = storyOf(cluster);
+    const changes = memberChangesOf(cluster);
     assert.deepEqual(
-      story.slice(-3).toSorted(),
+      changes.slice(-3).toSorted(),
       [0, 1, 2].map((ordinal) => `member resumed demo-${ordinal}`),
     );
-    assert.ok(!story.some((line) => line.startsWith('member left')), story.join('\n'));
+    assert.ok(!changes.some((line) => line.startsWith('member left')), changes.join('\n'));
   });
 
-  it('comes back from 0 with all its members first where fewer are wanted', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('resumes from size 0 with all its members before it scales down to a smaller size', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     await cluster.edit(resized(0));
     await cluster.until('asleep', (each) => valueAt(each, 'status.phase') === 'Stopped');
     await cluster.edit(resized(1));
     const live = await cluster.right();
     assert.deepEqual(membersIn(live), ['demo-0']);
-    const story = storyOf(cluster);
-    assert.ok(story.indexOf('member resumed demo-1') < story.indexOf('member left demo-1'), story.join('\n'));
+    const changes = memberChangesOf(cluster);
+    assert.ok(
+      changes.indexOf('member resumed demo-1') < changes.indexOf('member left demo-1'),
+      changes.join('\n'),
+    );
   });
 
-  it('does not shrink while one that stays is not heard, says so, and shrinks once it is', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 5 });
+  it('reports ScaleInUnsafe while the agent of a remaining member is not responding, and scales down afterwards', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 5 });
     await cluster.right();
-    const voice = ground.played().voiceOf(cluster.key, 'demo-1');
-    assert.ok(voice !== undefined);
-    await voice.silence();
+    const agent = testbed.played().voiceOf(cluster.key, 'demo-1');
+    assert.ok(agent !== undefined);
+    await agent.silence();
     await cluster.until(
-      'aware of the silence',
+      'reporting the unresponsive agent',
       (each) => conditionOf(each, 'Degraded')?.reason === 'AgentsSilent',
     );
     await cluster.edit(resized(3));
@@ -114,22 +121,22 @@ describe('a cluster whose size is edited', () => {
     );
     assert.match(String(conditionOf(held, 'Progressing')?.message), /demo-1/);
     assert.equal(await replicasOf(cluster), 5);
-    await voice.speak();
+    await agent.speak();
     assert.deepEqual(membersIn(await cluster.right()), ['demo-0', 'demo-1', 'demo-2']);
-    const events = await eventsOf(ground.client(), cluster);
+    const events = await eventsOf(testbed.client(), cluster);
     assert.equal(events.filter(({ reason }) => reason === 'ScalingHeld').length, 1);
   });
 
-  it('is scaled by its scale subresource, as kubectl scale does', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 1 });
+  it('is scaled through its scale subresource, as kubectl scale does', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
     await cluster.right();
     const path = `/apis/etcd.etcd.io/v1alpha1/namespaces/${cluster.namespace}/etcdclusters/demo/scale`;
     const contentType = 'application/merge-patch+json';
-    const scaled = await ground.client().send('PATCH', path, { spec: { replicas: 3 } }, { contentType });
+    const scaled = await testbed.client().send('PATCH', path, { spec: { replicas: 3 } }, { contentType });
     assert.equal(scaled.status, 200);
     assert.deepEqual(membersIn(await cluster.right()), ['demo-0', 'demo-1', 'demo-2']);
-    const scale = await ground.client().send('GET', path);
+    const scale = await testbed.client().send('GET', path);
     assert.equal(valueAt(scale.body, 'status.replicas'), 3);
     assert.match(String(valueAt(scale.body, 'status.selector')), /etcd\.etcd\.io\/cluster=demo/);
   });

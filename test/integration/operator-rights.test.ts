@@ -1,6 +1,6 @@
 /**
- * Least privilege, by the word of a real API server: the whole program, with a token that has the rights of the chart
- * and no others, does all that it can do; then the audit log is compared with what was granted.
+ * Verifies least privilege on a real API server. The complete operator uses all its features with a token that has only
+ * the chart's RBAC permissions. Then the audit log is compared with the granted permissions.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -46,24 +46,24 @@ import { API, anObject, create, messageOf } from './own-objects.ts';
 import { untilDeleted } from './until-deleted.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const CERT_MANAGER = join(ROOT, 'test', 'support', 'cert-manager-stand-in.yaml');
-/** Helm has to be built where it was never needed before. */
+const CERT_MANAGER = new URL('../support/cert-manager-stand-in.yaml', import.meta.url);
+/** Includes the time to build Helm on first use. */
 const SETUP_TIMEOUT_MS = START_TIMEOUT_MS + 15 * 60_000;
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
 const NAME = 'quorate-operator';
-const PLACE = { namespace: RELEASE_NAMESPACE, name: NAME };
+const OPERATOR_REF = { namespace: RELEASE_NAMESPACE, name: NAME };
 const accountOf = (name: string): string => `system:serviceaccount:${RELEASE_NAMESPACE}:${name}`;
 const ACCOUNT = accountOf(NAME);
-/** One for each exception, who lacks that right alone. */
+/** One account for each exception, which lacks only that permission. */
 const LACKING = Object.keys(OPERATOR_EXCEPTIONS).map((text, index) => ({
   text,
   account: accountOf(`lacks-${index}`),
 }));
-/** Of this test alone. */
+/** A loopback address that no other test uses. */
 const WEBHOOK = { host: '127.91.18.1', port: 9443 };
 
-const ground = anOperatorGround(
+const testbed = anOperatorGround(
   {},
   {
     accounts: [ACCOUNT, ...LACKING.map(({ account }) => account)],
@@ -79,13 +79,13 @@ async function installChart(): Promise<void> {
   const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: RELEASE_NAMESPACE } };
   const certManager: unknown = parse(readFileSync(CERT_MANAGER, 'utf8'));
   for (const object of [namespace, certManager, ...chart]) {
-    const answer = await applyManifest(ground.client(), object);
+    const answer = await applyManifest(testbed.client(), object);
     assert.ok(answer.status < 300, messageOf(answer));
   }
 }
 
 const granted = (): readonly Permission[] => [
-  ...grantedPermissionsIn(chart, PLACE),
+  ...grantedPermissionsIn(chart, OPERATOR_REF),
   ...permissionsIn(chart, 'ClusterRole', `${NAME}-secrets`),
 ];
 
@@ -95,80 +95,92 @@ function configOf(kubeconfig: string): OperatorConfig {
     ...configWith(kubeconfig, RELEASE_NAMESPACE),
     namespaces: undefined,
     podNamespace: RELEASE_NAMESPACE,
-    webhook: { address: WEBHOOK, target: { kind: 'url', url }, ...PLACE },
+    webhook: { address: WEBHOOK, target: { kind: 'url', url }, ...OPERATOR_REF },
   };
 }
 
 const NOT_TO_BE_GRANTED = /attempting to grant RBAC permissions not currently held/;
-/** How the API server says that just this is missing: who lacks the call itself is told otherwise. */
+/** The API server's error if only this permission is missing. A denial of the call itself has a different message. */
 const MISSING: Readonly<Record<string, RegExp>> = {
   'update etcdclusters/finalizers.etcd.etcd.io': /cannot set blockOwnerDeletion/,
   'get pods': NOT_TO_BE_GRANTED,
   'create pods/eviction': NOT_TO_BE_GRANTED,
 };
 
-describe('the operator with the rights of its chart', () => {
+describe('the operator with the RBAC permissions of its chart', () => {
   before(installChart, { timeout: SETUP_TIMEOUT_MS });
 
-  it('uses every one of them, and is refused nothing', async (t) => {
+  it('uses every permission, and no call is denied', async (t) => {
     const stop = new AbortController();
     t.after(() => stop.abort());
-    const kubeconfig = await kubeconfigFor(t, ground.server(), ground.server().tokenOf(ACCOUNT));
+    const kubeconfig = await kubeconfigFor(t, testbed.server(), testbed.server().tokenOf(ACCOUNT));
     const ended = runOperator(configOf(kubeconfig), stop.signal);
-    const namespace = await ground.namespace();
+    const namespace = await testbed.namespace();
     await growAndShrink(namespace);
-    await meetOldData(namespace);
-    await answerOtherKinds(namespace);
-    await moveData(ground, namespace);
-    await loseNode(ground, namespace);
-    await keepSecrets(namespace);
+    await findOldVolume(namespace);
+    await reportMissingReferences(namespace);
+    await moveData(testbed, namespace);
+    await loseNode(testbed, namespace);
+    await manageSecrets(namespace);
     stop.abort();
     assert.equal(await ended, 'stopped');
-    const calls = callsInAuditLog(await ground.server().audit()).filter(({ account }) => account === ACCOUNT);
+    const calls = callsInAuditLog(await testbed.server().audit()).filter(
+      ({ account }) => account === ACCOUNT,
+    );
     const allowed = calls.filter(({ isAllowed }) => isAllowed);
     assert.deepEqual(comparePermissions(granted(), allowed, OPERATOR_EXCEPTIONS), {
       surplus: [],
       unexpected: [],
       idle: [],
     });
-    const refused = new Set(calls.filter(({ isAllowed }) => !isAllowed).map(callText));
-    assert.deepEqual([...refused], ['get secrets called tls-ca'], 'where nobody had let it in');
+    const denied = new Set(calls.filter(({ isAllowed }) => !isAllowed).map(callText));
+    const readCa = permissionText({ verb: 'get', group: '', resource: 'secrets', names: ['tls-ca'] });
+    assert.deepEqual(
+      [...denied],
+      [readCa],
+      'the only denied call is in a namespace without access to Secrets',
+    );
   });
 
   for (const { text, account } of LACKING) {
-    it(`lacks one that no call of its own shows, and cannot work: ${text}`, async () => {
-      const namespace = await ground.namespace();
-      const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+    it(`needs a permission that none of its own calls shows: ${text}`, async () => {
+      const namespace = await testbed.namespace();
+      const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
       const uid = String(valueAt(await cluster.read(), 'metadata.uid'));
       const maintenance = { defrag: { schedule: '@weekly' } };
       const resolved = aResolvedSpec({ maintenance }, {}, { namespace, uid });
       await using weak = createRealApiClient({
-        ...ground.server(),
-        token: ground.server().tokenOf(account),
+        ...testbed.server(),
+        token: testbed.server().tokenOf(account),
       });
-      await entitle(
+      await grantPermissions(
         account,
         granted().filter((permission) => permissionText(permission) !== text),
       );
       const missing = MISSING[text] ?? /^$/;
       await untilAnswered(weak, agentRole(resolved), (answer) => missing.test(messageOf(answer)));
-      await entitle(account, granted());
+      await grantPermissions(account, granted());
       await untilAnswered(weak, agentRole(resolved), ({ status }) => status === 201);
     });
   }
 });
 
-/** Makes, changes and removes every kind of object, looks for Events, and tells one twice. */
+/** Makes the operator create, update and delete every kind of object, list Events, and repeat an Event. */
 async function growAndShrink(namespace: string): Promise<void> {
   const key = `${namespace}/demo`;
-  ground.played().hold(key, 'controller', 'demo');
-  const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+  testbed.played().hold(key, 'controller', 'demo');
+  const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
   const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
-  await untilObject(ground.client(), sets, 'the set', (each) => valueAt(each, 'metadata.name') === 'demo');
+  await untilObject(
+    testbed.client(),
+    sets,
+    'the StatefulSet',
+    (each) => valueAt(each, 'metadata.name') === 'demo',
+  );
   const generation = await cluster.edit({ spec: { clientService: { annotations: { a: 'b' } } } });
-  // A set without Pods is suspect, and a reconcile looks for Events before it reports.
-  await cluster.until('looked at', (each) => valueAt(each, 'status.observedGeneration') === generation);
-  ground.played().letGo(key, 'controller', 'demo');
+  // For a StatefulSet without Pods, a reconcile lists Events before it writes the status.
+  await cluster.until('reconciled', (each) => valueAt(each, 'status.observedGeneration') === generation);
+  testbed.played().letGo(key, 'controller', 'demo');
   await cluster.right();
   const rolling = { podTemplate: { metadata: { annotations: { a: 'b' } } } };
   for (const spec of [
@@ -181,21 +193,24 @@ async function growAndShrink(namespace: string): Promise<void> {
   }
   await cluster.edit({ spec: { size: 1, storage: { retentionPolicy: { whenScaled: 'Delete' } } } });
   await cluster.right();
-  await untilDeleted(ground.client(), `/api/v1/namespaces/${namespace}/persistentvolumeclaims/data-demo-2`);
+  await untilDeleted(testbed.client(), `/api/v1/namespaces/${namespace}/persistentvolumeclaims/data-demo-2`);
   await cluster.edit({ spec: { recovery: { generation: 2, from: 'Survivor' } } });
   const restores = `${API}/namespaces/${namespace}/etcdrestores`;
-  await untilObject(ground.client(), restores, 'a recovery that a quorum makes needless', (each) =>
-    /QuorumServes/.test(JSON.stringify(valueAt(each, 'status.conditions'))),
+  await untilObject(
+    testbed.client(),
+    restores,
+    'a recovery that is rejected because the cluster has quorum',
+    (each) => /QuorumServes/.test(JSON.stringify(valueAt(each, 'status.conditions'))),
   );
   await cluster.remove();
   await cluster.gone();
   for (const type of [CONFIG_MAP, STATEFUL_SET]) {
-    await untilNone(ground, type, cluster);
+    await untilNone(testbed, type, cluster);
   }
 }
 
-/** Finds volumes that nobody has labelled, and is told to start empty. */
-async function meetOldData(namespace: string): Promise<void> {
+/** Makes the operator find and label a PVC that is older than its cluster. */
+async function findOldVolume(namespace: string): Promise<void> {
   const claim = {
     metadata: { name: 'data-old-0' },
     spec: {
@@ -205,103 +220,106 @@ async function meetOldData(namespace: string): Promise<void> {
     },
   };
   const claims = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
-  const made = await ground.client().send('POST', claims, claim);
+  const made = await testbed.client().send('POST', claims, claim);
   assert.equal(made.status, 201, messageOf(made));
-  await untilNextSecond(ground, namespace);
-  const cluster = await createCluster(ground, namespace, 'old', { size: 1 });
+  await untilNextSecond(testbed, namespace);
+  const cluster = await createCluster(testbed, namespace, 'old', { size: 1 });
   await cluster.right();
 }
 
-/** Tells backups and restores that what they name is not there. */
-async function answerOtherKinds(namespace: string): Promise<void> {
+/** Makes the operator report a backup and a restore that refer to missing objects. */
+async function reportMissingReferences(namespace: string): Promise<void> {
   for (const [kind, plural, cases, reason] of [
     ['EtcdBackup', 'etcdbackups', BACKUP_CASES, 'ClusterMissing'],
     ['EtcdRestore', 'etcdrestores', RESTORE_CASES, 'BackupMissing'],
   ] as const) {
     const spec = cases.find(({ breaks }) => breaks === undefined)?.object.spec;
     const made = await create(
-      ground.client(),
+      testbed.client(),
       anObject(kind, { metadata: { name: 'one', namespace }, spec }),
     );
     assert.equal(made.status, 201, messageOf(made));
     await untilObject(
-      ground.client(),
+      testbed.client(),
       `${API}/namespaces/${namespace}/${plural}`,
-      'told',
+      'reported',
       (each) => conditionOf(each, 'Ready')?.reason === reason,
     );
   }
 }
 
-/** Is not let into a namespace, then is, keeps and renews a cluster's CA there, and asks an issuer. */
-async function keepSecrets(namespace: string): Promise<void> {
-  // Played agents speak no TLS, and a CA is only replaced where every Pod reports.
-  ground.played().hold(`${namespace}/tls`, 'controller', 'tls');
-  const cluster = await createCluster(ground, namespace, 'tls', {
+/**
+ * Denies and then grants access to Secrets. Makes the operator create and rotate a CA, and request a certificate from
+ * an issuer.
+ */
+async function manageSecrets(namespace: string): Promise<void> {
+  // Fake agents do not support TLS, and a CA is rotated only if every Pod reports, so the cluster gets no Pods.
+  testbed.played().hold(`${namespace}/tls`, 'controller', 'tls');
+  const cluster = await createCluster(testbed, namespace, 'tls', {
     security: { tls: { enabled: true, autoTLS: true } },
   });
   await cluster.until('refused', (each) => conditionOf(each, 'TLSReady')?.reason === 'SecretsForbidden');
   const binding = {
     metadata: { name: `${NAME}-secrets` },
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: `${NAME}-secrets` },
-    subjects: [{ kind: 'ServiceAccount', ...PLACE }],
+    subjects: [{ kind: 'ServiceAccount', ...OPERATOR_REF }],
   };
-  const bound = await ground.client().send('POST', `${RBAC}/namespaces/${namespace}/rolebindings`, binding);
+  const bound = await testbed.client().send('POST', `${RBAC}/namespaces/${namespace}/rolebindings`, binding);
   assert.equal(bound.status, 201, messageOf(bound));
-  const first = await untilAuthority(cluster, () => true);
+  const first = await untilCaVersion(cluster, () => true);
   await cluster.edit({ metadata: { annotations: { 'etcd.etcd.io/rotate-authority': 'now' } } });
-  await untilAuthority(cluster, (version) => version !== first);
-  const issued = await createCluster(ground, namespace, 'issued', {
+  await untilCaVersion(cluster, (version) => version !== first);
+  const issued = await createCluster(testbed, namespace, 'issued', {
     security: { tls: { issuerRef: { name: 'house' } } },
   });
   const certificates = `/apis/cert-manager.io/v1/namespaces/${namespace}/certificates`;
-  await untilObject(ground.client(), certificates, 'the wish for a certificate', () => true);
+  await untilObject(testbed.client(), certificates, 'the Certificate', () => true);
   // cert-manager leaves its Secrets behind, unless the Certificate owns them.
   await untilObject(
-    ground.client(),
+    testbed.client(),
     `/api/v1/namespaces/${namespace}/secrets`,
-    'a Secret to issue into',
+    'the Secret of the Certificate',
     (each) => valueAt(each, 'metadata.ownerReferences.0.kind') === 'Certificate',
   );
-  // By then the API server has answered, and so noted the call in its audit log.
-  await issued.until('told', (each) => conditionOf(each, 'TLSReady')?.status === 'False');
+  // By then, the API server has responded, so the call is in its audit log.
+  await issued.until('reported', (each) => conditionOf(each, 'TLSReady')?.status === 'False');
 }
 
-/** Waits for the CA's Secret in such a version; returns that. */
-async function untilAuthority(
+/** Waits until the resource version of the CA's Secret matches, and returns that version. */
+async function untilCaVersion(
   { namespace, name }: PlayedCluster,
-  isWanted: (resourceVersion: unknown) => boolean,
+  matches: (resourceVersion: unknown) => boolean,
 ): Promise<unknown> {
   const secret = await untilObject(
-    ground.client(),
+    testbed.client(),
     `/api/v1/namespaces/${namespace}/secrets`,
     'the CA',
     (each) =>
-      valueAt(each, 'metadata.name') === `${name}-ca` && isWanted(valueAt(each, 'metadata.resourceVersion')),
+      valueAt(each, 'metadata.name') === `${name}-ca` && matches(valueAt(each, 'metadata.resourceVersion')),
   );
   return valueAt(secret, 'metadata.resourceVersion');
 }
 
-/** Roles are in force a moment after they were written. */
+/** A role takes effect shortly after it is written. */
 const IN_FORCE_MS_MAX = 20_000;
 
 async function untilAnswered(
   api: RealApiClient,
   object: unknown,
-  isWanted: (answer: RealApiAnswer) => boolean,
+  matches: (answer: RealApiAnswer) => boolean,
 ): Promise<void> {
   const deadline = AbortSignal.timeout(IN_FORCE_MS_MAX);
   for (;;) {
     const answer = await applyManifest(api, object);
-    if (isWanted(answer)) {
+    if (matches(answer)) {
       return;
     }
     assert.ok(!deadline.aborted, `${answer.status} ${messageOf(answer)}`);
   }
 }
 
-/** Gives `account` these rights everywhere, and takes what it had. */
-async function entitle(account: string, permissions: readonly Permission[]): Promise<void> {
+/** Replaces the cluster-wide permissions of `account`. */
+async function grantPermissions(account: string, permissions: readonly Permission[]): Promise<void> {
   const [, , , name = ''] = account.split(':');
   const rules = permissions.map(({ group, resource, verb, names }) => ({
     apiGroups: [group],
@@ -316,7 +334,7 @@ async function entitle(account: string, permissions: readonly Permission[]): Pro
     { apiVersion, kind: 'ClusterRole', metadata: { name }, rules },
     { apiVersion, kind: 'ClusterRoleBinding', metadata: { name }, roleRef, subjects },
   ]) {
-    const answer = await applyManifest(ground.client(), object);
+    const answer = await applyManifest(testbed.client(), object);
     assert.ok(answer.status < 300, messageOf(answer));
   }
 }

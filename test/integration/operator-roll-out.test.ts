@@ -1,4 +1,4 @@
-/** The template of a cluster's Pods changes, and they are replaced one by one. */
+/** Tests that a change of the Pod template replaces the Pods one at a time. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { PlayedFact } from '../support/played-stage.ts';
@@ -15,92 +15,95 @@ import {
   untilEvent,
 } from './operator-kit.ts';
 
-const ground = anOperatorGround({ isThere: (image) => !image.includes('nowhere') });
+const testbed = anOperatorGround({ isThere: (image) => !image.includes('nowhere') });
 
-/** Another template, and nothing else. */
+/** Returns a patch that changes only the Pod template. */
 const revised = (revision: string): object => ({
   spec: { podTemplate: { metadata: { annotations: { 'example.com/revision': revision } } } },
 });
 
-/** The Pods that were told to end, in order. */
-function endedIn({ key }: PlayedCluster): readonly PlayedFact[] {
-  return ground.played().facts.filter(({ cluster, what }) => cluster === key && what === 'pod ends');
+/** Returns the Pod terminations of a cluster, in order. */
+function terminationsOf({ key }: PlayedCluster): readonly PlayedFact[] {
+  return testbed.played().facts.filter(({ cluster, what }) => cluster === key && what === 'pod ends');
 }
 
 const namesOf = (facts: readonly PlayedFact[]): readonly string[] => facts.map(({ who }) => who);
 
-async function lead(cluster: PlayedCluster, pod: string): Promise<void> {
-  ground.played().etcdOf(cluster.key, pod)?.moveLeader(pod);
-  ground.played().wake(cluster.key);
+async function makeLeader(cluster: PlayedCluster, pod: string): Promise<void> {
+  testbed.played().etcdOf(cluster.key, pod)?.moveLeader(pod);
+  testbed.played().wake(cluster.key);
   await cluster.until(`led by ${pod}`, (each) => valueAt(each, 'status.leader') === pod);
 }
 
 /** Makes the operator reconcile the cluster, and waits until it has. */
-async function pokeAt(cluster: PlayedCluster, word: string): Promise<void> {
+async function triggerReconcile(cluster: PlayedCluster, word: string): Promise<void> {
   const observed = await cluster.edit({ spec: { clientService: { annotations: { word } } } });
-  await cluster.until('looked at', (each) => valueAt(each, 'status.observedGeneration') === observed);
+  await cluster.until('reconciled', (each) => valueAt(each, 'status.observedGeneration') === observed);
 }
 
-/** What the annotation says that `revised` sets, of each Pod. */
+/** Returns each Pod's value of the annotation that `revised` sets. */
 async function revisionsOf({ namespace }: PlayedCluster): Promise<readonly unknown[]> {
-  const pods = await listAt(ground.client(), `/api/v1/namespaces/${namespace}/pods`);
+  const pods = await listAt(testbed.client(), `/api/v1/namespaces/${namespace}/pods`);
   return pods.map((pod) => Reflect.get(Object(valueAt(pod, 'metadata.annotations')), 'example.com/revision'));
 }
 
 describe('a change of the template', () => {
-  it('replaces one Pod after another, each when all others serve, and the leader last', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('replaces one Pod at a time, only while all others serve, and the leader last', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
-    await lead(cluster, 'demo-1');
+    await makeLeader(cluster, 'demo-1');
     await cluster.edit(revised('2'));
     await cluster.right();
-    const ended = endedIn(cluster);
-    assert.deepEqual(namesOf(ended), ['demo-2', 'demo-0', 'demo-1']);
+    const terminations = terminationsOf(cluster);
+    assert.deepEqual(namesOf(terminations), ['demo-2', 'demo-0', 'demo-1']);
     assert.deepEqual(
-      ended.map(({ down }) => down),
+      terminations.map(({ down }) => down),
       [[], [], []],
-      'no two are down at once',
+      'no two Pods are down at once',
     );
     assert.deepEqual(
-      ended.map(({ leads }) => leads),
+      terminations.map(({ leads }) => leads),
       [false, false, true],
     );
     assert.deepEqual(await revisionsOf(cluster), ['2', '2', '2']);
   });
 
-  it('touches nobody where nothing but the size, or a Service, changes', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('is not caused by a change of the size or of a Service', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     await cluster.edit({ spec: { size: 5, clientService: { type: 'NodePort' } } });
     await cluster.right();
-    assert.deepEqual(endedIn(cluster), []);
+    assert.deepEqual(terminationsOf(cluster), []);
   });
 
-  it('waits while a member is not well, and goes on when it is', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('waits while a member is unhealthy, and continues when it recovers', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
-    const voice = ground.played().voiceOf(cluster.key, 'demo-2');
-    await voice?.silence();
-    await cluster.until('aware of it', (each) => conditionOf(each, 'Degraded')?.status === 'True');
+    const agent = testbed.played().voiceOf(cluster.key, 'demo-2');
+    await agent?.silence();
+    await cluster.until('Degraded', (each) => conditionOf(each, 'Degraded')?.status === 'True');
     await cluster.edit(revised('2'));
-    await cluster.until('waiting', (each) =>
-      /to be replaced; waiting for demo-2/.test(String(conditionOf(each, 'Progressing')?.message)),
+    await cluster.until(
+      'waiting',
+      (each) =>
+        conditionOf(each, 'Progressing')?.reason === 'RollingOut' &&
+        /waiting for demo-2\b/i.test(String(conditionOf(each, 'Progressing')?.message)),
     );
-    assert.deepEqual(endedIn(cluster), []);
-    await voice?.speak();
+    assert.deepEqual(terminationsOf(cluster), []);
+    await agent?.speak();
     await cluster.right();
     assert.deepEqual(
-      endedIn(cluster).map(({ down }) => down),
+      terminationsOf(cluster).map(({ down }) => down),
       [[], [], []],
     );
   });
 
-  it('is held while the cluster is paused', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('is on hold while the cluster is paused', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     const paused = await cluster.edit({
       spec: { pause: true, size: 5, ...Object(valueAt(revised('2'), 'spec')) },
@@ -112,58 +115,58 @@ describe('a change of the template', () => {
         conditionOf(each, 'Progressing')?.reason === 'Paused',
     );
     assert.deepEqual(await revisionsOf(cluster), [undefined, undefined, undefined]);
-    assert.deepEqual(endedIn(cluster), []);
+    assert.deepEqual(terminationsOf(cluster), []);
     await cluster.edit({ spec: { pause: false } });
     await cluster.right();
     assert.deepEqual(await revisionsOf(cluster), ['2', '2', '2', '2', '2']);
   });
 
-  it('goes to another minor one by one, and says when it is done', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', {
+  it('upgrades to the next minor version one Pod at a time, and reports the start and the end', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', {
       size: 3,
       version: 'v3.6.16',
     });
     await cluster.right();
     await cluster.edit({ spec: { version: 'v3.7.3' } });
     const live = await cluster.until(
-      'of another version',
+      'running the new version',
       (each) => valueAt(each, 'status.version') === 'v3.7.3',
     );
     assert.equal(valueAt(live, 'status.targetVersion'), 'v3.7.3');
     await cluster.right();
     assert.deepEqual(
-      endedIn(cluster).map(({ down }) => down),
+      terminationsOf(cluster).map(({ down }) => down),
       [[], [], []],
     );
     for (const reason of ['UpgradeStarted', 'UpgradeFinished']) {
-      await untilEvent(ground, cluster, reason);
+      await untilEvent(testbed, cluster, reason);
     }
   });
 
-  it('that cannot run takes one Pod and no second, and the corrected one heals it', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('with a missing image affects only one Pod, which recovers after the correction', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     await cluster.edit({ spec: { repository: 'nowhere.example/etcd' } });
     const stuck = await cluster.until('stuck', (each) =>
       /ImagePullBackOff/.test(String(valueAt(each, 'status.message'))),
     );
     assert.equal(conditionOf(stuck, 'Available')?.status, 'True');
-    await pokeAt(cluster, 'again');
-    assert.deepEqual(namesOf(endedIn(cluster)), ['demo-2']);
+    await triggerReconcile(cluster, 'again');
+    assert.deepEqual(namesOf(terminationsOf(cluster)), ['demo-2']);
     await cluster.edit({ spec: { repository: 'quay.io/coreos/etcd' } });
     await cluster.right();
-    const ended = endedIn(cluster);
-    assert.equal(ended[1]?.who, 'demo-2', 'the one that was stuck goes first');
-    assert.ok(ended.slice(2).every(({ down }) => down.length === 0));
+    const terminations = terminationsOf(cluster);
+    assert.equal(terminations[1]?.who, 'demo-2', 'the stuck Pod is replaced first');
+    assert.ok(terminations.slice(2).every(({ down }) => down.length === 0));
   });
 });
 
-describe('a change that comes while the one before is carried out', () => {
-  it('is not told of as done before anything was done about it', async (t) => {
-    const { watched } = startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 1 });
+describe('a change that arrives during a reconcile', () => {
+  it('is not reported as observed before it is applied', async (t) => {
+    const { watched } = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
     await cluster.right();
     const [busy, released, seen] = [1, 2, 3].map(() => Promise.withResolvers<void>());
     assert.ok(busy !== undefined && released !== undefined && seen !== undefined);
@@ -180,85 +183,89 @@ describe('a change that comes while the one before is carried out', () => {
         seen.resolve();
       }
     };
-    await ground.client().send('DELETE', `/api/v1/namespaces/${cluster.namespace}/services/demo-client`);
+    await testbed.client().send('DELETE', `/api/v1/namespaces/${cluster.namespace}/services/demo-client`);
     await busy.promise;
     await cluster.edit(revised('2'));
     await seen.promise;
     released.resolve();
-    await ground.played().until(() => endedIn(cluster).length > 0, AbortSignal.timeout(30_000));
+    await testbed.played().until(() => terminationsOf(cluster).length > 0, AbortSignal.timeout(30_000));
     await cluster.right();
     const isOfSecond = ({ sent }: ApiCall): boolean =>
       valueAt(sent, 'status.observedGeneration') === 2 ||
       JSON.stringify(valueAt(sent, 'spec.template.metadata.annotations'))?.includes('revision') === true;
-    assert.equal(watched.calls.find(isOfSecond)?.kind, 'StatefulSet', 'first it is done, then it is told');
+    assert.equal(
+      watched.calls.find(isOfSecond)?.kind,
+      'StatefulSet',
+      'the StatefulSet is updated before the status',
+    );
   });
 });
 
-describe('late views', () => {
-  it('never cost a second Pod while the first is just being replaced', async (t) => {
-    const { watched } = startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+describe('a stale view', () => {
+  it('of the Pods never causes a second Pod deletion while the first Pod is being replaced', async (t) => {
+    const { watched } = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     const removals = (): readonly string[] =>
       watched.calls.flatMap((call) => (call.verb === 'remove' && call.kind === 'Pod' ? [call.name] : []));
-    // Its agent goes on saying that all is well, and the operator's view does not show that it is deleted.
-    ground.played().hold(cluster.key, 'end', 'demo-2');
+    // The agent keeps reporting a healthy member, and the operator's cache does not show the deletion.
+    testbed.played().hold(cluster.key, 'end', 'demo-2');
     watched.lag('Pod');
     await cluster.edit(revised('2'));
-    await ground.played().until(() => endedIn(cluster).length > 0, AbortSignal.timeout(30_000));
+    await testbed.played().until(() => terminationsOf(cluster).length > 0, AbortSignal.timeout(30_000));
     for (const word of ['one', 'two', 'three']) {
-      ground.played().confirm(cluster.key);
-      await pokeAt(cluster, word);
+      testbed.played().confirm(cluster.key);
+      await triggerReconcile(cluster, word);
     }
     assert.deepEqual(removals(), ['demo-2']);
     watched.catchUp('Pod');
-    ground.played().letGo(cluster.key, 'end', 'demo-2');
+    testbed.played().letGo(cluster.key, 'end', 'demo-2');
     await cluster.right();
     assert.deepEqual(removals(), ['demo-2', 'demo-1', 'demo-0']);
-    assert.ok(endedIn(cluster).every(({ down }) => down.length === 0));
+    assert.ok(terminationsOf(cluster).every(({ down }) => down.length === 0));
   });
 
-  it('of the set do not make a Pod outdated that is of the template as it is now', async (t) => {
-    const { watched } = startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('of the StatefulSet does not make a current Pod look outdated', async (t) => {
+    const { watched } = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
     watched.lag('StatefulSet');
     await cluster.edit(revised('2'));
-    await pokeAt(cluster, 'one');
-    await pokeAt(cluster, 'two');
-    assert.deepEqual(endedIn(cluster), [], 'what is outdated is not known yet');
+    await triggerReconcile(cluster, 'one');
+    await triggerReconcile(cluster, 'two');
+    assert.deepEqual(terminationsOf(cluster), [], 'the operator does not know yet which Pods are outdated');
     watched.catchUp('StatefulSet');
     await cluster.right();
-    assert.equal(endedIn(cluster).length, 3);
+    assert.equal(terminationsOf(cluster).length, 3);
   });
 
-  it('of the controller do the same', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 3 });
+  it('in the StatefulSet controller does not make a current Pod look outdated', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
     await cluster.right();
-    ground.played().hold(cluster.key, 'controller', 'demo');
+    testbed.played().hold(cluster.key, 'controller', 'demo');
     await cluster.edit(revised('2'));
-    await pokeAt(cluster, 'one');
-    assert.deepEqual(endedIn(cluster), []);
-    ground.played().letGo(cluster.key, 'controller', 'demo');
+    await triggerReconcile(cluster, 'one');
+    assert.deepEqual(terminationsOf(cluster), []);
+    testbed.played().letGo(cluster.key, 'controller', 'demo');
     await cluster.right();
-    assert.equal(endedIn(cluster).length, 3);
+    assert.equal(terminationsOf(cluster).length, 3);
   });
 
-  it('of the cluster itself make no Event twice', async (t) => {
-    const { watched } = startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', { size: 1 });
+  it('of the EtcdCluster does not duplicate an Event', async (t) => {
+    const { watched } = startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
     await cluster.right();
     await cluster.edit({ spec: { size: 3 } });
-    await ground.played().until(() => endedOrJoined(cluster), AbortSignal.timeout(30_000));
+    await testbed.played().until(() => hasJoinedMember(cluster), AbortSignal.timeout(30_000));
     watched.lag('EtcdCluster');
     await cluster.right();
     for (let round = 0; round < 3; round++) {
-      ground.played().confirm(cluster.key);
+      testbed.played().confirm(cluster.key);
     }
     watched.catchUp('EtcdCluster');
-    await pokeAt(cluster, 'one');
-    const events = await eventsOf(ground.client(), cluster);
+    await triggerReconcile(cluster, 'one');
+    const events = await eventsOf(testbed.client(), cluster);
     assert.deepEqual(
       events.filter(({ count }) => count !== 1),
       [],
@@ -266,6 +273,6 @@ describe('late views', () => {
   });
 });
 
-function endedOrJoined({ key }: PlayedCluster): boolean {
-  return ground.played().facts.some(({ cluster, what }) => cluster === key && what === 'member joined');
+function hasJoinedMember({ key }: PlayedCluster): boolean {
+  return testbed.played().facts.some(({ cluster, what }) => cluster === key && what === 'member joined');
 }

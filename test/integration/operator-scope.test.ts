@@ -1,4 +1,4 @@
-/** Which objects an operator serves, with which rights, and for how long. */
+/** Tests which namespaces an operator manages, which RBAC permissions it needs, and how it uses its Lease. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,10 +18,10 @@ import {
 } from './operator-kit.ts';
 import { API } from './own-objects.ts';
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
-/** The rights that the chart gives the operator. */
+/** Returns the RBAC rules that the chart grants to the operator. */
 function rulesOfChart(): unknown {
   const file = join(
     import.meta.dirname,
@@ -32,17 +32,17 @@ function rulesOfChart(): unknown {
   return parse(readFileSync(file, 'utf8'));
 }
 
-/** Gives `user` the rights of the chart: in these namespaces by Roles, or everywhere by a ClusterRole. */
-async function entitle(user: string, namespaces: readonly string[] | undefined): Promise<void> {
+/** Grants the chart's rules to `user`, with a Role in each of `namespaces` or with a ClusterRole. */
+async function grantChartRules(user: string, namespaces: readonly string[] | undefined): Promise<void> {
   const subjects = [{ kind: 'User', name: user, apiGroup: 'rbac.authorization.k8s.io' }];
   const [prefix, kind] = namespaces === undefined ? ['cluster', 'ClusterRole'] : ['', 'Role'];
   const places = namespaces?.map((namespace) => `${RBAC}/namespaces/${namespace}`) ?? [RBAC];
   for (const place of places) {
     const made = [
-      await ground
+      await testbed
         .client()
         .send('POST', `${place}/${prefix}roles`, { metadata: { name: user }, rules: rulesOfChart() }),
-      await ground.client().send('POST', `${place}/${prefix}rolebindings`, {
+      await testbed.client().send('POST', `${place}/${prefix}rolebindings`, {
         metadata: { name: user },
         roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind, name: user },
         subjects,
@@ -55,16 +55,16 @@ async function entitle(user: string, namespaces: readonly string[] | undefined):
   }
 }
 
-describe('an operator with the rights of its chart', () => {
-  it('lacks none: creation, growth, a roll-out, a warning looked up, a quarrel about a name, the end', async (t) => {
-    await entitle('operator-everywhere', undefined);
-    const namespace = await ground.namespace();
-    const { watched } = startOperator(t, ground, { user: 'operator-everywhere' });
+describe('an operator with the RBAC rules of its chart', () => {
+  it('is denied nothing during a name conflict, a creation, a scale-up, a rollout and a deletion', async (t) => {
+    await grantChartRules('operator-everywhere', undefined);
+    const namespace = await testbed.namespace();
+    const { watched } = startOperator(t, testbed, { user: 'operator-everywhere' });
     const taken = `/api/v1/namespaces/${namespace}/configmaps`;
-    await ground.client().send('POST', taken, { metadata: { name: 'quarrel-formation' } });
-    const quarrel = await createCluster(ground, namespace, 'quarrel', { size: 1 });
-    await quarrel.until('hindered', (each) => conditionOf(each, 'Progressing')?.reason === 'NameTaken');
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+    await testbed.client().send('POST', taken, { metadata: { name: 'quarrel-formation' } });
+    const conflicting = await createCluster(testbed, namespace, 'quarrel', { size: 1 });
+    await conflicting.until('hindered', (each) => conditionOf(each, 'Progressing')?.reason === 'NameTaken');
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     await cluster.right();
     await cluster.edit({
       spec: {
@@ -83,14 +83,14 @@ describe('an operator with the rights of its chart', () => {
 });
 
 describe('an operator of two namespaces', () => {
-  it('serves both with a Role in each and no cluster-wide right, and nobody else', async (t) => {
-    const namespaces = [await ground.namespace(), await ground.namespace()];
-    const elsewhere = await ground.namespace();
-    await entitle('operator-of-two', namespaces);
-    const { watched } = startOperator(t, ground, { namespaces, user: 'operator-of-two' });
-    const theirs = await createCluster(ground, elsewhere, 'demo', { size: 1 });
+  it('manages both with only a Role in each, and ignores other namespaces', async (t) => {
+    const namespaces = [await testbed.namespace(), await testbed.namespace()];
+    const elsewhere = await testbed.namespace();
+    await grantChartRules('operator-of-two', namespaces);
+    const { watched } = startOperator(t, testbed, { namespaces, user: 'operator-of-two' });
+    const theirs = await createCluster(testbed, elsewhere, 'demo', { size: 1 });
     for (const namespace of namespaces) {
-      const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
+      const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
       assert.equal(membersIn(await cluster.right()).length, 3);
     }
     assert.equal(valueAt(await theirs.read(), 'status'), undefined);
@@ -102,7 +102,7 @@ describe('an operator of two namespaces', () => {
   });
 });
 
-/** A manifest of each kind, and what is said of it where nothing that it names is there. */
+/** A manifest of each kind, with the expected reason if the object that it refers to is missing. */
 const WAITING: readonly (readonly [plural: string, kind: string, manifest: string, reason: string])[] = [
   ['etcdbackups', 'EtcdBackup', 'backup-to-s3-every-night.yaml', 'ClusterMissing'],
   ['etcdrestores', 'EtcdRestore', 'restore-into-a-new-cluster.yaml', 'BackupMissing'],
@@ -114,67 +114,70 @@ function manifestOf(kind: string, file: string): object {
   return { ...found, metadata: { name: 'one' } };
 }
 
-describe('a backup and a restore of what is not there', () => {
+describe('a backup and a restore that refer to a missing object', () => {
   for (const [plural, kind, manifest, reason] of WAITING) {
-    it(`wait, and say so once: ${kind}`, async (t) => {
-      const namespace = await ground.namespace();
-      const { watched } = startOperator(t, ground);
+    it(`wait, and report the reason once: ${kind}`, async (t) => {
+      const namespace = await testbed.namespace();
+      const { watched } = startOperator(t, testbed);
       const collection = `${API}/namespaces/${namespace}/${plural}`;
-      const made = await ground.client().send('POST', collection, manifestOf(kind, manifest));
+      const made = await testbed.client().send('POST', collection, manifestOf(kind, manifest));
       assert.equal(made.status, 201, JSON.stringify(made.body));
-      const told = await untilObject(
-        ground.client(),
+      const pending = await untilObject(
+        testbed.client(),
         collection,
-        'told',
+        'reported',
         (each) => valueAt(each, 'status.conditions.0.observedGeneration') === 1,
       );
-      assert.partialDeepStrictEqual(conditionOf(told, 'Ready'), { status: 'False', reason });
-      // Something else happens, so that a second answer would have been given by now.
-      await (await createCluster(ground, namespace, 'meanwhile', { size: 1 })).right();
+      assert.partialDeepStrictEqual(conditionOf(pending, 'Ready'), { status: 'False', reason });
+      // Create a cluster, by which time a second status write would have happened.
+      await (await createCluster(testbed, namespace, 'meanwhile', { size: 1 })).right();
       const answers = watched.calls.filter((call) => call.kind === kind && call.verb === 'applyStatus');
       assert.equal(answers.length, 1);
     });
   }
 });
 
-/** Of this test alone. */
+/** A loopback address that no other test uses. */
 const METRICS_ADDRESS = { host: '127.91.17.1', port: 8080 };
 
-/** Its page is all that tells from outside whether it leads. */
+/** Polls the metrics endpoint, which is the only external sign of whether the operator is the leader. */
 async function untilLeading(expected: 0 | 1, signal: AbortSignal): Promise<void> {
-  while (/^quorate_operator_leading (\d)$/m.exec(await metricsPage(signal))?.[1] !== String(expected)) {
+  while (/^quorate_operator_leading (\d)$/m.exec(await fetchMetrics(signal))?.[1] !== String(expected)) {
     await pause(100, signal);
   }
 }
 
-async function metricsPage(signal: AbortSignal): Promise<string> {
-  const page = await fetch(`http://${METRICS_ADDRESS.host}:${METRICS_ADDRESS.port}/metrics`, { signal });
-  return page.text();
+async function fetchMetrics(signal: AbortSignal): Promise<string> {
+  const response = await fetch(`http://${METRICS_ADDRESS.host}:${METRICS_ADDRESS.port}/metrics`, { signal });
+  return response.text();
 }
 
 describe('an operator with a Lease', () => {
-  it('stops working when it loses it, touches nothing any more, and takes over again', async (t) => {
-    const namespace = await ground.namespace();
+  it('stops reconciling when it loses the Lease, and resumes when it acquires the Lease again', async (t) => {
+    const namespace = await testbed.namespace();
     const stop = new AbortController();
     t.after(() => stop.abort());
     const config = {
-      ...configWith(await kubeconfigFor(t, ground.server()), namespace),
+      ...configWith(await kubeconfigFor(t, testbed.server()), namespace),
       metricsAddress: METRICS_ADDRESS,
     };
     const ended = runOperator(config, stop.signal);
-    const cluster = await createCluster(ground, namespace, 'demo', { size: 1 });
+    const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     await cluster.right();
     const gauge = `etcd_cluster_health{namespace="${namespace}",cluster="demo"}`;
-    assert.ok((await metricsPage(t.signal)).includes(`${gauge} 1\n`));
+    assert.ok((await fetchMetrics(t.signal)).includes(`${gauge} 1\n`));
     const leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/quorate-operator`;
-    const stolen = { spec: { holderIdentity: 'somebody-else', renewTime: '2026-01-02T03:04:05.000000Z' } };
-    const taken = await ground
+    const stolen = { spec: { holderIdentity: 'another-operator', renewTime: '2026-01-02T03:04:05.000000Z' } };
+    const taken = await testbed
       .client()
       .send('PATCH', leases, stolen, { contentType: 'application/merge-patch+json' });
     assert.equal(taken.status, 200);
     await untilLeading(0, t.signal);
-    assert.ok(!(await metricsPage(t.signal)).includes(gauge), 'another may know better by now');
-    const other = startOperator(t, ground, { namespaces: [namespace] });
+    assert.ok(
+      !(await fetchMetrics(t.signal)).includes(gauge),
+      'a former leader exports no cluster metrics, because they may be stale',
+    );
+    const other = startOperator(t, testbed, { namespaces: [namespace] });
     await other.ready;
     const generation = await cluster.edit({ spec: { size: 3 } });
     const live = await cluster.right();
@@ -183,27 +186,27 @@ describe('an operator with a Lease', () => {
     const later = await cluster.edit({ spec: { size: 1 } });
     await untilLeading(1, t.signal);
     assert.equal(valueAt(await cluster.right(), 'status.observedGeneration'), later);
-    const { body } = await ground.client().send('GET', leases);
+    const { body } = await testbed.client().send('GET', leases);
     assert.notEqual(
       valueAt(body, 'spec.holderIdentity'),
-      'somebody-else',
-      'a Lease that nobody renews is taken',
+      'another-operator',
+      'an expired Lease is taken over',
     );
     stop.abort();
     assert.equal(await ended, 'stopped');
   });
 
-  it('leaves it to the next at once when it is told to stop', async (t) => {
-    const namespace = await ground.namespace();
-    const kubeconfig = await kubeconfigFor(t, ground.server());
+  it('releases the Lease immediately when it stops', async (t) => {
+    const namespace = await testbed.namespace();
+    const kubeconfig = await kubeconfigFor(t, testbed.server());
     const [first, second] = [new AbortController(), new AbortController()];
     t.after(() => second.abort());
     const firstEnded = runOperator(configWith(kubeconfig, namespace), first.signal);
-    await (await createCluster(ground, namespace, 'one', { size: 1 })).right();
+    await (await createCluster(testbed, namespace, 'one', { size: 1 })).right();
     const secondEnded = runOperator(configWith(kubeconfig, namespace), second.signal);
     first.abort();
     assert.equal(await firstEnded, 'stopped');
-    await (await createCluster(ground, namespace, 'two', { size: 1 })).right();
+    await (await createCluster(testbed, namespace, 'two', { size: 1 })).right();
     second.abort();
     assert.equal(await secondEnded, 'stopped');
   });

@@ -1,4 +1,4 @@
-/** Storage that cannot be had, and its correction. */
+/** Tests storage that cannot be provisioned, and the correction of the spec. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
@@ -17,7 +17,7 @@ import {
   warnOf,
 } from './operator-kit.ts';
 
-const ground = anOperatorGround({
+const testbed = anOperatorGround({
   hasClass: (name) => name === 'standard',
   isThere: (image) => !image.includes('nowhere'),
 });
@@ -27,72 +27,81 @@ const ofClass = (storageClassName: string, size = '1Gi') => ({
   storage: { size, storageClassName },
 });
 
-/** As the controller of volumes says it of each claim (Kubernetes 1.34). */
-async function claimsWarnOf(cluster: PlayedCluster, message: string): Promise<void> {
+/** Emits the Warning of the PersistentVolume controller for each PVC (Kubernetes 1.34). */
+async function warnAboutPvcs(cluster: PlayedCluster, message: string): Promise<void> {
   const path = `/api/v1/namespaces/${cluster.namespace}/persistentvolumeclaims`;
   for (const ordinal of [0, 1, 2]) {
     const name = `data-demo-${ordinal}`;
     const claim = await untilObject(
-      ground.client(),
+      testbed.client(),
       path,
-      'the claim',
+      'the PVC',
       (each) => valueAt(each, 'metadata.name') === name,
     );
-    await warnOf(ground, CLAIM, claim, 'ProvisioningFailed', message);
+    await warnOf(testbed, CLAIM, claim, 'ProvisioningFailed', message);
   }
 }
 
 async function classesOf({ namespace }: PlayedCluster): Promise<readonly unknown[]> {
-  const claims = await listAt(ground.client(), `/api/v1/namespaces/${namespace}/persistentvolumeclaims`);
+  const claims = await listAt(testbed.client(), `/api/v1/namespaces/${namespace}/persistentvolumeclaims`);
   return claims.map((claim) => valueAt(claim, 'spec.storageClassName'));
 }
 
-const namesMissing = (each: unknown): boolean =>
+const reportsMissingClass = (each: unknown): boolean =>
   /storageclass\.storage\.k8s\.io "standrad" not found/.test(String(valueAt(each, 'status.message')));
 
-/** The name is free again, and claims are left. */
+/** Deletes the cluster and waits until its name can be reused. The PVCs remain. */
 async function removeAll(cluster: PlayedCluster): Promise<void> {
   await cluster.until('there', (each) => valueAt(each, 'status.currentReplicas') === 3);
   await cluster.remove();
   await cluster.gone();
   for (const type of [CONFIG_MAP, STATEFUL_SET]) {
-    await untilNone(ground, type, cluster);
+    await untilNone(testbed, type, cluster);
   }
 }
 
 describe('a StorageClass that does not exist', () => {
-  it('is named in the first line, and its correction forms the cluster', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', ofClass('standrad', '2Gi'));
-    await claimsWarnOf(cluster, 'storageclass.storage.k8s.io "standrad" not found');
-    const told = await cluster.until('told of the class', namesMissing);
-    assert.match(String(valueAt(told, 'status.message')), /spec\.storage\.storageClassName/);
+  it('is reported in the status message, and the cluster forms after the correction', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(
+      testbed,
+      await testbed.namespace(),
+      'demo',
+      ofClass('standrad', '2Gi'),
+    );
+    await warnAboutPvcs(cluster, 'storageclass.storage.k8s.io "standrad" not found');
+    const stuck = await cluster.until('reporting the missing class', reportsMissingClass);
+    assert.match(String(valueAt(stuck, 'status.message')), /spec\.storage\.storageClassName/);
     await cluster.edit({ spec: ofClass('standard') });
     assert.deepEqual(membersIn(await cluster.right()), ['demo-0', 'demo-1', 'demo-2']);
     assert.deepEqual(await classesOf(cluster), ['standard', 'standard', 'standard']);
-    const { body } = await ground.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
+    const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
     const template = valueAt(body, 'spec.volumeClaimTemplates.0.spec');
-    assert.equal(valueAt(template, 'storageClassName'), 'standard', 'for volumes that are made later');
+    assert.equal(
+      valueAt(template, 'storageClassName'),
+      'standard',
+      'the template for future PVCs is corrected',
+    );
     assert.equal(valueAt(template, 'resources.requests.storage'), '1Gi');
   });
 
-  it('may be corrected by naming none, so that the default one is taken', async (t) => {
-    startOperator(t, ground);
-    const cluster = await createCluster(ground, await ground.namespace(), 'demo', ofClass('standrad'));
-    await claimsWarnOf(cluster, 'storageclass.storage.k8s.io "standrad" not found');
-    await cluster.until('told of the class', namesMissing);
+  it('can be corrected by removing the field, so that the default class is used', async (t) => {
+    startOperator(t, testbed);
+    const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', ofClass('standrad'));
+    await warnAboutPvcs(cluster, 'storageclass.storage.k8s.io "standrad" not found');
+    await cluster.until('reporting the missing class', reportsMissingClass);
     await cluster.edit({ spec: { storage: { storageClassName: null } } });
     await cluster.right();
     assert.deepEqual(await classesOf(cluster), [undefined, undefined, undefined]);
   });
 
-  it('leaves claims that are no old data: a cluster of the same name forms', async (t) => {
-    startOperator(t, ground);
-    const namespace = await ground.namespace();
-    const before = await createCluster(ground, namespace, 'demo', ofClass('standrad'));
+  it('leaves PVCs that do not count as old data, so a cluster with the same name forms', async (t) => {
+    startOperator(t, testbed);
+    const namespace = await testbed.namespace();
+    const before = await createCluster(testbed, namespace, 'demo', ofClass('standrad'));
     await removeAll(before);
     assert.deepEqual(await classesOf(before), ['standrad', 'standrad', 'standrad']);
-    const cluster = await createCluster(ground, namespace, 'demo', ofClass('standard'), {
+    const cluster = await createCluster(testbed, namespace, 'demo', ofClass('standard'), {
       'etcd.etcd.io/discard': 'true',
     });
     await cluster.right();
@@ -101,17 +110,17 @@ describe('a StorageClass that does not exist', () => {
 });
 
 describe('volumes on which etcd never ran', () => {
-  it('are no old data either: once every agent has found its volume empty, a cluster of the same name forms', async (t) => {
-    startOperator(t, ground);
-    const namespace = await ground.namespace();
+  it('do not count as old data: a cluster with the same name forms once every agent reports an empty volume', async (t) => {
+    startOperator(t, testbed);
+    const namespace = await testbed.namespace();
     const spec = ofClass('standard');
-    const before = await createCluster(ground, namespace, 'demo', {
+    const before = await createCluster(testbed, namespace, 'demo', {
       ...spec,
       repository: 'nowhere.example/etcd',
     });
     await removeAll(before);
-    await untilNextSecond(ground, namespace);
-    const cluster = await createCluster(ground, namespace, 'demo', spec);
+    await untilNextSecond(testbed, namespace);
+    const cluster = await createCluster(testbed, namespace, 'demo', spec);
     await cluster.right();
   });
 });

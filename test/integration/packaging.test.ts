@@ -1,4 +1,4 @@
-/** The chart as Helm renders it, install.yaml and the samples, on a real API server. */
+/** Applies the rendered chart, install.yaml and the samples to a real API server. */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,10 +32,10 @@ import { applyManifest } from './apply-manifest.ts';
 import { collectionOf, messageOf, PLURALS } from './own-objects.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-/** Helm has to be built where it was never needed before. */
+/** Includes the time to build Helm on first use. */
 const SETUP_TIMEOUT_MS = START_TIMEOUT_MS + 15 * 60_000;
 
-/** Two keys and two requests. */
+/** The webhook setup generates two keys and makes two requests. */
 const SET_UP_MS_MAX = 20_000;
 
 let server: ServerWithKinds;
@@ -55,7 +55,7 @@ const render = async (options: readonly string[]): Promise<readonly unknown[]> =
   (await renderTemplates(ROOT, helm, options)).map((text) => parse(text));
 
 describe(MONITORING_FILE, () => {
-  it('is what Helm makes of the chart (otherwise run `make manifests`)', async () => {
+  it('equals the rendered chart (otherwise run `make manifests`)', async () => {
     const rendered = await renderInstall(ROOT, helm);
     assert.equal(readFileSync(join(ROOT, MONITORING_FILE), 'utf8'), rendered.get(MONITORING_FILE));
   });
@@ -63,12 +63,12 @@ describe(MONITORING_FILE, () => {
 
 for (const file of [INSTALL_FILE, ADMISSION_FILE]) {
   describe(file, () => {
-    it('is what Helm makes of the chart (otherwise run `make manifests`)', async () => {
+    it('equals the rendered chart (otherwise run `make manifests`)', async () => {
       const rendered = await renderInstall(ROOT, helm);
       assert.equal(readFileSync(join(ROOT, file), 'utf8'), rendered.get(file));
     });
 
-    it('is accepted object by object, with no field that the server does not know', async () => {
+    it('is accepted object by object, with no unknown field', async () => {
       for (const document of parseAllDocuments(readFileSync(join(ROOT, file), 'utf8'))) {
         await assertApplied(document.toJS());
       }
@@ -91,7 +91,7 @@ describe('the chart', () => {
     [],
     ['--set', 'certificateNamespaces={one},networkPolicy.enabled=true,replicas=2'],
   ]) {
-    it(`makes nothing cluster-scoped for an operator of some namespaces ${options.join(' ')}`, async () => {
+    it(`creates no cluster-scoped object if namespaces is set ${options.join(' ')}`, async () => {
       const objects = await render(['--set', 'namespaces={one,two}', ...options]);
       const lacking = objects.filter((object) => valueAt(object, 'metadata.namespace') === undefined);
       assert.deepEqual(lacking, []);
@@ -106,7 +106,7 @@ describe('the chart', () => {
     });
   }
 
-  it('gives cluster-wide rights beside `namespaces` for one thing only: the webhook’s own configuration', async () => {
+  it('grants only one cluster-wide permission if namespaces is set: to patch the webhook’s own configuration', async () => {
     const objects = await render(['--set', 'namespaces={one,two},admission.webhook.enabled=true']);
     const rules = objects
       .filter((object) => valueAt(object, 'kind') === 'ClusterRole')
@@ -121,7 +121,7 @@ describe('the chart', () => {
     ]);
   });
 
-  it('gives rights in the operator’s own namespace by name, but for `create`, which can have none', async () => {
+  it('restricts permissions in the operator’s namespace by resource name, except create, which cannot be restricted', async () => {
     const objects = await render(['--set', 'admission.webhook.enabled=true']);
     const rules = objects
       .filter(
@@ -138,12 +138,12 @@ describe('the chart', () => {
   });
 
   for (const [name, options] of Object.entries(CHART_VARIANTS)) {
-    it(`gives nobody all Secrets, a wildcard, or a way to more rights: ${name}`, async () => {
+    it(`grants no access to all Secrets, no wildcard and no privilege escalation: ${name}`, async () => {
       assert.deepEqual(riskyRights(await render(options)), []);
     });
   }
 
-  it('has policies where Kubernetes has them, and where it may make cluster-scoped objects', async () => {
+  it('has admission policies only if Kubernetes supports them and cluster-scoped objects are allowed', async () => {
     const kindsWith = async (...options: string[]): Promise<readonly string[]> =>
       (await render(options)).map((object) => String(valueAt(object, 'kind')));
     const count = (kinds: readonly string[]): number =>
@@ -154,13 +154,13 @@ describe('the chart', () => {
     assert.equal(count(await kindsWith('--set', 'admission.policy.enabled=false')), 0);
   });
 
-  it('lets the webhook set itself up with the rights it gives, and no others', async (t) => {
+  it('grants enough permissions for the webhook to set itself up', async (t) => {
     for (const object of await render(['--set', 'admission.webhook.enabled=true'])) {
       await assertApplied(object);
     }
     const { url: origin, token, ca } = server.origin;
-    const who = `system:serviceaccount:${RELEASE_NAMESPACE}:quorate-operator`;
-    const headers = { authorization: `Bearer ${token}`, 'impersonate-user': who };
+    const user = `system:serviceaccount:${RELEASE_NAMESPACE}:quorate-operator`;
+    const headers = { authorization: `Bearer ${token}`, 'impersonate-user': user };
     const read = async () => ({ headers, tls: { ca } });
     const transport = createHttpTransport({ server: origin, namespace: undefined, read });
     t.after(() => transport.close());
@@ -193,13 +193,13 @@ describe('the chart', () => {
     await running;
     assert.equal(valueAt(known, 'metadata.name'), `quorate-operator.${RELEASE_NAMESPACE}`);
     assert.deepEqual(
-      lines.map(({ msg }) => msg).filter((msg) => /cannot/.test(String(msg))),
+      lines.filter(({ level }) => level === 'warn' || level === 'error'),
       [],
     );
     await api.send('DELETE', `${list}/quorate-operator.${RELEASE_NAMESPACE}`);
   });
 
-  it('lets the operator reach members, the API server and names, and be scraped and reviewed, and nothing else', async () => {
+  it('has a NetworkPolicy that allows only egress to members, the API server and DNS, and ingress for metrics and the webhook', async () => {
     const objects = await render(['--set', 'networkPolicy.enabled=true,admission.webhook.enabled=true']);
     const policies = objects.filter((object) => valueAt(object, 'kind') === 'NetworkPolicy');
     const template = valueAt(
@@ -227,19 +227,19 @@ describe('the chart', () => {
     assert.deepEqual(open(other, operator, own).toSorted(), [metrics, webhook].toSorted());
   });
 
-  it('refuses values that nobody knows, and those that make no sense', async () => {
-    for (const [option, complaint] of [
+  it('rejects unknown and invalid values', async () => {
+    for (const [option, expected] of [
       ['replica=3', /replica/],
       ['replicas=-1', /replicas/],
       ['namespaces={Not A Name}', /namespaces/],
       ['image.pullPolicy=Sometimes', /pullPolicy/],
       ['admission.limits.max-sise=3', /max-sise/],
     ] as const) {
-      await assert.rejects(renderTemplates(ROOT, helm, ['--set', option]), complaint, option);
+      await assert.rejects(renderTemplates(ROOT, helm, ['--set', option]), expected, option);
     }
   });
 
-  it('keeps the selector of its Deployment whatever is set, since that cannot change', async () => {
+  it('has the same Deployment selector for all values, because the selector is immutable', async () => {
     const selectors = await Promise.all(
       Object.values(CHART_VARIANTS).map(async (options) => {
         const deployment = (await render(options)).find((object) => valueAt(object, 'kind') === 'Deployment');

@@ -1,4 +1,7 @@
-/** The PodMonitor finds every etcd, agent and archive, and labels them as alerts need it: by Prometheus' own relabelling. */
+/**
+ * Checks with Prometheus' own relabeling that the PodMonitor finds every etcd, agent and archive, and sets the labels
+ * that the alerts need.
+ */
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import * as v from 'valibot';
@@ -12,7 +15,7 @@ import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';
 import { promtool } from '../support/promtool.ts';
 import { podRelabelings } from '../support/shipped-monitors.ts';
 
-/** Only a machine that has never built it takes so long. */
+/** Only the first build of promtool takes this long. */
 const BUILD_TIMEOUT_MS = 20 * 60_000;
 
 const templateSchema = v.object({ metadata: v.object({ labels: v.record(v.string(), v.string()) }) });
@@ -22,7 +25,7 @@ const targetsSchema = v.pipe(
   v.array(v.object({ labels: v.nullish(v.record(v.string(), v.string())) })),
 );
 
-/** What Kubernetes' discovery says of a Pod. */
+/** Returns the labels that Prometheus' Kubernetes service discovery gives a Pod. */
 function discovered(name: string, labels: Labels): Labels {
   const known = Object.entries(labels).map(([label, value]) => [
     `__meta_kubernetes_pod_label_${label.replaceAll(/[^a-zA-Z0-9_]/g, '_')}`,
@@ -31,7 +34,7 @@ function discovered(name: string, labels: Labels): Labels {
   return { ...Object.fromEntries(known), __meta_kubernetes_pod_name: name };
 }
 
-/** Whom Prometheus scrapes of a Pod whose port `metrics` is at `address`, with the labels that it gives them. */
+/** Returns the target labels for each endpoint of the PodMonitor, for a Pod whose `metrics` port is at `address`. */
 async function scraped(
   address: string,
   pod: Labels,
@@ -57,7 +60,7 @@ async function scraped(
 describe('the PodMonitor', () => {
   before(() => ensureGoTool(PROMTOOL), { timeout: BUILD_TIMEOUT_MS });
 
-  it('has etcd and the agent of a member scraped, over IPv4 and IPv6', async (t) => {
+  it('scrapes etcd and the agent of a member, over IPv4 and IPv6', async (t) => {
     const pod = discovered('demo-1', podTemplate(aResolvedSpec({}, {}, { name: 'demo' })).metadata.labels);
     const names = { cluster: 'demo', etcd_cluster: 'demo', member: 'demo-1' };
     for (const host of ['10.0.0.1', '[fd00::1]']) {
@@ -76,7 +79,7 @@ describe('the PodMonitor', () => {
     assert.deepEqual(await scraped('10.0.0.1:2381', pod, t.signal), [undefined, undefined]);
   });
 
-  it('has what stores the changes of a schedule scraped, once, by the name of the schedule', async (t) => {
+  it('scrapes the archive of a schedule once, labeled with the name of the schedule', async (t) => {
     const { template } = archiveDeployment(aResolvedBackup()).spec;
     const pod = discovered('nightly-archive-x', v.parse(templateSchema, template).metadata.labels);
     assert.deepEqual(await scraped('10.0.0.1:2385', pod, t.signal), [

@@ -1,4 +1,7 @@
-/** Our targets and rules coexist with the etcd rules and the control plane targets of kube-prometheus-stack. */
+/**
+ * Checks that quorate's targets and rules coexist with the etcd rules and control plane targets of
+ * kube-prometheus-stack.
+ */
 
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
@@ -6,7 +9,10 @@ import { renderRuleFile } from '../../scripts/monitoring/rule-file.ts';
 import { promtool } from '../support/promtool.ts';
 import { jobNames } from '../support/shipped-monitors.ts';
 
-/** The stack selects every job with "etcd" in its name, and takes targets that differ only in these labels as one cluster. */
+/**
+ * The stack selects every job with "etcd" in its name, and treats targets that differ only in these labels as one
+ * cluster.
+ */
 const STACK_RULES = JSON.stringify({
   groups: [
     {
@@ -39,7 +45,7 @@ function assertFiring(
   return promtool(['test', 'rules'], { 'rules.yaml': rules, 'test.yaml': JSON.stringify(file) }, t.signal);
 }
 
-it("the stack's rules ignore a target of ours that is down", async (t) => {
+it("the stack's rules ignore a quorate target that is down", async (t) => {
   const down = (job: string) => ({
     [`up{job="${job}",member="demo-0"}`]: '0x30',
     [`etcd_server_has_leader{job="${job}"}`]: '0x30',
@@ -54,7 +60,7 @@ it("the stack's rules ignore a target of ours that is down", async (t) => {
   await assertFiring(t, STACK_RULES, Object.assign({}, ...jobNames().map(down)), []);
 });
 
-it('our rules ignore the etcd of the control plane, also if it has an external label named cluster', async (t) => {
+it("quorate's rules ignore the etcd of the control plane, even if it has an external label named cluster", async (t) => {
   const failing = (labels: string) => ({
     [`etcd_server_has_leader{${labels}}`]: '0x30',
     [`etcd_server_leader_changes_seen_total{${labels}}`]: '0+1x30',

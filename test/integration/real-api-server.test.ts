@@ -7,7 +7,7 @@ import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
 const NAMESPACES = '/api/v1/namespaces';
 
 describe('the real API server', () => {
-  it('keeps its address and its objects when it is started again', {
+  it('keeps its address and its objects across a restart', {
     timeout: START_TIMEOUT_MS,
   }, async () => {
     const signal = AbortSignal.timeout(START_TIMEOUT_MS);
@@ -21,10 +21,10 @@ describe('the real API server', () => {
     assert.equal(valueAt(body, 'metadata.name'), 'kept');
   });
 
-  it('says which program it misses, and where', async () => {
+  it('reports the missing program and its expected path', async () => {
     const environment = { XDG_CACHE_HOME: '/nowhere' };
     await assert.rejects(startRealApiServer(AbortSignal.timeout(START_TIMEOUT_MS), environment), {
-      message: /put kube-apiserver v[0-9.]+ at \/nowhere\/quorate-kube\/v[0-9.]+\/bin\/kube-apiserver/,
+      message: /kube-apiserver v[0-9.]+ .*\/nowhere\/quorate-kube\/v[0-9.]+\/bin\/kube-apiserver/,
     });
   });
 });

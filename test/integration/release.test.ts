@@ -1,4 +1,4 @@
-/** `make release` as two people run it who share nothing but the commit, and what users do with what it writes. */
+/** Checks that `make release` is reproducible from the commit alone, and that users can install its artifacts. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -28,35 +28,35 @@ import { temporaryFolder } from '../support/local-cluster-kit.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const VERSION = '12.3.4-rc.5';
-/** Helm has to be built where it was never needed before; the rest takes a minute on two idle cores. */
+/** Includes the time to build Helm on first use. The rest takes a minute on two idle CPU cores. */
 const SETUP_TIMEOUT_MS = 25 * 60_000;
 
-/** What differs between them, but for the time and the place. */
+/** The differences between the two builds, in addition to their time and directory. */
 const FIRST = { umask: '022', environment: { TZ: 'UTC', LC_ALL: 'C' } };
-const SECOND = { umask: '077', environment: { TZ: 'Asia/Kolkata', LC_ALL: 'C.UTF-8', USER: 'somebody' } };
+const SECOND = { umask: '077', environment: { TZ: 'Asia/Kolkata', LC_ALL: 'C.UTF-8', USER: 'another-user' } };
 
-/** On the disk of this checkout, whose packages are linked. */
-let place: string;
+/** The working directory. It is on the file system of this checkout, because `node_modules` is hard-linked. */
+let workDirectory: string;
 let release: string;
 before(
   async () => {
     await ensureGoTool(HELM);
     mkdirSync(join(ROOT, 'dist'), { recursive: true });
-    place = mkdtempSync(join(ROOT, 'dist', 'release-test-'));
-    commitCopy(join(place, 'origin'));
+    workDirectory = mkdtempSync(join(ROOT, 'dist', 'release-test-'));
+    commitCopy(join(workDirectory, 'origin'));
     release = await makeRelease('one', FIRST).catch(async (error) => {
-      await pinAnew(error);
+      await updatePins(error);
       return makeRelease('one-more', FIRST);
     });
   },
   { timeout: SETUP_TIMEOUT_MS },
 );
-after(() => rmSync(place, { recursive: true, force: true }));
+after(() => rmSync(workDirectory, { recursive: true, force: true }));
 
-/** Clones the repository into `name`, makes the release there, and gives its folder. */
+/** Clones the repository into `name`, builds the release there, and returns the release directory. */
 async function makeRelease(name: string, { umask, environment }: typeof FIRST): Promise<string> {
   const clone = cloneTo(name);
-  const folder = join(place, `${name}-release`);
+  const folder = join(workDirectory, `${name}-release`);
   const command = `umask ${umask} && make release VERSION=${VERSION} DIR='${folder}'`;
   await run('/bin/sh', ['-c', command], clone, environment);
   assert.equal(execFileSync('git', ['status', '--porcelain'], { cwd: clone, encoding: 'utf8' }), '');
@@ -64,27 +64,27 @@ async function makeRelease(name: string, { umask, environment }: typeof FIRST): 
 }
 
 function cloneTo(name: string): string {
-  const clone = join(place, name);
-  execFileSync('git', ['clone', '--quiet', join(place, 'origin'), clone]);
+  const clone = join(workDirectory, name);
+  execFileSync('git', ['clone', '--quiet', join(workDirectory, 'origin'), clone]);
   execFileSync('cp', ['--archive', '--link', join(ROOT, 'node_modules'), clone]);
-  // By which make knows that the packages are newer than the lock file; a file of its own, not the linked one.
+  // This file tells make that the packages are newer than the lock file. Replace the hard link with a separate file.
   rmSync(join(clone, 'node_modules', '.installed'));
   writeFileSync(join(clone, 'node_modules', '.installed'), '');
   return clone;
 }
 
 /**
- * Debian has only the newest packages, so those that are pinned may be gone by today. Then this does what the complaint
- * says.
+ * Runs `make release-base` if the error suggests it. Debian serves only the newest packages, so the pinned versions may
+ * no longer exist.
  */
-async function pinAnew(error: unknown): Promise<void> {
+async function updatePins(error: unknown): Promise<void> {
   if (!String(Object(error).stderr).includes('`make release-base`')) {
     throw error;
   }
   const clone = cloneTo('pinned');
   await run('make', ['release-base'], clone);
-  copyFileSync(join(clone, PINS_FILE), join(place, 'origin', PINS_FILE));
-  commitAll(join(place, 'origin'));
+  copyFileSync(join(clone, PINS_FILE), join(workDirectory, 'origin', PINS_FILE));
+  commitAll(join(workDirectory, 'origin'));
 }
 
 async function run(
@@ -100,7 +100,7 @@ async function run(
   return stdout;
 }
 
-/** Everything that a web server would tell of the files. */
+/** Returns everything that a web server would expose about the files: name, mode, modification time and content. */
 function listing(folder: string): readonly string[] {
   return readdirSync(folder)
     .toSorted()
@@ -114,11 +114,11 @@ function listing(folder: string): readonly string[] {
 }
 
 describe('a release', () => {
-  it('is the same bytes from another clone, at another time, with another umask, time zone and locale', async () => {
+  it('is byte-identical when built from another clone, at another time, with another umask, time zone and locale', async () => {
     assert.deepEqual(listing(await makeRelease('another/one', SECOND)), listing(release));
   });
 
-  it('has all its parts, and a checksum of each', async () => {
+  it('has all its files, with a checksum for each', async () => {
     const names = [
       'SHA256SUMS',
       'admission.yaml',
@@ -144,19 +144,19 @@ describe('a release', () => {
   });
 });
 
-describe('what is in a release', () => {
-  it('installs by npm without a network, and says its version', async (t) => {
+describe('the release directory', () => {
+  it('has an npm package that installs offline and prints its version', async (t) => {
     const folder = temporaryFolder(t);
     const file = join(release, `quorate-${VERSION}.tgz`);
-    const alone = ['--offline', '--cache', join(folder, 'cache'), '--omit', 'optional'];
-    await run('npm', ['install', '--global', '--prefix', folder, ...alone, file], folder);
+    const offline = ['--offline', '--cache', join(folder, 'cache'), '--omit', 'optional'];
+    await run('npm', ['install', '--global', '--prefix', folder, ...offline, file], folder);
     const path = `${dirname(process.execPath)}:${process.env['PATH']}`;
-    const said = await run(join(folder, 'bin', 'quorate'), ['--version'], folder, { PATH: path });
-    assert.equal(said, `${VERSION}\n`);
+    const printed = await run(join(folder, 'bin', 'quorate'), ['--version'], folder, { PATH: path });
+    assert.equal(printed, `${VERSION}\n`);
   });
 
-  it('is a repository for Helm wherever it is served, of a chart that runs the image of the release', async (t) => {
-    const helm = await aHelm(t);
+  it('is a Helm repository at any URL, with a chart that uses the image of the release', async (t) => {
+    const helm = await openHelm(t);
     const origin = await serveHttp(t, ({ url = '' }, response) => {
       const name = readdirSync(release).find((each) => url === `/charts/${each}`);
       response.statusCode = name === undefined ? 404 : 200;
@@ -174,10 +174,10 @@ describe('what is in a release', () => {
 
   it('refers to the image repository that REPOSITORY names, in install.yaml and in the chart', async (t) => {
     const repository = 'registry.example:5000/team/quorate';
-    const folder = join(place, 'published-release');
+    const folder = join(workDirectory, 'published-release');
     const settings = [`VERSION=${VERSION}`, `DIR=${folder}`, `REPOSITORY=${repository}`];
     await run('make', ['release', ...settings], cloneTo('published'));
-    const helm = await aHelm(t);
+    const helm = await openHelm(t);
     const rendered = await helm(['template', 'quorate', join(folder, `etcd-operator-${VERSION}.tgz`)]);
     for (const text of [rendered, readFileSync(join(folder, 'install.yaml'), 'utf8')]) {
       const objects = parseAllDocuments(text).map((each) => each.toJS());
@@ -186,7 +186,7 @@ describe('what is in a release', () => {
     }
   });
 
-  it('is the same operator for kubectl, and the CRDs by themselves', () => {
+  it('has the same operator as a kubectl manifest, and the CRDs in a separate file', () => {
     const kindsIn = (name: string): readonly string[] =>
       parseAllDocuments(readFileSync(join(release, name), 'utf8')).map((each) => String(each.get('kind')));
     assert.ok(readFileSync(join(release, 'install.yaml'), 'utf8').includes(`image: quorate:${VERSION}\n`));
@@ -194,7 +194,7 @@ describe('what is in a release', () => {
     assert.deepEqual([...new Set(kindsIn('crds.yaml'))], ['CustomResourceDefinition']);
   });
 
-  it('is an image that is whole, for two architectures', (t) => {
+  it('has a complete image for two architectures', (t) => {
     const folder = temporaryFolder(t);
     execFileSync('tar', ['--extract', `--file=${join(release, `quorate-${VERSION}-image.tar`)}`], {
       cwd: folder,
@@ -212,8 +212,8 @@ describe('what is in a release', () => {
   });
 });
 
-/** Helm as somebody runs it who has never used it, in an empty folder. */
-async function aHelm(t: TestContext): Promise<(args: readonly string[]) => Promise<string>> {
+/** Returns a Helm command with an empty configuration, in an empty directory. */
+async function openHelm(t: TestContext): Promise<(args: readonly string[]) => Promise<string>> {
   const folder = temporaryFolder(t);
   const program = await ensureGoTool(HELM);
   const homes = ['CACHE', 'CONFIG', 'DATA'].map((each) => [`HELM_${each}_HOME`, join(folder, each)]);

@@ -1,11 +1,11 @@
-/** The requests of the table, made on a real API server. */
+/** Sends the request cases of the validation rules to a real API server. */
 import assert from 'node:assert/strict';
 import { KIND_RULES, type KindName } from '../../src/api/validation/kind-rules.ts';
 import { REQUEST_CASES, type RequestCase } from '../api/request-cases.ts';
 import { type RealApiAnswer, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { anObject, create, messageOf, pathOf } from './own-objects.ts';
 
-/** A case under a name of its own, so that all can be prepared at once. */
+/** A case with a unique object name, so that all cases can be prepared at once. */
 export type NamedCase = RequestCase & { readonly name: string };
 
 export const NAMED_CASES: readonly NamedCase[] = REQUEST_CASES.map((each, index) => ({
@@ -13,7 +13,7 @@ export const NAMED_CASES: readonly NamedCase[] = REQUEST_CASES.map((each, index)
   name: `case-${index}`,
 }));
 
-/** Makes whatever is to be changed or deleted, before anything refuses it. */
+/** Creates the objects that the cases update or delete. Call this before the rules are enforced. */
 export async function prepareCases(api: RealApiClient): Promise<void> {
   for (const { kind, name, request } of NAMED_CASES) {
     if (request.before !== undefined) {
@@ -23,9 +23,9 @@ export async function prepareCases(api: RealApiClient): Promise<void> {
   }
 }
 
-/** Makes the request as a question, and compares the answer with what the table says. */
+/** Sends the request as a dry run, and compares the response with the expected verdict. */
 export async function assertVerdict(api: RealApiClient, each: NamedCase): Promise<void> {
-  const answer = await ask(api, each);
+  const answer = await sendDryRun(api, each);
   if (each.breaks === undefined) {
     assert.ok(answer.status < 300, messageOf(answer));
   } else {
@@ -34,12 +34,12 @@ export async function assertVerdict(api: RealApiClient, each: NamedCase): Promis
   }
 }
 
-/** What comes before the rule's own words is who said it. */
+/** Asserts that the response ends with the rule's message. The preceding text names the policy or the webhook. */
 export function assertSays(answer: RealApiAnswer, message: string): void {
   assert.equal(messageOf(answer).slice(-message.length), message);
 }
 
-/** What is said of a broken rule. */
+/** Returns the message of the rule named `breaks`. */
 export function messageIn(kind: KindName, breaks: string): string {
   const { rules, transitions, requests } = KIND_RULES[kind];
   const found = [...rules, ...transitions, ...requests].find(({ name }) => name === breaks);
@@ -47,7 +47,10 @@ export function messageIn(kind: KindName, breaks: string): string {
   return found.message;
 }
 
-async function ask(api: RealApiClient, { kind, name, request, isScale }: NamedCase): Promise<RealApiAnswer> {
+async function sendDryRun(
+  api: RealApiClient,
+  { kind, name, request, isScale }: NamedCase,
+): Promise<RealApiAnswer> {
   const { next, before } = request;
   if (before === undefined) {
     assert.ok(next !== undefined);

@@ -1,6 +1,6 @@
 /**
- * What people bring along from other charts and operators of etcd: each spec is accepted by a real API server, and so is
- * all that is made of it, in a namespace where Pod Security is restricted.
+ * Tests settings that users bring from other etcd charts and operators. A real API server must accept each spec and all
+ * objects built from it, in a namespace with the `restricted` Pod Security level.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
@@ -31,13 +31,13 @@ before(
 );
 after(() => server[Symbol.asyncDispose]());
 
-/** What Pod Security asks of every container. */
+/** The settings that Pod Security requires of every container. */
 const SAFE = { securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } } };
 
-/** By name: the spec, and what the Pods must have of it. */
-const HABITS: Readonly<Record<string, readonly [spec: object, expected: Readonly<Record<string, unknown>>]>> =
+/** For each title, the spec and the expected fields of the Pod. */
+const CASES: Readonly<Record<string, readonly [spec: object, expected: Readonly<Record<string, unknown>>]>> =
   {
-    'a chart that renders every value though it is empty': [
+    'a chart that renders every value, even if it is empty': [
       {
         resources: {},
         agent: { resources: {} },
@@ -98,7 +98,7 @@ const HABITS: Readonly<Record<string, readonly [spec: object, expected: Readonly
         'containers.0.env': [{ name: 'TZ', value: 'Europe/Berlin' }],
       },
     ],
-    'a Pod template as other operators take it': [
+    'a Pod template in the style of other operators': [
       {
         size: 3,
         version: 'v3.5.35',
@@ -136,7 +136,7 @@ const HABITS: Readonly<Record<string, readonly [spec: object, expected: Readonly
         'containers.0.livenessProbe.timeoutSeconds': 30,
       },
     ],
-    'OpenShift, which picks users from a range of the namespace': [
+    'OpenShift, which assigns user IDs from the range of the namespace': [
       {
         podTemplate: {
           spec: {
@@ -152,8 +152,8 @@ const HABITS: Readonly<Record<string, readonly [spec: object, expected: Readonly
     ],
   };
 
-describe('a cluster by the habits of other charts', () => {
-  for (const [index, [title, [spec, expected]]] of Object.entries(HABITS).entries()) {
+describe('a cluster with settings from other charts', () => {
+  for (const [index, [title, [spec, expected]]] of Object.entries(CASES).entries()) {
     it(title, async () => {
       const name = `habit-${index}`;
       const object = anObject('EtcdCluster', { metadata: { name, namespace: NAMESPACE }, spec });

@@ -1,4 +1,4 @@
-/** What a piece of a Pod's spec makes of ours, beside what a real API server makes of it by a strategic merge patch. */
+/** Compares quorate's merge of a Pod spec patch with the strategic merge patch of a real API server. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as v from 'valibot';
@@ -29,14 +29,17 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-/** Each takes three requests. */
+/** Each run makes three requests. */
 const RUNS = 60;
 
 const setOf = (name: string, spec: EtcdClusterSpec = {}) =>
   statefulSet(aResolvedSpec(spec, {}, { name, namespace: 'default' }), aStatefulSetOptions());
 
-/** What our merge makes of a Pod, and what the API server's makes of it, both with all defaults filled in. */
-async function bothWays(base: PodTemplateSpec, piece: PassThrough): Promise<readonly [unknown, unknown]> {
+/** Returns the Pod spec from quorate's merge and from the API server's merge, both with defaults applied. */
+async function mergeBothWays(
+  base: PodTemplateSpec,
+  piece: PassThrough,
+): Promise<readonly [unknown, unknown]> {
   const plain = setOf('plain', { podTemplate: base });
   await apply(api, plain);
   const patched = await api.send(
@@ -53,15 +56,15 @@ async function bothWays(base: PodTemplateSpec, piece: PassThrough): Promise<read
   return [valueAt(merged, 'spec.template.spec'), valueAt(patched.body, 'spec.template.spec')];
 }
 
-describe('a piece of a Pod’s spec', () => {
+describe('a Pod spec patch', () => {
   for (const [title, piece] of Object.entries(POD_PATCHES)) {
-    it(`is merged as Kubernetes does it: ${title}`, async () => {
-      const [ours, theirs] = await bothWays({}, piece);
+    it(`is merged as in Kubernetes: ${title}`, async () => {
+      const [ours, theirs] = await mergeBothWays({}, piece);
       assert.deepEqual(ours, theirs);
     });
   }
 
-  it('is merged as Kubernetes does it, whatever order and directives its lists have', async () => {
+  it('is merged as in Kubernetes, for any order and directives in its lists', async () => {
     const names = ['A', 'B', 'C', 'D', 'E'];
     const variables = fc.shuffledSubarray(names).map((some) => some.map((name) => ({ name, value: 'own' })));
     const change = fc.constantFrom({ value: 'new' }, { $patch: 'delete' });
@@ -72,9 +75,9 @@ describe('a piece of a Pod’s spec', () => {
       )
       .map(([some, how]) => some.map((name, index) => ({ name, ...how[index] })));
     await fc.assert(
-      fc.asyncProperty(variables, changes, fc.boolean(), async (env, patch, isWhole) => {
-        const list = isWhole ? [...patch, { $patch: 'replace' }] : patch;
-        const [ours, theirs] = await bothWays({ env }, { containers: [{ name: 'etcd', env: list }] });
+      fc.asyncProperty(variables, changes, fc.boolean(), async (env, patch, isReplace) => {
+        const list = isReplace ? [...patch, { $patch: 'replace' }] : patch;
+        const [ours, theirs] = await mergeBothWays({ env }, { containers: [{ name: 'etcd', env: list }] });
         assert.deepEqual(ours, theirs);
       }),
       { numRuns: RUNS },
@@ -87,8 +90,8 @@ const definitionsSchema = v.record(
   v.looseObject({ properties: v.optional(v.record(v.string(), v.looseObject({}))) }),
 );
 
-describe('the keys by which lists are merged', () => {
-  it('are those that Kubernetes publishes', async () => {
+describe('the merge keys of lists', () => {
+  it('match the keys that Kubernetes publishes', async () => {
     const { body } = await api.send('GET', '/openapi/v2');
     const definitions = v.parse(definitionsSchema, valueAt(body, 'definitions'));
     const keysIn = (type: string, path: string): readonly (readonly [string, unknown])[] =>
@@ -103,7 +106,7 @@ describe('the keys by which lists are merged', () => {
           ...(inner.startsWith('io.k8s.api.core.') ? keysIn(inner, `${path}${name}.`) : []),
         ];
       });
-    // Nobody can write these into a template.
+    // A Pod template cannot have ephemeral containers.
     const keys = keysIn('io.k8s.api.core.v1.PodSpec', '').filter(
       ([path]) => !path.startsWith('ephemeralContainers'),
     );

@@ -1,4 +1,4 @@
-/** Namespaces whose administrators count and bound what Pods take, on a real API server. */
+/** Tests the Pods of a cluster in namespaces with a ResourceQuota or a LimitRange, on a real API server. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
@@ -25,8 +25,11 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-/** A namespace with an object that bounds Pods; no controller runs that would fill in the status of a quota. */
-async function aNamespace(name: string, plural: string, spec: object): Promise<string> {
+/**
+ * Creates a namespace with a ResourceQuota or a LimitRange. No controller runs that would fill in the status of a
+ * quota.
+ */
+async function createNamespace(name: string, plural: string, spec: object): Promise<string> {
   assert.equal((await api.send('POST', '/api/v1/namespaces', { metadata: { name } })).status, 201);
   const path = `/api/v1/namespaces/${name}/${plural}`;
   const { status, body } = await api.send('POST', path, { metadata: { name: 'team' }, spec });
@@ -34,8 +37,8 @@ async function aNamespace(name: string, plural: string, spec: object): Promise<s
   return name;
 }
 
-async function aQuota(name: string, hard: Readonly<Record<string, string>>): Promise<string> {
-  const namespace = await aNamespace(name, 'resourcequotas', { hard });
+async function createQuota(name: string, hard: Readonly<Record<string, string>>): Promise<string> {
+  const namespace = await createNamespace(name, 'resourcequotas', { hard });
   const path = `/api/v1/namespaces/${name}/resourcequotas/team`;
   const { body } = await api.send('GET', path);
   const used = Object.fromEntries(Object.keys(hard).map((resource) => [resource, '0']));
@@ -44,8 +47,8 @@ async function aQuota(name: string, hard: Readonly<Record<string, string>>): Pro
   return namespace;
 }
 
-/** Creates the Pods of a cluster of three, and returns what is said of the first that is refused. */
-async function refusalOf(
+/** Creates the Pods of a three-member cluster, and returns the message of the first rejection. */
+async function firstRejection(
   namespace: string,
   spec: EtcdClusterSpec,
   settings: Partial<ResourceSettings> = {},
@@ -66,37 +69,39 @@ async function refusalOf(
 const FULL = { requests: { cpu: '100m', memory: '256Mi' }, limits: { cpu: '500m', memory: '512Mi' } };
 const TEAM = { 'requests.cpu': '4', 'requests.memory': '8Gi', 'limits.cpu': '8', 'limits.memory': '16Gi' };
 
-describe('a quota that counts limits', () => {
+describe('a ResourceQuota on limits', () => {
   for (const sidecarMode of ['native', 'ordinary'] as const) {
-    it(`has room for three members whose resources are stated (${sidecarMode} sidecars)`, async () => {
-      const namespace = await aQuota(`team-${sidecarMode}`, TEAM);
-      assert.equal(await refusalOf(namespace, { resources: FULL }, { sidecarMode }), undefined);
+    it(`admits three members with explicit resources (${sidecarMode} sidecars)`, async () => {
+      const namespace = await createQuota(`team-${sidecarMode}`, TEAM);
+      assert.equal(await firstRejection(namespace, { resources: FULL }, { sidecarMode }), undefined);
     });
   }
 
-  it('has room where the agents’ resources are stated, too', async () => {
-    const namespace = await aQuota('team-exact', { 'limits.cpu': '1200m', 'limits.memory': '2Gi' });
+  it('admits members that fit exactly if the agents’ resources are also set', async () => {
+    const namespace = await createQuota('team-exact', { 'limits.cpu': '1200m', 'limits.memory': '2Gi' });
     const agent = { resources: { limits: { cpu: '100m', memory: '160Mi' } } };
     assert.equal(
-      await refusalOf(namespace, { resources: { limits: { cpu: '300m', memory: '512Mi' } }, agent }),
+      await firstRejection(namespace, { resources: { limits: { cpu: '300m', memory: '512Mi' } }, agent }),
       undefined,
     );
   });
 
-  it('refuses a cluster without such limits, and names what lacks one', async () => {
-    const namespace = await aQuota('team-none', TEAM);
-    const said = await refusalOf(namespace, { resources: { requests: { cpu: '100m', memory: '256Mi' } } });
-    assert.match(said ?? '', /must specify limits\.cpu for: agent,etcd/);
+  it('rejects a cluster without limits, and names the containers that lack them', async () => {
+    const namespace = await createQuota('team-none', TEAM);
+    const rejection = await firstRejection(namespace, {
+      resources: { requests: { cpu: '100m', memory: '256Mi' } },
+    });
+    assert.match(rejection ?? '', /must specify limits\.cpu for: agent,etcd/);
   });
 });
 
 describe('a LimitRange', () => {
-  it('fills in the limits that are not stated', async () => {
+  it('fills in the limits that are not set', async () => {
     const limits = [
       { type: 'Container', default: { cpu: '2', memory: '1Gi' }, defaultRequest: { cpu: '50m' } },
     ];
-    const namespace = await aNamespace('ranged', 'limitranges', { limits });
-    assert.equal(await refusalOf(namespace, { resources: { requests: { cpu: '100m' } } }), undefined);
+    const namespace = await createNamespace('ranged', 'limitranges', { limits });
+    assert.equal(await firstRejection(namespace, { resources: { requests: { cpu: '100m' } } }), undefined);
     const { body } = await api.send('GET', `/api/v1/namespaces/${namespace}/pods/demo-0`);
     assert.deepEqual(valueAt(body, 'spec.containers.0.resources'), {
       limits: { cpu: '2', memory: '1Gi' },
@@ -104,13 +109,13 @@ describe('a LimitRange', () => {
     });
   });
 
-  it('is kept to by resources that are stated for agents, too', async () => {
+  it('is satisfied if the agents’ resources are also set', async () => {
     const limits = [
       { type: 'Container', min: { cpu: '100m', memory: '128Mi' }, maxLimitRequestRatio: { cpu: '2' } },
     ];
-    const namespace = await aNamespace('bounded', 'limitranges', { limits });
+    const namespace = await createNamespace('bounded', 'limitranges', { limits });
     const even = { resources: { limits: { cpu: '200m', memory: '256Mi' } } };
-    assert.match((await refusalOf(namespace, even)) ?? '', /minimum cpu usage per Container is 100m/);
-    assert.equal(await refusalOf(namespace, { ...even, agent: even }), undefined);
+    assert.match((await firstRejection(namespace, even)) ?? '', /minimum cpu usage per Container is 100m/);
+    assert.equal(await firstRejection(namespace, { ...even, agent: even }), undefined);
   });
 });

@@ -1,4 +1,4 @@
-/** The Services of a cluster on a real API server that knows both IP families. */
+/** Tests the Services of a cluster on a dual-stack API server. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
@@ -30,7 +30,7 @@ async function servicesOf(name: string, spec: EtcdClusterSpec): Promise<readonly
 }
 
 describe('the Services of a cluster', () => {
-  it('go from one IP family to both and back', async () => {
+  it('change from one IP family to both, and back', async () => {
     for (const [spec, families] of [
       [{}, ['IPv4']],
       [{ ipFamilyPolicy: 'PreferDualStack' }, ['IPv4', 'IPv6']],
@@ -44,7 +44,7 @@ describe('the Services of a cluster', () => {
     }
   });
 
-  it('may be of IPv6 alone, or of IPv6 first', async () => {
+  it('can be IPv6-only, or have IPv6 as the primary family', async () => {
     for (const ipFamilies of [['IPv6'], ['IPv6', 'IPv4']] as const) {
       for (const service of await servicesOf(`six-${ipFamilies.length}`, { ipFamilies })) {
         assert.deepEqual(valueAt(service, 'spec.ipFamilies'), ipFamilies);
@@ -52,7 +52,7 @@ describe('the Services of a cluster', () => {
     }
   });
 
-  it('lead to clients by a port, a class and networks of their owner’s choice', async () => {
+  it('support a custom node port, load balancer class and source ranges for clients', async () => {
     const balancer = { loadBalancerClass: 'example.com/nlb', loadBalancerSourceRanges: ['192.0.2.0/24'] };
     for (const clientService of [
       { type: 'NodePort', nodePort: 32379 },

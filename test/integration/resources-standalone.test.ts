@@ -1,4 +1,4 @@
-/** The manifests without an operator on a real API server, by the very commands they name. */
+/** Applies the standalone manifests to a real API server, using the commands that they document. */
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -56,8 +56,8 @@ function kubectl(args: readonly string[], input = ''): Promise<Outcome> {
   return run(KUBECTL, [...accessFlags(), '--namespace=alone', ...args], input);
 }
 
-/** As somebody types it who has access already. */
-function typed(command: string): Promise<Outcome> {
+/** Runs a command as written, in a shell in which kubectl has access to the API server. */
+function runInShell(command: string): Promise<Outcome> {
   return run('/bin/sh', ['-c', `kubectl() { ${KUBECTL} ${accessFlags().join(' ')} "$@"; }\n${command}`], '');
 }
 
@@ -88,7 +88,7 @@ async function readAt(path: string, field: string): Promise<unknown> {
 }
 
 describe('an etcd without an operator', () => {
-  it('is applied, and has no record until somebody says that it was never formed', async () => {
+  it('has no formation record after it is applied, until a user creates the record', async () => {
     await applyAll();
     assert.equal((await api.send('GET', RECORD)).status, 404);
     const { code, stderr } = await createRecord();
@@ -101,7 +101,7 @@ describe('an etcd without an operator', () => {
     });
   });
 
-  it('is formed without members by the very command that the others print', async () => {
+  it('can form without some members, using the exact command that an agent prints', async () => {
     const names = { ...NAMES, cluster: 'etcd', namespace: 'alone' };
     const { message } = decide(
       aMemberView({
@@ -111,14 +111,14 @@ describe('an etcd without an operator', () => {
         siblings: [],
       }),
     );
-    const { code, stderr } = await typed(/`(kubectl .*)`/.exec(message)?.[1] ?? message);
+    const { code, stderr } = await runInShell(/`(kubectl .*)`/.exec(message)?.[1] ?? message);
     assert.equal(code, 0, stderr);
     const data = await readAt(RECORD, 'data');
     assert.partialDeepStrictEqual(data, { 'form-without': 'etcd-0 etcd-2' });
-    assert.match(JSON.stringify(data), /Unformed/, 'the record is still there');
+    assert.match(JSON.stringify(data), /Unformed/, 'the formation record is unchanged');
   });
 
-  it('keeps what its agents wrote, whatever is applied or said again', async () => {
+  it('keeps the record that its agents wrote if the commands are repeated', async () => {
     const written = JSON.stringify({
       phase: 'Formed',
       clusterUid: 'u',
@@ -135,20 +135,20 @@ describe('an etcd without an operator', () => {
     assert.equal(await readAt(RECORD, 'data.record'), written);
   });
 
-  it('keeps its record when it is deleted, since its volumes stay, too', async () => {
+  it('keeps its formation record when it is deleted, because its volumes are also retained', async () => {
     const { code, stderr } = await kubectl(['delete', '-f', join(MANIFESTS, 'etcd.yaml'), '--wait=false']);
     assert.equal(code, 0, stderr);
     assert.equal((await api.send('GET', RECORD)).status, 200);
   });
 
-  it('is scaled by Kubernetes’ own means', async () => {
+  it('is scaled with kubectl scale', async () => {
     await applyAll();
     const { code, stderr } = await kubectl(['scale', 'statefulset', 'etcd', '--replicas=5']);
     assert.equal(code, 0, stderr);
     assert.equal(await readAt(SET, 'spec.replicas'), 5);
   });
 
-  it('may hold one learner at a time where etcd can do no more', async () => {
+  it('allows only one learner at a time on etcd 3.5', async () => {
     const env = [{ name: 'QUORATE_ETCD_VERSION', value: '3.5.35' }];
     const patch = { spec: { template: { spec: { initContainers: [{ name: 'agent', env }] } } } };
     const contentType = 'application/strategic-merge-patch+json';

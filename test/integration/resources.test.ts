@@ -1,4 +1,4 @@
-/** The objects of a cluster on a real API server: applied, applied again, admitted, and enough for the agent. */
+/** Tests the objects of a cluster on a real API server: idempotent apply, Pod admission and the agent's permissions. */
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
@@ -44,8 +44,8 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-/** Nothing but Pods that Pod Security calls restricted is admitted there. */
-async function aNamespace(name: string): Promise<string> {
+/** Creates a namespace that enforces the `restricted` Pod Security level. */
+async function createNamespace(name: string): Promise<string> {
   const levels = ['enforce', 'warn'].map((mode) => [`pod-security.kubernetes.io/${mode}`, 'restricted']);
   const metadata = { name, labels: Object.fromEntries(levels) };
   const { status } = await api.send('POST', '/api/v1/namespaces', { metadata });
@@ -53,16 +53,20 @@ async function aNamespace(name: string): Promise<string> {
   return name;
 }
 
-async function aCluster(name: string, spec: EtcdClusterSpec = {}, settings: Partial<ResourceSettings> = {}) {
-  return aResolvedSpec(spec, settings, { name, namespace: await aNamespace(`of-${name}`) });
+async function resolveInNewNamespace(
+  name: string,
+  spec: EtcdClusterSpec = {},
+  settings: Partial<ResourceSettings> = {},
+) {
+  return aResolvedSpec(spec, settings, { name, namespace: await createNamespace(`of-${name}`) });
 }
 
 async function applyAll(
   resolved: ResolvedSpec,
-  wish: StatefulSetOptions,
+  options: StatefulSetOptions,
 ): Promise<ReadonlyMap<string, unknown>> {
   const versions = new Map<string, unknown>();
-  for (const object of clusterObjects(resolved, wish)) {
+  for (const object of clusterObjects(resolved, options)) {
     const live = await apply(api, object);
     versions.set(`${object.kind} ${object.metadata.name}`, valueAt(live, 'metadata.resourceVersion'));
   }
@@ -73,16 +77,16 @@ for (const [name, [spec, settings]] of Object.entries(CASES)) {
   describe(`a cluster of the kind "${name}"`, () => {
     let resolved: ResolvedSpec;
     before(async () => {
-      resolved = await aCluster(name, spec, settings);
+      resolved = await resolveInNewNamespace(name, spec, settings);
     });
 
-    it('is applied, and a second time changes nothing', async () => {
+    it('is applied, and a second apply changes nothing', async () => {
       const first = await applyAll(resolved, aStatefulSetOptions());
       assert.ok([...first.values()].every((version) => typeof version === 'string'));
       assert.deepEqual(await applyAll(resolved, aStatefulSetOptions()), first);
     });
 
-    it('has Pods that are admitted where Pod Security is restricted', async () => {
+    it('has Pods that are admitted at the restricted Pod Security level', async () => {
       const { template, volumeClaimTemplates } = statefulSet(resolved, aStatefulSetOptions()).spec;
       const hasClaim = volumeClaimTemplates !== undefined;
       const pod = await createPod(api, `of-${name}`, name, template, hasClaim);
@@ -102,9 +106,9 @@ for (const [name, [spec, settings]] of Object.entries(CASES)) {
   });
 }
 
-describe('a change of a living cluster', () => {
-  it('is taken wherever the API lets a spec change, volumes that grow included', async () => {
-    const before = await aCluster('changed');
+describe('a change of an existing cluster', () => {
+  it('is accepted for every mutable field of the spec, including the volume size', async () => {
+    const before = await resolveInNewNamespace('changed');
     await applyAll(before, aStatefulSetOptions());
     const { body } = await api.send('GET', pathOfObject(statefulSet(before, aStatefulSetOptions())));
     const claimTemplates = v.parse(templatesSchema, valueAt(body, 'spec.volumeClaimTemplates'));
@@ -117,8 +121,8 @@ describe('a change of a living cluster', () => {
     assert.equal(valueAt(live, 'spec.template.spec.containers.0.image'), next.image);
   });
 
-  it('of its Service goes to every type and back', async () => {
-    await aNamespace('of-exposed');
+  it('can switch the Service to every type and back', async () => {
+    await createNamespace('of-exposed');
     for (const type of ['ClusterIP', 'NodePort', 'LoadBalancer', 'ClusterIP'] as const) {
       const resolved = aResolvedSpec(
         { clientService: { type } },
@@ -132,8 +136,8 @@ describe('a change of a living cluster', () => {
 });
 
 describe('the agent’s permissions', () => {
-  it('suffice for everything it asks of Kubernetes', async () => {
-    const resolved = await aCluster('asked');
+  it('allow every call that the agent makes', async () => {
+    const resolved = await resolveInNewNamespace('asked');
     await applyAll(resolved, aStatefulSetOptions());
     const record = unformedRecord('its-uid', resolved.version);
     const created = formationConfigMap(resolved, record);
@@ -141,7 +145,7 @@ describe('the agent’s permissions', () => {
     assert.equal((await api.send('POST', path.slice(0, path.lastIndexOf('/')), created)).status, 201);
     const { template } = statefulSet(resolved, aStatefulSetOptions()).spec;
     await createPod(api, 'of-asked', 'asked', template, true);
-    const agent = await anAgentsApi(resolved);
+    const agent = await openAgentApi(resolved);
 
     const { signal } = new AbortController();
     const [set, found, pod, absent] = await Promise.all([
@@ -162,10 +166,10 @@ describe('the agent’s permissions', () => {
     assert.equal((await agent.swapRecord(next, resourceVersion, signal)).kind, 'conflict');
   });
 
-  it('end there', async () => {
-    const resolved = await aCluster('bounded');
+  it('allow nothing else', async () => {
+    const resolved = await resolveInNewNamespace('bounded');
     await applyAll(resolved, aStatefulSetOptions());
-    const asked = [
+    const reviews = [
       ['get', '', 'pods', 'bounded-8', true],
       ['get', '', 'pods', 'bounded-9', false],
       ['get', '', 'pods', 'other-0', false],
@@ -178,7 +182,7 @@ describe('the agent’s permissions', () => {
       ['get', '', 'secrets', 'bounded', false],
       ['get', 'etcd.etcd.io', 'etcdclusters', 'bounded', false],
     ] as const;
-    for (const [verb, group, resource, name, allowed] of asked) {
+    for (const [verb, group, resource, name, allowed] of reviews) {
       const namespace = 'of-bounded';
       const { body } = await api.send('POST', '/apis/authorization.k8s.io/v1/subjectaccessreviews', {
         apiVersion: 'authorization.k8s.io/v1',
@@ -193,8 +197,8 @@ describe('the agent’s permissions', () => {
   });
 });
 
-/** The agent's own adapter, with a token of its ServiceAccount and nothing more. */
-async function anAgentsApi({ names, namespace = '' }: ResolvedSpec) {
+/** Returns the agent's own API client, with only a token of its ServiceAccount. */
+async function openAgentApi({ names, namespace = '' }: ResolvedSpec) {
   const account = `/api/v1/namespaces/${namespace}/serviceaccounts/${names.agent}/token`;
   const { body } = await api.send('POST', account, {
     apiVersion: 'authentication.k8s.io/v1',

@@ -1,4 +1,7 @@
-/** The same verdict from CEL on a real API server and from the predicates here, for every case of every rule. */
+/**
+ * Checks that CEL on a real API server and the TypeScript predicates give the same verdict for every case of every
+ * rule.
+ */
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
@@ -35,29 +38,29 @@ before(
 );
 after(() => server[Symbol.asyncDispose]());
 
-judgesAlike('EtcdCluster', CLUSTER_RULES, CLUSTER_CASES, CLUSTER_TRANSITIONS, CLUSTER_CHANGES);
-judgesAlike('EtcdBackup', BACKUP_RULES, BACKUP_CASES, BACKUP_TRANSITIONS, BACKUP_CHANGES);
-judgesAlike('EtcdRestore', RESTORE_RULES, RESTORE_CASES, RESTORE_TRANSITIONS, RESTORE_CHANGES);
+describeSameVerdicts('EtcdCluster', CLUSTER_RULES, CLUSTER_CASES, CLUSTER_TRANSITIONS, CLUSTER_CHANGES);
+describeSameVerdicts('EtcdBackup', BACKUP_RULES, BACKUP_CASES, BACKUP_TRANSITIONS, BACKUP_CHANGES);
+describeSameVerdicts('EtcdRestore', RESTORE_RULES, RESTORE_CASES, RESTORE_TRANSITIONS, RESTORE_CHANGES);
 
-function judgesAlike<Spec>(
+function describeSameVerdicts<Spec>(
   kind: string,
   rules: readonly Rule<Spec>[],
   cases: readonly RuleCase<Spec>[],
   transitions: readonly Transition<Spec>[],
   changes: readonly TransitionCase<Spec>[],
 ): void {
-  describe(`the rules of an ${kind} say the same in CEL and in TypeScript`, () => {
+  describe(`the rules of an ${kind} give the same verdict in CEL and in TypeScript`, () => {
     for (const { title, object } of cases) {
       it(title, async () => {
         const answer = await create(server.client, anObject(kind, object), '?dryRun=All');
-        sameVerdict(answer, findViolatedRule(rules, object)?.message, 201);
+        assertSameVerdict(answer, findViolatedRule(rules, object)?.message, 201);
       });
     }
     for (const { title, before: old, next } of changes) {
       it(title, async () => {
         const made = await create(server.client, anObject(kind, old));
         assert.equal(made.status, 201, messageOf(made));
-        // The operator has seen it, and it was formed: rules about new objects are not about this one.
+        // Mark the object as reconciled and formed, so that rules for new objects do not apply.
         const seen = await server.client.send('PUT', `${pathOf(made.body)}/status`, {
           ...Object(made.body),
           status: { observedGeneration: 1, clusterID: 'c1' },
@@ -69,7 +72,7 @@ function judgesAlike<Spec>(
           metadata,
         });
         await server.client.send('DELETE', pathOf(made.body));
-        sameVerdict(answer, findViolatedTransition(transitions, next, old)?.message, 200);
+        assertSameVerdict(answer, findViolatedTransition(transitions, next, old)?.message, 200);
       });
     }
   });
@@ -85,7 +88,7 @@ it('Kubernetes accepts the CronJob of every cron line that the rules accept', as
 });
 
 describe('the storage of a cluster', () => {
-  const misspelt = anObject('EtcdCluster', {
+  const misspelled = anObject('EtcdCluster', {
     metadata: { name: 'typo', namespace: NAMESPACE },
     spec: { size: 3, storage: { size: '20Gi', storageClassName: 'standrad' } },
   });
@@ -93,11 +96,11 @@ describe('the storage of a cluster', () => {
 
   for (const [title, status, accepted] of [
     ['can be corrected before the cluster is formed', { phase: 'Creating', generation: 1 }, 200],
-    ['stays once there is data', { clusterID: 'c1', generation: 1 }, 422],
-    ['stays while that data is being replaced', { generation: 2 }, 422],
+    ['cannot be changed once the cluster has data', { clusterID: 'c1', generation: 1 }, 422],
+    ['cannot be changed while that data is being replaced', { generation: 2 }, 422],
   ] as const) {
     it(title, async () => {
-      const made = await create(server.client, misspelt);
+      const made = await create(server.client, misspelled);
       const object = { ...Object(made.body), status };
       const seen = await server.client.send('PUT', `${pathOf(made.body)}/status`, object);
       assert.equal(seen.status, 200, messageOf(seen));
@@ -109,19 +112,19 @@ describe('the storage of a cluster', () => {
   }
 });
 
-function sameVerdict(answer: RealApiAnswer, refusal: string | undefined, accepted: number): void {
-  if (refusal === undefined) {
+function assertSameVerdict(answer: RealApiAnswer, rejection: string | undefined, accepted: number): void {
+  if (rejection === undefined) {
     assert.equal(answer.status, accepted, messageOf(answer));
     return;
   }
   assert.equal(answer.status, 422);
   const causes = valueAt(answer.body, 'details.causes');
   assert.ok(Array.isArray(causes));
-  const said = causes.map((cause) =>
+  const messages = causes.map((cause) =>
     String(valueAt(cause, 'message'))
       .replace(/^Invalid value: "\w+": /, '')
       // The API server knows the time zones, and names an unknown one before the message of the rule.
       .replace(/^unknown time zone \S+ evaluating rule: /, ''),
   );
-  assert.deepEqual(said, [refusal]);
+  assert.deepEqual(messages, [rejection]);
 }

@@ -23,7 +23,7 @@ const MUTATING = /^kubectl (patch|delete|create)\b/;
 /** These plugin commands need a running etcd, so the test checks only that they exist. */
 const NEEDS_ETCD = /^kubectl etcd (shell|defrag)\b/;
 
-const ground = anOperatorGround();
+const testbed = anOperatorGround();
 
 /** Returns each distinct command of the runbooks and alerts, with its placeholders replaced. */
 function collectCommands(namespace: string): readonly string[] {
@@ -81,10 +81,10 @@ async function assertCommandWorks(command: string, env: NodeJS.ProcessEnv): Prom
 }
 
 it('every command in the runbooks and alerts works as written', async (t) => {
-  const namespace = await ground.namespace();
-  startOperator(t, ground);
-  const cluster = await createCluster(ground, namespace, 'demo', { size: 3 });
-  const client = ground.client();
+  const namespace = await testbed.namespace();
+  startOperator(t, testbed);
+  const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
+  const client = testbed.client();
   const backups = `/apis/etcd.etcd.io/v1alpha1/namespaces/${namespace}/etcdbackups`;
   const schedule = {
     apiVersion: 'etcd.etcd.io/v1alpha1',
@@ -103,7 +103,7 @@ it('every command in the runbooks and alerts works as written', async (t) => {
   await cluster.right();
   const cronJobs = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
   await untilObject(client, cronJobs, 'a CronJob', (each) => each !== undefined);
-  const env = prepareShell(await kubeconfigFor(t, ground.server()));
+  const env = prepareShell(await kubeconfigFor(t, testbed.server()));
   const commands = collectCommands(namespace).filter((command) => !SKIPPED.test(command));
   assert.ok(commands.length > 15);
   assert.ok(commands.includes(`kubectl etcd why demo -n ${namespace}`));

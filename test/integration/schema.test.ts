@@ -1,4 +1,4 @@
-/** What the operator finds wrong with a spec that no schema has checked, a real API server refuses by the schema. */
+/** Checks that the CRD schema on a real API server rejects the same specs as the operator's own type check. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { ETCD_CLUSTER_SCHEMA } from '../../src/api/generated/etcd-cluster-schema.ts';
@@ -22,9 +22,9 @@ before(
 );
 after(() => server[Symbol.asyncDispose]());
 
-describe('a spec that is not what its types say', () => {
+describe('a spec with a value of the wrong type', () => {
   for (const { kind, spec, field } of TYPE_CASES) {
-    it(`is refused at ${field}: ${kind} ${JSON.stringify(spec)}`, async () => {
+    it(`is rejected at ${field}: ${kind} ${JSON.stringify(spec)}`, async () => {
       const metadata = { name: 'demo', namespace: NAMESPACE };
       const answer = await create(server.client, anObject(kind, { metadata, spec }), '?dryRun=All');
       assert.equal(answer.status, 422, messageOf(answer));
@@ -36,7 +36,7 @@ describe('a spec that is not what its types say', () => {
   }
 });
 
-/** Where a spec may hold null without anybody meaning it, as charts render what is empty. The server drops most of them. */
+/** Specs with unintended nulls, as charts render empty values. The API server drops most of them. */
 const NULLS: readonly unknown[] = [
   { podTemplate: null },
   { size: null, pause: null },
@@ -50,7 +50,7 @@ const NULLS: readonly unknown[] = [
 
 describe('a null in a spec', () => {
   for (const spec of NULLS) {
-    it(`never gets to the operator where there is a schema: ${JSON.stringify(spec)}`, async () => {
+    it(`never reaches the operator if there is a schema: ${JSON.stringify(spec)}`, async () => {
       const object = anObject('EtcdCluster', { metadata: { name: 'demo', namespace: NAMESPACE }, spec });
       const answer = await create(server.client, object, '?dryRun=All');
       if (answer.status !== 422) {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 
-/** A pass follows within a second of whatever asks for it. */
+/** A reconcile starts within a second of its trigger. */
 const DELETED_MS_MAX = 20_000;
 
-/** Until the object at `path` is gone, or on its way: nobody here takes the finalizers off. */
+/** Waits until the object at `path` is gone or terminating. No controller runs that would remove its finalizers. */
 export async function untilDeleted(client: RealApiClient, path: string): Promise<void> {
   const deadline = AbortSignal.timeout(DELETED_MS_MAX);
   for (;;) {
@@ -12,6 +12,6 @@ export async function untilDeleted(client: RealApiClient, path: string): Promise
     if (status === 404 || valueAt(body, 'metadata.deletionTimestamp') !== undefined) {
       return;
     }
-    assert.ok(!deadline.aborted, `${path} is still there`);
+    assert.ok(!deadline.aborted, `${path} still exists`);
   }
 }

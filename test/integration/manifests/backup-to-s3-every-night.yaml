@@ -1,4 +1,4 @@
-# Every night into a bucket, a month of them, with both keys in one Secret.
+# A nightly backup to a bucket, retained for a month, with both keys in one Secret.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdBackup
 metadata:

@@ -1,4 +1,4 @@
-# What a newcomer copies first: everything that one usually sets.
+# A typical first example, with the fields that most users set.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# Size and version alone: everything else from defaults.
+# Only the size and the version are set. All other fields have their defaults.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

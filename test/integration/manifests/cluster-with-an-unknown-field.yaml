@@ -1,4 +1,4 @@
-# A field that some other operator has is pruned, not refused; a size needs no quotes.
+# A field of another operator is pruned, not rejected. The storage size needs no quotes.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# A version without its v, TLS with all four switches, requests and limits.
+# A version without the "v" prefix, all four TLS switches, and requests and limits.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# A template that says of TLS only that it is on.
+# A cluster template that enables TLS and sets no other TLS field.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdRestore
 metadata:

@@ -1,4 +1,4 @@
-# Two in one namespace, created at once.
+# Two clusters that are created at the same time in one namespace.
 apiVersion: etcd.etcd.io/v1alpha1
 kind: EtcdCluster
 metadata:
