@@ -1,4 +1,4 @@
-/** The volumes of an etcd that somebody ran before, by a StatefulSet written by hand. */
+/** Adopts the volumes of an etcd cluster that was run by a manually written StatefulSet. */
 import assert from 'node:assert/strict';
 import { plainEtcd } from '../../bench/kube/plain-etcd.ts';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
@@ -23,10 +23,10 @@ const WARNINGS: readonly WarningPattern[] = [
 ];
 
 e2eTest(
-  'a plain StatefulSet of etcd is left alone; once it is deleted, its volumes are adopted with everything in them',
+  'an unmanaged etcd StatefulSet is not modified, and its volumes are adopted with their data after it is deleted',
   { minutes: 10 },
-  async (ground) => {
-    const { space } = ground;
+  async (testbed) => {
+    const { space } = testbed;
     for (const object of plainEtcd({
       name: NAME,
       namespace: space.namespace,
@@ -37,46 +37,46 @@ e2eTest(
     }
     const pods = (): readonly string[] =>
       space.view.pods().flatMap(({ name, ready }) => (ready && name.startsWith(`${NAME}-`) ? [name] : []));
-    await space.view.until('the plain etcd serves', () => pods().length === SIZE);
-    const gateway = createEtcdGateway(askInPlainText(ground.access, space.namespace, ground.signal));
+    await space.view.until('the unmanaged etcd is serving', () => pods().length === SIZE);
+    const gateway = createEtcdGateway(askInPlainText(testbed.access, space.namespace, testbed.signal));
     const before = await gateway.listMembers(`${NAME}-0`);
     const claims = [...space.view.claims()];
-    const writer = await startWriter({ ground, space, name: NAME });
+    const writer = await startWriter({ ground: testbed, space, name: NAME });
     await writer.untilMore(50);
 
-    await writer.section('an EtcdCluster of its name is applied');
-    const cluster = await applyCluster(ground, {
-      // Members on these volumes know each other in plain text.
+    await writer.section('an EtcdCluster with the same name is applied');
+    const cluster = await applyCluster(testbed, {
+      // The members on these volumes have plaintext peer URLs.
       spec: { size: SIZE, version: 'v3.6.16', security: {} },
     });
     await untilReason(cluster, 'Progressing', 'NameTaken');
     await writer.untilMore(50);
-    assert.equal(pods().length, SIZE, 'the plain Pods serve on');
+    assert.equal(pods().length, SIZE, 'the unmanaged Pods keep serving');
 
-    await writer.section('the plain set is deleted, its volumes are adopted');
+    await writer.section('the unmanaged StatefulSet is deleted and its volumes are adopted');
     const objects = [`statefulset/${NAME}`, `service/${NAME}-peer`, `service/${NAME}-client`];
     await space.kubectl.must(
       ['delete', ...objects, '--cascade=foreground', `--timeout=${PODS_END_SECONDS}s`],
       { timeoutMs: PODS_END_SECONDS * 1_500 },
     );
     await untilReason(cluster, 'Available', 'FormationBlocked');
-    assert.deepEqual([...space.view.claims()], claims, 'volumes while it is blocked');
+    assert.deepEqual([...space.view.claims()], claims, 'the PVCs while formation is blocked');
     const startedMs = performance.now();
     await space.kubectl.must(['annotate', 'etcdcluster', NAME, 'etcd.etcd.io/adopt=true']);
     await cluster.untilSettled({ size: SIZE });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the word`);
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the annotation`);
     await writer.untilMore(20);
     await assertSound(cluster, { size: SIZE, writer, warnings: WARNINGS });
-    assert.equal(cluster.status().clusterID, before.clusterId, 'it is the same cluster');
+    assert.equal(cluster.status().clusterID, before.clusterId, 'the cluster ID is unchanged');
     const ids = (cluster.status().members ?? []).map(({ id }) => id).toSorted();
-    assert.deepEqual(ids, before.members.map(({ id }) => id).toSorted(), 'and these are its members');
-    assert.deepEqual([...space.view.claims()], claims, 'on the same volumes');
-    await growsAndShrinks(cluster);
+    assert.deepEqual(ids, before.members.map(({ id }) => id).toSorted(), 'the member IDs are unchanged');
+    assert.deepEqual([...space.view.claims()], claims, 'the PVCs are unchanged');
+    await scaleUpAndDown(cluster);
   },
 );
 
-/** What was adopted is a cluster as any other. */
-async function growsAndShrinks(cluster: TestCluster): Promise<void> {
+/** Checks that the adopted cluster scales like any other cluster. */
+async function scaleUpAndDown(cluster: TestCluster): Promise<void> {
   for (const size of [5, 3]) {
     await cluster.edit({ size });
     await cluster.untilSettled({ size });
@@ -89,7 +89,7 @@ async function untilReason(
   type: string,
   reason: string,
 ): Promise<void> {
-  await cluster.space.view.until(`${type} says ${reason}`, () =>
+  await cluster.space.view.until(`${type} has the reason ${reason}`, () =>
     cluster.status().conditions?.some((each) => each.type === type && each.reason === reason),
   );
 }

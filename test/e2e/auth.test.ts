@@ -1,4 +1,4 @@
-/** etcd is told to ask who you are, and does so while members come and go. */
+/** Enables etcd authentication, and checks that it keeps working through membership changes. */
 import assert from 'node:assert/strict';
 import { applyCluster, giveUserPassword } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
@@ -13,11 +13,11 @@ import { giveSecret } from './support/some-certificates.ts';
 import { READER, READER_SECRET, SHELF, WITH_USERS } from './support/some-users.ts';
 
 e2eTest(
-  'authentication is turned on while clients write: users may do what they are declared to, and members come and go',
+  'authentication is enabled while clients write: roles are enforced, and scaling and member replacement work',
   { minutes: 12 },
-  async (ground) => {
-    const { space } = ground;
-    const cluster = await applyCluster(ground, { spec: { size: 3, security: TLS } });
+  async (testbed) => {
+    const { space } = testbed;
+    const cluster = await applyCluster(testbed, { spec: { size: 3, security: TLS } });
     await cluster.untilSettled({ size: 3 });
     await giveUserPassword(space, 'demo');
     await giveSecret(space, READER_SECRET, { password: 'first' });
@@ -25,11 +25,11 @@ e2eTest(
     await writer.untilMore(50);
     await etcdctl(cluster, undefined, ['put', 'shop/item', '1']);
 
-    await writer.section('turned on');
+    await writer.section('authentication is enabled');
     const startedMs = performance.now();
     await cluster.edit({ security: WITH_USERS });
     await untilReason(cluster, 'AuthReady', 'AuthEnabled');
-    ground.note(`on after ${seconds(performance.now() - startedMs)}`);
+    testbed.note(`enabled after ${seconds(performance.now() - startedMs)}`);
     await writer.untilMore(20);
     const reader = `${READER}:first`;
     assert.equal(await etcdctl(cluster, reader, ['get', 'shop/item', '--print-value-only']), '1');
@@ -39,15 +39,15 @@ e2eTest(
     assert.equal(await saidToCertificate(cluster, SHELF, ['get', 'shop/item', '--print-value-only']), '1');
     assert.match(await saidToCertificate(cluster, SHELF, ['put', 'shop/item', '2']), REFUSED);
 
-    await writer.section('members come and go');
+    await writer.section('membership changes');
     for (const size of [5, 3]) {
       await cluster.edit({ size });
-      ground.note(`at ${size} after ${seconds(await cluster.untilSettled({ size }))}`);
+      testbed.note(`at ${size} after ${seconds(await cluster.untilSettled({ size }))}`);
     }
     await replacePods(cluster, [cluster.leader()]);
     await cluster.untilSettled({ size: 3 });
     await replacePods(cluster, ['demo-1'], { claims: true });
-    ground.note(`healed after ${seconds(await cluster.untilSettled({ size: 3 }))}`);
+    testbed.note(`healed after ${seconds(await cluster.untilSettled({ size: 3 }))}`);
     await writer.untilMore(20);
     await assertSound(cluster, {
       size: 3,

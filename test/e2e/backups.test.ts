@@ -1,4 +1,4 @@
-/** An EtcdBackup, from `kubectl apply` to what lies in the store, and an EtcdRestore back from there. */
+/** Takes a backup with an EtcdBackup, checks the stored files, and restores the backup with an EtcdRestore. */
 import assert from 'node:assert/strict';
 import { parseManifest } from '../../src/catalog/manifest.ts';
 import { backUp, keysOf, put, readFile, restore } from './support/a-backup.ts';
@@ -8,10 +8,10 @@ import type { Space } from './support/ground.ts';
 import { assertSound } from './support/oracle.ts';
 
 e2eTest(
-  'a backup that is applied is stored, encrypted, with all that a restore needs beside it',
+  'a backup that is applied is stored encrypted, together with its manifest',
   { minutes: 8 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     await put(cluster, 'kept', 'yes');
     const { space } = cluster;
@@ -26,7 +26,7 @@ e2eTest(
       [manifest.stored.sha256, manifest.stored.bytes, manifest.etcd.revision],
       [status.sha256, status.backupSize, status.etcdRevision],
     );
-    ground.note(`${status.snapshotSize} bytes of etcd were stored as ${status.backupSize}`);
+    testbed.note(`${status.snapshotSize} bytes of etcd were stored as ${status.backupSize}`);
 
     await space.kubectl.must(['delete', 'etcdbackup', 'before-lunch']);
     await untilGone(space, ['job', 'before-lunch-backup']);
@@ -36,10 +36,10 @@ e2eTest(
 );
 
 e2eTest(
-  'a cluster gets back what it had, and a new one is made of the same backup',
+  'a cluster gets back what it had in a backup, and the same backup restores into a new cluster',
   { minutes: 12 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     await put(cluster, 'shop/kept', 'yes');
     const { space } = cluster;
@@ -49,21 +49,21 @@ e2eTest(
     const startedMs = performance.now();
     await restore(space, 'back', { backupName: 'good', clusterName: 'demo', restoreType: 'Replace' });
     await cluster.untilSettled({ size: 3 });
-    ground.note(`replaced after ${((performance.now() - startedMs) / 1_000).toFixed(1)} s`);
+    testbed.note(`replaced after ${((performance.now() - startedMs) / 1_000).toFixed(1)} s`);
     assert.deepEqual(await keysOf(cluster, 'shop/'), { 'shop/kept': 'yes' });
     const quarantined = ['demo-0', 'demo-1', 'demo-2'];
     const warnings = [{ about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /DataDiscarded/ }];
     await assertSound(cluster, { size: 3, quarantined, warnings });
 
-    const clusterTemplate = await templateOf(ground, space, 'copy', { size: 1 });
+    const clusterTemplate = await templateOf(testbed, space, 'copy', { size: 1 });
     await restore(space, 'beside', { backupName: 'good', clusterName: 'copy', clusterTemplate });
-    const copy = clusterOf(ground, space, 'copy');
+    const copy = clusterOf(testbed, space, 'copy');
     await copy.untilSettled({ size: 1 });
     assert.deepEqual(await keysOf(copy, 'shop/'), { 'shop/kept': 'yes' });
     await assertSound(copy, { size: 1, warnings });
   },
 );
 
-async function untilGone({ kubectl }: Space, place: readonly string[]): Promise<void> {
-  await kubectl.must(['wait', '--for=delete', '--timeout=60s', ...place], { timeoutMs: 70_000 });
+async function untilGone({ kubectl }: Space, resource: readonly string[]): Promise<void> {
+  await kubectl.must(['wait', '--for=delete', '--timeout=60s', ...resource], { timeoutMs: 70_000 });
 }

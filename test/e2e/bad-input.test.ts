@@ -1,74 +1,85 @@
-/** Objects that cannot be: refused with a remedy where they are applied, or named in a condition; the good one heals. */
+/** An invalid spec is either rejected when it is applied, or reported in the status until it is corrected. */
+
 import assert from 'node:assert/strict';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import { CLUSTER_RULES } from '../../src/api/validation/cluster-rules.ts';
 import { applyCluster, manifestOf, type TestCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { assertSound } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
 
-type Refusal = { readonly what: string; readonly spec: unknown; readonly remedy: RegExp };
+type InvalidSpec = { readonly what: string; readonly spec: unknown; readonly remedy: string };
 
-const REFUSED: readonly Refusal[] = [
-  { what: 'an even size', spec: { size: 2 }, remedy: /use the next odd number/ },
-  { what: 'a size below zero', spec: { size: -1 }, remedy: /greater than or equal to 0/ },
-  { what: 'a size of eleven', spec: { size: 11 }, remedy: /less than or equal to 9/ },
-  { what: 'a size in words', spec: { size: 'three' }, remedy: /must be of type integer/ },
-  { what: 'a version that is none', spec: { version: 'latest' }, remedy: /spec\.version/ },
+/** Returns the message of a validation rule. The API server must pass it on to the user in full. */
+function ruleMessage(name: string): string {
+  return CLUSTER_RULES.find((rule) => rule.name === name)?.message ?? assert.fail(`unknown rule ${name}`);
+}
+
+const INVALID_SPECS: readonly InvalidSpec[] = [
+  { what: 'an even size', spec: { size: 2 }, remedy: ruleMessage('odd-size') },
+  { what: 'a negative size', spec: { size: -1 }, remedy: 'greater than or equal to 0' },
+  { what: 'a size of eleven', spec: { size: 11 }, remedy: 'less than or equal to 9' },
+  { what: 'a size that is not a number', spec: { size: 'three' }, remedy: 'must be of type integer' },
+  { what: 'a malformed version', spec: { version: 'latest' }, remedy: 'spec.version' },
   {
     what: 'a version that is too old',
     spec: { version: 'v3.4.30' },
-    remedy: /upgrade an older cluster to 3\.5/,
+    remedy: ruleMessage('supported-version'),
   },
   {
     what: 'a repository with a tag',
     spec: { repository: 'etcd:v3.6.16' },
-    remedy: /remove it, and set version/,
+    remedy: ruleMessage('repository-without-tag'),
   },
-  { what: 'a volume that is too small', spec: { storage: { size: '10Mi' } }, remedy: /at least 512Mi/ },
   {
-    what: 'an option that the agent owns',
+    what: 'a volume that is too small',
+    spec: { storage: { size: '10Mi' } },
+    remedy: ruleMessage('volume-holds-etcd'),
+  },
+  {
+    what: 'an option that the agent manages',
     spec: { etcd: { extraArgs: { 'initial-cluster-state': 'new' } } },
-    remedy: /may hold only .*remove it/s,
+    remedy: ruleMessage('known-extra-args'),
   },
   {
-    what: 'an option with a value that etcd refuses',
+    what: 'an option with a value that etcd rejects',
     spec: { etcd: { extraArgs: { 'max-request-bytes': 'many' } } },
-    remedy: /whole number; correct the value/,
+    remedy: ruleMessage('extra-args-of-type-integer'),
   },
   {
-    what: 'an election time-out that is too short',
+    what: 'an election timeout that is too short',
     spec: { etcd: { electionTimeoutMs: 300 } },
-    remedy: /raise the one or lower the other/,
+    remedy: ruleMessage('election-over-heartbeat'),
   },
   {
     what: 'a request above its limit',
     spec: { resources: { requests: { cpu: '2' }, limits: { cpu: '1' } } },
-    remedy: /raise the limit or lower the request/,
+    remedy: ruleMessage('cpu-request-within-limit'),
   },
 ];
 
 e2eTest(
-  'what can never be is refused where it is applied, with what to do instead',
+  'an invalid spec is rejected when it is applied, with a message that says how to correct it',
   { minutes: 3 },
-  async (ground) => {
-    const { kubectl, view } = ground.space;
-    for (const { what, spec, remedy } of REFUSED) {
+  async (testbed) => {
+    const { kubectl, view } = testbed.space;
+    for (const { what, spec, remedy } of INVALID_SPECS) {
       const { code, stderr } = await kubectl.run(['apply', '-f', '-'], {
         input: manifestOf({ spec: spec as EtcdClusterSpec }),
       });
       assert.notEqual(code, 0, `${what} is accepted`);
-      assert.match(stderr, remedy, what);
+      assert.ok(stderr.includes(remedy), `${what}: ${stderr}`);
     }
     assert.deepEqual(view.clusters(), []);
   },
 );
 
 e2eTest(
-  'a size that cannot be is refused on a cluster that runs, by edit and by kubectl scale',
+  'an even size is rejected for a running cluster, by kubectl patch and by kubectl scale',
   { minutes: 6 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 1 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });
     const writer = await startWriter(cluster);
     for (const args of [
@@ -77,7 +88,7 @@ e2eTest(
     ]) {
       const { code, stderr } = await cluster.space.kubectl.run(args);
       assert.notEqual(code, 0);
-      assert.match(stderr, /use the next odd number/);
+      assert.ok(stderr.includes(ruleMessage('odd-size')), stderr);
     }
     await writer.untilMore(20);
     await assertSound(cluster, { size: 1, writer });
@@ -86,7 +97,7 @@ e2eTest(
 
 const NO_SUCH_VERSION = 'v3.6.999';
 const PULL_FAILS = /ErrImagePull|ImagePullBackOff/;
-/** What Kubernetes itself says of an image that is nowhere. */
+/** The Warnings that Kubernetes emits for an image that does not exist. */
 const PULL_WARNINGS = ['Failed', 'BackOff', 'ErrImagePull', 'ImagePullBackOff', 'InspectFailed'].map(
   (reason) => ({
     about: 'Pod',
@@ -95,17 +106,17 @@ const PULL_WARNINGS = ['Failed', 'BackOff', 'ErrImagePull', 'ImagePullBackOff', 
 );
 
 e2eTest(
-  'an image that does not exist is named; with one that does, the cluster comes up',
+  'a missing image is reported in the status, and the cluster starts after the version is corrected',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3, version: NO_SUCH_VERSION } });
-    const said = await untilSaid(cluster, PULL_FAILS);
-    assert.match(said, /3\.6\.999/);
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3, version: NO_SUCH_VERSION } });
+    const reported = await untilMessage(cluster, PULL_FAILS);
+    assert.match(reported, /3\.6\.999/);
     assert.equal(cluster.status().phase, 'Creating');
     const startedMs = performance.now();
     await cluster.edit({ version: 'v3.6.16' });
     await cluster.untilSettled({ size: 3, version: 'v3.6.16' });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
     await assertSound(cluster, { size: 3, version: 'v3.6.16', writer, warnings: PULL_WARNINGS });
@@ -113,17 +124,17 @@ e2eTest(
 );
 
 e2eTest(
-  'an upgrade to an image that does not exist costs one follower; corrected, it comes back',
+  'an upgrade to a missing image affects only one follower, which recovers after the version is corrected',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3, version: 'v3.6.16' } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3, version: 'v3.6.16' } });
     await cluster.untilSettled({ size: 3 });
     const writer = await startWriter(cluster);
     await writer.untilMore(50);
     const before = new Map(cluster.pods().map(({ name, uid }) => [name, uid]));
     await writer.section('the wrong image');
     await cluster.edit({ version: NO_SUCH_VERSION });
-    await untilSaid(cluster, PULL_FAILS);
+    await untilMessage(cluster, PULL_FAILS);
     await writer.untilMore(100);
     const replaced = cluster.pods().filter(({ name, uid }) => before.get(name) !== uid);
     assert.equal(
@@ -135,18 +146,18 @@ e2eTest(
     const startedMs = performance.now();
     await cluster.edit({ version: 'v3.6.16' });
     await cluster.untilSettled({ size: 3, version: 'v3.6.16' });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
     await assertSound(cluster, { size: 3, version: 'v3.6.16', writer, warnings: PULL_WARNINGS });
   },
 );
 
 e2eTest(
-  'Pods that no node can take are named; with less asked for, the cluster comes up',
+  'an unschedulable Pod is reported in the status, and the cluster starts after the requests are lowered',
   { minutes: 10 },
-  async (ground) => {
+  async (testbed) => {
     const resources = { requests: { cpu: '500' }, limits: { cpu: '500' } };
-    const cluster = await applyCluster(ground, { spec: { size: 1, resources } });
-    await untilSaid(cluster, /Unschedulable.*Insufficient cpu/);
+    const cluster = await applyCluster(testbed, { spec: { size: 1, resources } });
+    await untilMessage(cluster, /Unschedulable.*Insufficient cpu/);
     await cluster.edit({ resources: null });
     await cluster.untilSettled({ size: 1 });
     const writer = await startWriter(cluster);
@@ -157,16 +168,16 @@ e2eTest(
 );
 
 e2eTest(
-  'a StorageClass that does not exist is named; with the default one, the cluster comes up',
+  'a missing StorageClass is reported in the status, and the cluster starts with the default class',
   { minutes: 8 },
-  async (ground) => {
+  async (testbed) => {
     const storage = { size: '1Gi', storageClassName: 'no-such-class' };
-    const cluster = await applyCluster(ground, { spec: { size: 3, storage } });
-    await untilSaid(cluster, /"no-such-class" not found\. Set spec\.storage\.storageClassName/);
+    const cluster = await applyCluster(testbed, { spec: { size: 3, storage } });
+    await untilMessage(cluster, /"no-such-class" not found.*spec\.storage\.storageClassName/);
     const startedMs = performance.now();
     await cluster.edit({ storage: null });
     await cluster.untilSettled({ size: 3 });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
     const warnings = [
@@ -178,13 +189,13 @@ e2eTest(
 );
 
 e2eTest(
-  'a quota that Pods do not fit in is quoted; once it is raised, the cluster comes up by itself',
+  'an exceeded ResourceQuota is reported in the status, and the cluster starts after the quota is removed',
   { minutes: 8 },
-  async (ground) => {
-    const { kubectl } = ground.space;
+  async (testbed) => {
+    const { kubectl } = testbed.space;
     await kubectl.must(['create', 'quota', 'small', '--hard=pods=0']);
-    const cluster = await applyCluster(ground, { spec: { size: 1 } });
-    await untilSaid(cluster, /exceeded quota: small.*Have that quota raised/);
+    const cluster = await applyCluster(testbed, { spec: { size: 1 } });
+    await untilMessage(cluster, /exceeded quota: small.*ResourceQuota/);
     await kubectl.must(['delete', 'quota', 'small']);
     await cluster.untilSettled({ size: 1 });
     const writer = await startWriter(cluster);
@@ -194,17 +205,23 @@ e2eTest(
   },
 );
 
-/** The message of `kubectl get -o wide`, once it says what is expected; notes how long after Kubernetes did. */
-async function untilSaid({ ground, space, status }: TestCluster, pattern: RegExp): Promise<string> {
+/**
+ * Waits until `status.message` matches `pattern`, and returns the message. Prints the delay since the Pod status first
+ * matched.
+ */
+async function untilMessage(
+  { ground: testbed, space, status }: TestCluster,
+  pattern: RegExp,
+): Promise<string> {
   const from = space.view.history.length;
-  const said = await space.view.until(`status.message says ${pattern}`, () => {
+  const reported = await space.view.until(`status.message matches ${pattern}`, () => {
     const { message = '' } = status();
     return pattern.test(message) && message;
   });
   const first = space.view.history
     .slice(from)
     .find(({ kind, object }) => kind === 'Pod' && pattern.test(JSON.stringify(object['status'])));
-  const lag = first === undefined ? '' : ` ${seconds(Date.now() - first.atMs)} after Kubernetes has`;
-  ground.note(`status says it${lag}: ${said}`);
-  return said;
+  const lag = first === undefined ? '' : ` ${seconds(Date.now() - first.atMs)} after the Pod status`;
+  testbed.note(`reported in the status${lag}: ${reported}`);
+  return reported;
 }

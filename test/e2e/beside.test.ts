@@ -1,26 +1,26 @@
-/** What stands beside the members: a NetworkPolicy for who wants one, and objects that wait for a cluster. */
+/** Tests the optional NetworkPolicy, and backups and restores that refer to missing objects. */
 import assert from 'node:assert/strict';
 import { applyCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { assertSound } from './support/oracle.ts';
 
-/** Of what an operator does as soon as it is asked. */
-const SOON = '--timeout=60s';
+/** The timeout for changes that the operator applies immediately. */
+const TIMEOUT = '--timeout=60s';
 
 e2eTest(
-  'a NetworkPolicy comes with the wish for it and goes with it, and no Pod is touched',
+  'the NetworkPolicy is created and deleted as the spec changes, and no Pod is replaced',
   { minutes: 6 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 1 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });
     const writer = await startWriter(cluster);
     const before = cluster.pods().map(({ uid }) => uid);
     const { kubectl } = cluster.space;
     await cluster.edit({ security: { networkPolicy: true } });
-    await kubectl.must(['wait', 'networkpolicy/demo', '--for=create', SOON], { timeoutMs: 90_000 });
+    await kubectl.must(['wait', 'networkpolicy/demo', '--for=create', TIMEOUT], { timeoutMs: 90_000 });
     await cluster.edit({ security: { networkPolicy: false } });
-    await kubectl.must(['wait', 'networkpolicy/demo', '--for=delete', SOON], { timeoutMs: 90_000 });
+    await kubectl.must(['wait', 'networkpolicy/demo', '--for=delete', TIMEOUT], { timeoutMs: 90_000 });
     await cluster.untilSettled({ size: 1 });
     assert.deepEqual(
       cluster.pods().map(({ uid }) => uid),
@@ -31,7 +31,7 @@ e2eTest(
   },
 );
 
-const OTHERS = [
+const DANGLING_OBJECTS = [
   {
     kind: 'EtcdBackup',
     spec: { clusterName: 'demo', storageType: 'S3', s3: { bucket: 'backups' } },
@@ -41,14 +41,14 @@ const OTHERS = [
 ] as const;
 
 e2eTest(
-  'a backup and a restore are told that what they name is not there',
+  'a backup and a restore report that the object they refer to is missing',
   { minutes: 3 },
   async ({ space: { kubectl } }) => {
-    for (const { kind, spec, reason } of OTHERS) {
+    for (const { kind, spec, reason } of DANGLING_OBJECTS) {
       const object = { apiVersion: 'etcd.etcd.io/v1alpha1', kind, metadata: { name: 'one' }, spec };
       await kubectl.must(['apply', '-f', '-'], { input: JSON.stringify(object) });
       const name = `${kind.toLowerCase()}/one`;
-      await kubectl.must(['wait', name, '--for=condition=Ready=False', SOON], { timeoutMs: 90_000 });
+      await kubectl.must(['wait', name, '--for=condition=Ready=False', TIMEOUT], { timeoutMs: 90_000 });
       const path = `jsonpath={.status.conditions[?(@.type=="Ready")].reason}`;
       assert.equal(await kubectl.must(['get', name, '-o', path]), reason);
     }

@@ -1,4 +1,7 @@
-/** A backup tool restores a namespace next to the original: the objects lose UID, owners and status, and the volumes are copied. */
+/**
+ * A backup tool restores a namespace next to the original. The objects lose their UID, owners and status, and the
+ * volumes are copied.
+ */
 import assert from 'node:assert/strict';
 import { keysOf, put } from './support/a-backup.ts';
 import { applyCluster, clusterOf } from './support/a-cluster.ts';
@@ -26,29 +29,31 @@ const UNPACK = `for (const [name, text] of Object.entries(JSON.parse(fs.readFile
 }`;
 
 e2eTest(
-  'a copy of a namespace leaves the original alone, becomes independent on request, and can be deleted',
+  'a copy of a namespace does not affect the original, becomes independent on request, and can be deleted',
   { minutes: 12, namespaces: 2 },
-  async (ground) => {
-    const [live, other] = ground.spaces;
+  async (testbed) => {
+    const [live, other] = testbed.spaces;
     assert.ok(live !== undefined && other !== undefined);
-    const original = await applyCluster(ground, { spec: { size: 3, security: {} } });
+    const original = await applyCluster(testbed, { spec: { size: 3, security: {} } });
     await original.untilSettled({ size: 3 });
     await put(original, 'shop/kept', 'yes');
     for (const { name } of original.pods()) {
-      await copyVolume(ground, live, other, name);
+      await copyVolume(testbed, live, other, name);
     }
     const writer = await startWriter(original);
     await other.kubectl.must(['create', '-f', '-'], {
-      input: await exported(live, other, [
+      input: await exportObjects(live, other, [
         'serviceaccounts,configmaps,roles,rolebindings,services,statefulsets,poddisruptionbudgets',
         '-l',
         'etcd.etcd.io/cluster=demo',
       ]),
     });
-    await other.kubectl.must(['create', '-f', '-'], { input: await exported(live, other, ['etcdclusters']) });
-    await other.view.until('the copy is there', () => other.view.cluster('demo'));
-    const copy = clusterOf(ground, other, 'demo');
-    const lost = await other.view.until('the copy says why it does not serve', () =>
+    await other.kubectl.must(['create', '-f', '-'], {
+      input: await exportObjects(live, other, ['etcdclusters']),
+    });
+    await other.view.until('the copy exists', () => other.view.cluster('demo'));
+    const copy = clusterOf(testbed, other, 'demo');
+    const lost = await other.view.until('the copy reports QuorumLost', () =>
       copy.status().conditions?.find(({ type, status }) => type === 'QuorumLost' && status === 'True'),
     );
     assert.equal(lost.reason, 'DataCopied');
@@ -62,7 +67,7 @@ e2eTest(
   },
 );
 
-async function exported(from: Space, to: Space, selection: readonly string[]): Promise<string> {
+async function exportObjects(from: Space, to: Space, selection: readonly string[]): Promise<string> {
   const { items } = JSON.parse(await from.kubectl.must(['get', ...selection, '-o', 'json']));
   for (const item of items) {
     const { name, labels, annotations, finalizers } = item.metadata;

@@ -1,4 +1,4 @@
-/** From nothing to a cluster that serves. */
+/** Creates clusters and checks that they serve. */
 import assert from 'node:assert/strict';
 import { applyCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
@@ -6,21 +6,21 @@ import { e2eTest } from './support/e2e-test.ts';
 import { assertSound } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
 
-const PATIENCE_SECONDS = 90;
-/** On two busy cores seven etcds and seven agents take their time to start. */
-const PATIENCE_MS_PER_MEMBER = 40_000;
+const AVAILABLE_SECONDS_MAX = 90;
+/** Seven members and their agents start slowly on two busy CPU cores. */
+const TIMEOUT_MS_PER_MEMBER = 40_000;
 
 for (const size of [1, 3, 5, 7]) {
   e2eTest(
     `a cluster of ${size} that is applied becomes available, and every member votes`,
     { minutes: 8 },
-    async (ground) => {
+    async (testbed) => {
       const startedMs = performance.now();
-      const cluster = await applyCluster(ground, { spec: { size } });
-      await cluster.waitFor('condition=Available', PATIENCE_SECONDS);
-      ground.note(`available after ${seconds(performance.now() - startedMs)}`);
-      await cluster.untilSettled({ size }, PATIENCE_MS_PER_MEMBER * (size + 1));
-      ground.note(`settled after ${seconds(performance.now() - startedMs)}`);
+      const cluster = await applyCluster(testbed, { spec: { size } });
+      await cluster.waitFor('condition=Available', AVAILABLE_SECONDS_MAX);
+      testbed.note(`available after ${seconds(performance.now() - startedMs)}`);
+      await cluster.untilSettled({ size }, TIMEOUT_MS_PER_MEMBER * (size + 1));
+      testbed.note(`settled after ${seconds(performance.now() - startedMs)}`);
       const writer = await startWriter(cluster);
       await writer.untilMore(100);
       await assertSound(cluster, { size, writer });
@@ -29,11 +29,11 @@ for (const size of [1, 3, 5, 7]) {
 }
 
 e2eTest(
-  'two clusters of one name in two namespaces know nothing of each other',
+  'two clusters with the same name in two namespaces are independent',
   { minutes: 8, namespaces: 2 },
-  async (ground) => {
+  async (testbed) => {
     const clusters = await Promise.all(
-      ground.spaces.map((space) => applyCluster(ground, { space, spec: { size: 3 } })),
+      testbed.spaces.map((space) => applyCluster(testbed, { space, spec: { size: 3 } })),
     );
     await Promise.all(clusters.map((cluster) => cluster.untilSettled({ size: 3 })));
     const writers = await Promise.all(clusters.map((cluster) => startWriter(cluster)));

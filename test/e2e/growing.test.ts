@@ -1,4 +1,7 @@
-/** Volumes grow where their StorageClass lets them; where it does not, that is named, and nothing else is touched. */
+/**
+ * Volumes are expanded if their StorageClass allows it. Otherwise, the status reports the error and other changes
+ * continue.
+ */
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
@@ -28,24 +31,24 @@ const claimsSchema = v.object({
 });
 
 e2eTest(
-  'a larger volume is wanted: every claim asks for it, etcd runs on, and the cluster is settled when all have it',
+  'a larger volume size expands every PVC without a restart, and the cluster settles when all volumes have grown',
   { minutes: 8 },
-  async (ground) => {
-    const className = `quorate-e2e-${ground.space.namespace}`.slice(0, 60);
-    await createGrowingClass(ground, className);
+  async (testbed) => {
+    const className = `quorate-e2e-${testbed.space.namespace}`.slice(0, 60);
+    await createGrowingClass(testbed, className);
     try {
-      // Large enough for the quota that etcd has by itself: a larger one is not a reason to restart.
+      // 6Gi already fits the default quota, so a larger volume changes no etcd option and causes no restart.
       const spec = { size: 3, storage: { size: '6Gi', storageClassName: className } };
-      const cluster = await applyCluster(ground, { spec });
+      const cluster = await applyCluster(testbed, { spec });
       await cluster.untilSettled({ size: 3 });
       const writer = await startWriter(cluster);
-      await writer.section('8Gi is wanted');
+      await writer.section('the size is changed to 8Gi');
       const uids = cluster.pods().map(({ uid }) => uid);
       await cluster.edit({ storage: { size: '8Gi', storageClassName: className } });
       await untilReason(cluster, 'VolumesGrowing');
-      const asked = await claimsOf(cluster);
-      assert.deepEqual(new Set(asked.values()), new Set(['8Gi']));
-      await enlarge(cluster, [...asked.keys()]);
+      const requested = await requestedSizesOf(cluster);
+      assert.deepEqual(new Set(requested.values()), new Set(['8Gi']));
+      await enlarge(cluster, [...requested.keys()]);
       await writer.untilMore(20);
       await assertSound(cluster, { size: 3, writer });
       assert.deepEqual(
@@ -54,28 +57,28 @@ e2eTest(
         'no Pod was replaced',
       );
       await cluster.edit({ size: 5 });
-      await untilAllAskFor(cluster, 5, '8Gi');
-      await enlarge(cluster, [...(await claimsOf(cluster)).keys()]);
+      await untilAllRequest(cluster, 5, '8Gi');
+      await enlarge(cluster, [...(await requestedSizesOf(cluster)).keys()]);
       await cluster.untilSettled({ size: 5 });
     } finally {
-      await ground.kubectl.must(['delete', 'storageclass', className, '--ignore-not-found']);
+      await testbed.kubectl.must(['delete', 'storageclass', className, '--ignore-not-found']);
     }
   },
 );
 
 e2eTest(
-  'a StorageClass that lets nothing grow: that is named, and everything else goes on',
+  'a StorageClass without volume expansion is reported in the status, and other changes are still applied',
   { minutes: 8 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 1 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });
     const writer = await startWriter(cluster);
     await cluster.edit({ storage: { size: '2Gi' } });
     const message = await untilReason(cluster, 'ObjectRefused');
-    assert.match(message, /PersistentVolumeClaim data-demo-0 of 2Gi/);
-    ground.note(`status: ${message}`);
+    assert.match(message, /PersistentVolumeClaim data-demo-0\b.*\b2Gi/);
+    testbed.note(`status: ${message}`);
     await writer.untilMore(20);
-    await writer.section('its template is changed all the same');
+    await writer.section('the Pod template is changed');
     const [before] = cluster.pods();
     await cluster.edit({ podTemplate: { metadata: { annotations: { team: 'blue' } } } });
     await cluster.space.view.until('the Pod is replaced', () =>
@@ -85,31 +88,32 @@ e2eTest(
   },
 );
 
-/** As the default class, but its volumes may grow. */
+/** Creates a copy of the default StorageClass that allows volume expansion. */
 async function createGrowingClass({ kubectl }: Ground, name: string): Promise<void> {
   const list = await kubectl.must(['get', 'storageclass', '-o', 'json']);
   const { items } = v.parse(classesSchema, JSON.parse(list));
-  const usual = items.find(({ metadata }) => metadata.annotations[DEFAULT_CLASS] === 'true') ?? items[0];
-  assert.ok(usual !== undefined, 'the cluster has a StorageClass');
-  const growing = { ...usual, metadata: { name }, allowVolumeExpansion: true };
+  const defaultClass =
+    items.find(({ metadata }) => metadata.annotations[DEFAULT_CLASS] === 'true') ?? items[0];
+  assert.ok(defaultClass !== undefined, 'the cluster has a StorageClass');
+  const growing = { ...defaultClass, metadata: { name }, allowVolumeExpansion: true };
   await kubectl.must(['create', '-f', '-'], { input: JSON.stringify(growing) });
 }
 
 async function untilReason(cluster: TestCluster, reason: string): Promise<string> {
-  const found = await cluster.space.view.until(`Progressing says ${reason}`, () =>
+  const found = await cluster.space.view.until(`Progressing has the reason ${reason}`, () =>
     cluster.status().conditions?.find((each) => each.type === 'Progressing' && each.reason === reason),
   );
   return found.message;
 }
 
-/** What each claim asks for. */
-async function claimsOf({ space }: TestCluster): Promise<ReadonlyMap<string, string>> {
+/** Returns the requested size of each PVC. */
+async function requestedSizesOf({ space }: TestCluster): Promise<ReadonlyMap<string, string>> {
   const list = await space.kubectl.must(['get', 'pvc', '-o', 'json']);
   const { items } = v.parse(claimsSchema, JSON.parse(list));
   return new Map(items.map(({ metadata, spec }) => [metadata.name, spec.resources.requests.storage]));
 }
 
-/** Says what a driver says that has enlarged volumes; those of a real one do so by themselves. */
+/** Sets the new capacity in the status of the PVCs, as a real CSI driver would after an expansion. */
 async function enlarge({ space }: TestCluster, claims: readonly string[]): Promise<void> {
   const patch = JSON.stringify({ status: { capacity: { storage: '8Gi' } } });
   for (const name of claims) {
@@ -117,12 +121,15 @@ async function enlarge({ space }: TestCluster, claims: readonly string[]): Promi
   }
 }
 
-/** The templates of a StatefulSet never change, so that new claims begin small and grow like the others. */
-async function untilAllAskFor(cluster: TestCluster, count: number, size: string): Promise<void> {
+/**
+ * Waits until `count` PVCs request `size`. New PVCs start small and are then expanded, because the PVC templates of a
+ * StatefulSet are immutable.
+ */
+async function untilAllRequest(cluster: TestCluster, count: number, size: string): Promise<void> {
   for (;;) {
     cluster.ground.signal.throwIfAborted();
-    const asked = await claimsOf(cluster);
-    if (asked.size === count && [...asked.values()].every((each) => each === size)) {
+    const requested = await requestedSizesOf(cluster);
+    if (requested.size === count && [...requested.values()].every((each) => each === size)) {
       return;
     }
   }

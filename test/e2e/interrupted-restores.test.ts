@@ -1,4 +1,4 @@
-/** Restores and recoveries that lose their Job, are cancelled, or run on ephemeral storage. */
+/** Tests restores and recoveries that lose their Job, are canceled, or run on ephemeral storage. */
 import assert from 'node:assert/strict';
 import { keysOf, put, restore } from './support/a-backup.ts';
 import { applyCluster } from './support/a-cluster.ts';
@@ -18,8 +18,8 @@ import { e2eTest } from './support/e2e-test.ts';
 
 const DELETION = { timeoutMs: 200_000 };
 
-e2eTest('a recovery of an Ephemeral cluster keeps the last copy', { minutes: 8 }, async (ground) => {
-  const cluster = await applyCluster(ground, {
+e2eTest('a recovery of an Ephemeral cluster keeps the last copy', { minutes: 8 }, async (testbed) => {
+  const cluster = await applyCluster(testbed, {
     spec: { size: 3, storage: { medium: 'Ephemeral', size: '1Gi' } },
   });
   await cluster.untilSettled({ size: 3 });
@@ -40,8 +40,8 @@ e2eTest('a recovery of an Ephemeral cluster keeps the last copy', { minutes: 8 }
 e2eTest(
   'a restore completes although its Job is evicted after the members have stopped',
   { minutes: 8 },
-  async (ground) => {
-    const cluster = await aBackedUpCluster(ground, { size: 1 });
+  async (testbed) => {
+    const cluster = await aBackedUpCluster(testbed, { size: 1 });
     const { space } = cluster;
     await holdBeforeCommit(cluster, 'back');
     await space.view.until('the member has stopped', () => cluster.pods().length === 0);
@@ -53,10 +53,10 @@ e2eTest(
 );
 
 e2eTest(
-  'a restore that is cancelled before its commit point gives the previous data back',
+  'a restore that is canceled before its commit point brings back the previous data',
   { minutes: 8 },
-  async (ground) => {
-    const cluster = await aBackedUpCluster(ground, { size: 3 });
+  async (testbed) => {
+    const cluster = await aBackedUpCluster(testbed, { size: 3 });
     const { space } = cluster;
     const { clusterID } = cluster.status();
     await holdBeforeCommit(cluster, 'regretted');
@@ -73,8 +73,8 @@ e2eTest(
 e2eTest(
   'a write that the seed has acknowledged survives the deletion of the restore',
   { minutes: 8 },
-  async (ground) => {
-    const cluster = await aBackedUpCluster(ground, { size: 3 });
+  async (testbed) => {
+    const cluster = await aBackedUpCluster(testbed, { size: 3 });
     const { space } = cluster;
     await holdBeforeCommit(cluster, 'back');
     await space.view.until('the members have stopped', () => cluster.pods().length === 0);
@@ -93,10 +93,10 @@ e2eTest(
 );
 
 e2eTest(
-  'a restore that is cancelled without a quorum does not block the next one',
+  'a restore that is canceled without a quorum does not block the next restore',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await aBackedUpCluster(ground, { size: 3 });
+  async (testbed) => {
+    const cluster = await aBackedUpCluster(testbed, { size: 3 });
     const { space } = cluster;
     await loseQuorum(cluster);
     await holdBeforeCommit(cluster, 'regretted');

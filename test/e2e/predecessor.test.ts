@@ -1,4 +1,4 @@
-/** Git re-creates a lost cluster without its data, and its schedule continues. */
+/** A GitOps tool re-creates a lost cluster without its data, and the backup schedule continues. */
 
 import assert from 'node:assert/strict';
 import { applyBackup, beginRestore, keysOf, put } from './support/a-backup.ts';
@@ -6,19 +6,20 @@ import type { TestCluster } from './support/a-cluster.ts';
 import { applyCluster } from './support/a-cluster.ts';
 import { REPLACE, resultOf } from './support/a-restore.ts';
 import { e2eTest } from './support/e2e-test.ts';
+import { eventView } from './support/event-view.ts';
 import { renewCertificates } from './support/program-pod.ts';
 import { openTerminal } from './support/terminal.ts';
 
 const LONG = { timeoutMs: 130_000 };
 
 e2eTest(
-  'a re-created cluster is pointed to the backups of its predecessor, which retention keeps',
+  'a re-created cluster reports the backups of its predecessor, and retention keeps them',
   { minutes: 12 },
-  async (ground) => {
-    const { space } = ground;
+  async (testbed) => {
+    const { space } = testbed;
     const { kubectl, view, namespace } = space;
     const applyFromGit = async (): Promise<TestCluster> => {
-      const cluster = await applyCluster(ground, { spec: { size: 1 } });
+      const cluster = await applyCluster(testbed, { spec: { size: 1 } });
       await applyBackup(cluster, 'nightly', { schedule: '@yearly', retentionPolicy: { maxBackups: 1 } });
       await cluster.untilSettled({ size: 1 });
       await kubectl.must(['wait', 'cronjob/nightly', '--for=create']);
@@ -45,8 +46,10 @@ e2eTest(
     const { message } = await view.until('the predecessor is reported before any backup', found);
     await runSchedule('night-2');
     await runSchedule('night-3');
-    const terminal = openTerminal(ground, ground.folder);
-    assert.match(await terminal.why(namespace, 'demo'), /earlier cluster named demo/);
+    const terminal = openTerminal(testbed, testbed.folder);
+    const { line, diagnosis } = await terminal.why(namespace, 'demo');
+    assert.equal(diagnosis, 'PredecessorFound', line);
+    assert.match(line, new RegExp(`--history ${clusterID}`));
     const listing = await terminal.type(`kubectl etcd -n ${namespace} backups demo`);
     assert.match(listing, new RegExp(`History ${clusterID}: .*another cluster of this name.* 1 snapshot`));
     assert.match(listing, /\(this cluster\), 1 snapshot/);
@@ -61,11 +64,11 @@ e2eTest(
   },
 );
 
-e2eTest('volumes are deleted with a cluster only after its final backup', { minutes: 8 }, async (ground) => {
-  const { kubectl } = ground.space;
+e2eTest('volumes are deleted with a cluster only after its final backup', { minutes: 8 }, async (testbed) => {
+  const { kubectl } = testbed.space;
   const storage = { size: '1Gi', retentionPolicy: { whenDeleted: 'Delete' } } as const;
   for (const name of ['running', 'hibernated']) {
-    const cluster = await applyCluster(ground, {
+    const cluster = await applyCluster(testbed, {
       name,
       spec: { size: 1, storage, backupBeforeDelete: { backupName: name } },
     });
@@ -83,15 +86,8 @@ e2eTest('volumes are deleted with a cluster only after its final backup', { minu
     [claim.metadata.deletionTimestamp, claim.metadata.ownerReferences],
     [undefined, undefined],
   );
-  const events = await kubectl.must([
-    'get',
-    'events',
-    '--field-selector=reason=WithoutBackup',
-    '-o',
-    'jsonpath={.items[*].message}',
-  ]);
-  assert.match(
-    events,
-    /^hibernated is deleted without its final backup: it is hibernated.*Its volumes are kept\.$/,
-  );
+  const list = await kubectl.must(['get', 'events', '--field-selector=reason=WithoutBackup', '-o', 'json']);
+  const events = (JSON.parse(list).items as readonly unknown[]).map(eventView);
+  assert.deepEqual([...new Set(events.map(({ about }) => about))], ['EtcdCluster/hibernated']);
+  assert.match(events[0]?.message ?? '', /is hibernated.*volumes are retained/);
 });

@@ -1,4 +1,4 @@
-/** Processes are killed and Pods are deleted; the others go on, and what was lost comes back by itself. */
+/** Kills processes and deletes Pods. The other members keep serving, and the affected member recovers automatically. */
 import assert from 'node:assert/strict';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
 import { startWriter, type Writer } from './support/a-writer.ts';
@@ -9,16 +9,16 @@ import { replacePods } from './support/replace-pods.ts';
 import { seconds } from './support/seconds.ts';
 import { strike } from './support/strike.ts';
 
-for (const who of ['leader', 'follower'] as const) {
+for (const role of ['leader', 'follower'] as const) {
   for (const container of ['etcd', 'agent'] as const) {
     e2eTest(
-      `the ${container} of the ${who} is killed: it alone is started again, and nobody is replaced`,
+      `the ${container} of the ${role} is killed: only that container restarts, and no member is replaced`,
       { minutes: 8 },
-      async (ground) => {
-        const { cluster, writer, ids } = await aCluster(ground);
-        const pod = chosen(cluster, who);
+      async (testbed) => {
+        const { cluster, writer, ids } = await startClusterWithWriter(testbed);
+        const pod = podWithRole(cluster, role);
         const { at } = await strike(cluster, pod, container);
-        await cluster.space.view.until(`${container} of ${pod} is started again`, () =>
+        await cluster.space.view.until(`${container} of ${pod} has restarted`, () =>
           cluster.space.view
             .pod(pod)
             ?.containers.some(
@@ -26,7 +26,7 @@ for (const who of ['leader', 'follower'] as const) {
             ),
         );
         await cluster.untilSettled({ size: 3 });
-        ground.note(`settled ${seconds(Date.now() - Date.parse(at))} after the kill at ${at}`);
+        testbed.note(`settled ${seconds(Date.now() - Date.parse(at))} after the kill at ${at}`);
         await writer.untilMore(20);
         await assertSound(cluster, {
           size: 3,
@@ -40,15 +40,15 @@ for (const who of ['leader', 'follower'] as const) {
 }
 
 e2eTest(
-  'the leader’s Pod is deleted: another leads, and the Pod comes back as the same member',
+  'the Pod of the leader is deleted: a new leader is elected, and the Pod returns as the same member',
   { minutes: 8 },
-  async (ground) => {
-    const { cluster, writer, ids } = await aCluster(ground);
+  async (testbed) => {
+    const { cluster, writer, ids } = await startClusterWithWriter(testbed);
     const pod = cluster.leader();
     const startedMs = performance.now();
     await replacePods(cluster, [pod]);
     await cluster.untilSettled({ size: 3 });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
     await writer.untilMore(20);
     await assertSound(cluster, { size: 3, writer });
     assert.deepEqual(memberIds(cluster), ids, 'the members are the same as before');
@@ -56,29 +56,29 @@ e2eTest(
 );
 
 e2eTest(
-  'all Pods are deleted at once: the same members come back with everything',
+  'all Pods are deleted at once: the same members return with all data',
   { minutes: 8 },
-  async (ground) => {
-    const { cluster, writer, ids } = await aCluster(ground);
+  async (testbed) => {
+    const { cluster, writer, ids } = await startClusterWithWriter(testbed);
     const startedMs = performance.now();
     await replacePods(
       cluster,
       cluster.pods().map(({ name }) => name),
     );
     await cluster.untilSettled({ size: 3 });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
     await writer.untilMore(20);
-    // While they go, nobody has a quorum, and that is said.
+    // The cluster has no quorum while all Pods terminate, and the operator reports that.
     const warnings = [{ about: 'EtcdCluster/demo', reason: 'QuorumLost' }];
     await assertSound(cluster, { size: 3, writer, warnings });
     assert.deepEqual(memberIds(cluster), ids, 'the members are the same as before');
   },
 );
 
-async function aCluster(
-  ground: Ground,
+async function startClusterWithWriter(
+  testbed: Ground,
 ): Promise<{ readonly cluster: TestCluster; readonly writer: Writer; readonly ids: readonly string[] }> {
-  const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  const cluster = await applyCluster(testbed, { spec: { size: 3 } });
   await cluster.untilSettled({ size: 3 });
   const writer = await startWriter(cluster);
   await writer.untilMore(50);
@@ -86,9 +86,9 @@ async function aCluster(
   return { cluster, writer, ids: memberIds(cluster) };
 }
 
-function chosen(cluster: TestCluster, who: 'leader' | 'follower'): string {
+function podWithRole(cluster: TestCluster, role: 'leader' | 'follower'): string {
   const leader = cluster.leader();
-  const pod = cluster.pods().find(({ name }) => (name === leader) === (who === 'leader'));
+  const pod = cluster.pods().find(({ name }) => (name === leader) === (role === 'leader'));
   assert.ok(pod !== undefined);
   return pod.name;
 }

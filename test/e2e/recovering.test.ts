@@ -11,8 +11,8 @@ import { openTerminal } from './support/terminal.ts';
 e2eTest(
   'kubectl etcd recover restores the quorum with every key after two of three volumes are lost',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     const keys = Object.fromEntries(Array.from({ length: 10 }, (_, index) => [`kept/${index}`, 'yes']));
     for (const [key, value] of Object.entries(keys)) {
@@ -27,8 +27,10 @@ e2eTest(
         cluster.status().conditions?.some(({ type, status }) => type === lost && status === 'True'),
       ),
     );
-    const terminal = openTerminal(ground, ground.folder);
-    assert.match(await terminal.why(namespace, 'demo'), /kubectl etcd .*recover demo/);
+    const terminal = openTerminal(testbed, testbed.folder);
+    const { line, diagnosis } = await terminal.why(namespace, 'demo');
+    assert.equal(diagnosis, 'QuorumLost', line);
+    assert.match(line, /kubectl etcd .*recover demo/);
     assert.match(await terminal.type(`kubectl etcd -n ${namespace} recover demo`, 'demo'), /Completed/);
 
     await cluster.untilSettled({ size: 3 });

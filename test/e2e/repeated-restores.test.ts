@@ -1,4 +1,4 @@
-/** Restores whose object, name or cluster has existed before. */
+/** Tests restores whose object, name or cluster has existed before. */
 import assert from 'node:assert/strict';
 import { backUp, beginRestore, keysOf, put, restore } from './support/a-backup.ts';
 import { clusterOf, type TestCluster, templateOf } from './support/a-cluster.ts';
@@ -15,8 +15,8 @@ async function revisionOf(cluster: TestCluster): Promise<number> {
 e2eTest(
   'a re-created restore does not run again, and a second one raises the revision',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await aBackedUpCluster(ground, { size: 1 });
+  async (testbed) => {
+    const cluster = await aBackedUpCluster(testbed, { size: 1 });
     const { space } = cluster;
     await restore(space, 'undo', REPLACE);
     await put(cluster, 'shop/later', 'yes');
@@ -27,18 +27,18 @@ e2eTest(
     assert.equal(await resultOf(space, 'undo'), 'Failed AlreadyRan');
     assert.deepEqual(await keysOf(cluster, 'shop/'), CURRENT);
 
-    const shown = await openTerminal(ground, ground.folder).type(
+    const shown = await openTerminal(testbed, testbed.folder).type(
       `kubectl etcd -n ${space.namespace} restore demo --backup good`,
       'demo',
     );
-    assert.match(shown, /All later writes are discarded/);
+    assert.match(shown, /later writes.*discarded/);
     assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
     assert.ok((await revisionOf(cluster)) > revision);
   },
 );
 
-e2eTest('spec.recovery does not replace a cluster that has a quorum', { minutes: 6 }, async (ground) => {
-  const cluster = await aBackedUpCluster(ground, { size: 1 });
+e2eTest('spec.recovery does not replace a cluster that has a quorum', { minutes: 6 }, async (testbed) => {
+  const cluster = await aBackedUpCluster(testbed, { size: 1 });
   await cluster.edit({ recovery: { generation: 2, from: 'Backup', backupName: 'good' } });
   assert.equal(await resultOf(cluster.space, 'demo-recovery-g2'), 'Failed QuorumServes');
   await cluster.space.kubectl.must(['delete', 'etcdrestore', 'demo-recovery-g2']);
@@ -49,16 +49,16 @@ e2eTest('spec.recovery does not replace a cluster that has a quorum', { minutes:
 });
 
 e2eTest(
-  'a New restore onto old volumes serves the backup, and its name cannot be reused for another',
+  'a New restore onto old volumes serves the backup, and its name cannot be reused for another backup',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await aBackedUpCluster(ground, { size: 1, security: {} });
+  async (testbed) => {
+    const cluster = await aBackedUpCluster(testbed, { size: 1, security: {} });
     const { space } = cluster;
     await backUp(cluster, 'newer');
     await space.kubectl.must(['delete', 'etcdcluster', 'demo']);
     const spec = {
       clusterName: 'demo',
-      clusterTemplate: await templateOf(ground, space, 'demo', { size: 1, security: {} }),
+      clusterTemplate: await templateOf(testbed, space, 'demo', { size: 1, security: {} }),
     };
     await beginRestore(space, 'again', { ...spec, backupName: 'good' });
     const command = await space.view.until(
@@ -78,15 +78,15 @@ e2eTest(
 e2eTest(
   'a backup with users does not lock clients out of a cluster without users',
   { minutes: 10 },
-  async (ground) => {
-    const { space } = await aBackedUpCluster(ground, { size: 1, security: withAuth('demo') });
+  async (testbed) => {
+    const { space } = await aBackedUpCluster(testbed, { size: 1, security: withAuth('demo') });
     const newCluster = (name: string, security: object) => ({
       backupName: 'good',
       clusterName: name,
       clusterTemplate: { size: 1, storage: { size: '1Gi' }, security },
     });
     await restore(space, 'encrypted', newCluster('encrypted', TLS));
-    assert.deepEqual(await keysOf(clusterOf(ground, space, 'encrypted'), 'shop/'), BACKED_UP);
+    assert.deepEqual(await keysOf(clusterOf(testbed, space, 'encrypted'), 'shop/'), BACKED_UP);
 
     await beginRestore(space, 'plain', newCluster('plain', {}));
     assert.equal(await resultOf(space, 'plain'), 'Failed BackupNeedsTls');

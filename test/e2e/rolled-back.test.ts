@@ -1,4 +1,4 @@
-/** Volumes are set back to a copy that was made while their members served, as by a snapshot of the disk (F15). */
+/** Rolls volumes back to a copy that was taken while their members were serving, as a disk snapshot would (F15). */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { keysOf, put, untilPhase } from './support/a-backup.ts';
@@ -13,13 +13,13 @@ const VOLUME = '/var/lib/etcd';
 const NODE = ['/usr/local/bin/node', '--eval'];
 const COPY = `fs.cpSync('${VOLUME}/data', '${VOLUME}/copy', { recursive: true, filter: (path) => !path.endsWith('.tmp') })`;
 const PUT_BACK = `fs.rmSync('${VOLUME}/data', { recursive: true }); fs.renameSync('${VOLUME}/copy', '${VOLUME}/data')`;
-const COMMAND = /`(kubectl .*? patch etcdcluster .*?)`/;
+const COMMAND = /`(kubectl [^`]* patch etcdcluster [^`]*)`/;
 
 e2eTest(
-  'F15: a volume that was rolled back is set aside, and its member joins anew',
+  'F15: a rolled-back volume is quarantined, and its member rejoins as a new member',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await rollBack(cluster, ['demo-1']);
     await assertSound(cluster, {
       size: 3,
@@ -28,24 +28,35 @@ e2eTest(
         { about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /DataRolledBack|LostIdentity/ },
       ],
     });
-    const told = cluster.space.logs.lines('agent').filter(({ line }) => line['reason'] === 'DataRolledBack');
-    assert.deepEqual([...new Set(told.map(({ file }) => file.split('.')[0]))], ['demo-1']);
+    const reports = cluster.space.logs
+      .lines('agent')
+      .filter(({ line }) => line['reason'] === 'DataRolledBack');
+    assert.deepEqual([...new Set(reports.map(({ file }) => file.split('.')[0]))], ['demo-1']);
     assert.equal(Object.keys(await keysOf(cluster, 'later/')).length, KEYS);
   },
 );
 
 e2eTest(
-  'F15: two volumes of three that were rolled back form no quorum, and the command in the status loses nothing',
+  'F15: two rolled-back volumes of three form no quorum, and the recovery command in the status loses no data',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await rollBack(cluster, ['demo-0', 'demo-1']);
-    const message = await cluster.space.view.until('both are named', () => {
-      const lost = cluster.status().conditions?.find(({ type }) => type === 'QuorumLost')?.message ?? '';
-      return /demo-0 \([^)]*rolled back.*demo-1 \([^)]*rolled back/.test(lost) ? lost : undefined;
+    const message = await cluster.space.view.until('the status reports both volumes as rolled back', () => {
+      const { conditions, quorumLoss } = cluster.status();
+      const rolledBack = (quorumLoss?.survivors ?? []).filter(
+        ({ rolledBackFrom }) => rolledBackFrom !== undefined,
+      );
+      return (
+        rolledBack
+          .map(({ name }) => name)
+          .toSorted()
+          .join() === 'demo-0,demo-1' && conditions?.find(({ type }) => type === 'QuorumLost')?.message
+      );
     });
-    ground.note(message);
-    const command = COMMAND.exec(message)?.[1]?.replace(/^kubectl/, ground.facts.kubectl) ?? 'false';
+    testbed.note(message);
+    assert.match(message, /demo-0 .*rolled back.*demo-1 .*rolled back/);
+    const command = COMMAND.exec(message)?.[1]?.replace(/^kubectl/, testbed.facts.kubectl) ?? 'false';
     assert.equal(spawnSync('sh', ['-c', command]).status, 0, command);
     await cluster.space.view.until('a new cluster is formed', () => cluster.status().generation === 2);
     await untilPhase(cluster.space, 'etcdrestore', 'demo-recovery-g2', 'Completed');
@@ -61,7 +72,7 @@ e2eTest(
   },
 );
 
-/** Copies the data of `pods`, writes more, stops the cluster, puts the copies back, and starts it. */
+/** Copies the data of `pods`, writes more keys, stops the cluster, restores the copies, and starts the cluster. */
 async function rollBack(cluster: TestCluster, pods: readonly string[]): Promise<void> {
   const { kubectl, view } = cluster.space;
   await cluster.untilSettled({ size: 3 });
@@ -71,18 +82,18 @@ async function rollBack(cluster: TestCluster, pods: readonly string[]): Promise<
   for (let number = 0; number < KEYS; number++) {
     await put(cluster, `later/${number}`, 'yes');
   }
-  // Of another leader every agent reports at once, and else how far it has come only every 20 s.
+  // Every agent reports a leader change immediately. Otherwise, it reports its applied index only every 20 s.
   await replacePods(cluster, [cluster.leader()]);
   await cluster.untilSettled({ size: 3 });
   await cluster.edit({ size: 0 });
-  await view.until('its Pods are gone', () => cluster.pods().length === 0);
+  await view.until('the Pods are gone', () => cluster.pods().length === 0);
   for (const pod of pods) {
     const container = bareContainer('put-back', cluster.ground.facts.image, [...NODE, PUT_BACK]);
-    const putter = barePod(`put-back-${pod}`, {
+    const restorer = barePod(`put-back-${pod}`, {
       containers: [{ ...container, volumeMounts: [{ name: 'data', mountPath: VOLUME }] }],
       volumes: [{ name: 'data', persistentVolumeClaim: { claimName: `data-${pod}` } }],
     });
-    await kubectl.must(['create', '-f', '-'], { input: JSON.stringify(putter) });
+    await kubectl.must(['create', '-f', '-'], { input: JSON.stringify(restorer) });
     await kubectl.must([
       'wait',
       `pod/put-back-${pod}`,

@@ -1,4 +1,4 @@
-/** Changes of the template and of the version roll through the members while clients write. */
+/** Rolls out changes of the Pod template and the etcd version while clients write. */
 import assert from 'node:assert/strict';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { applyCluster, type SpecPatch, type TestCluster } from './support/a-cluster.ts';
@@ -15,19 +15,19 @@ const BLOCKED: WarningPattern = { about: 'EtcdCluster/demo', reason: 'UpgradeBlo
 
 const CHANGES: readonly { readonly what: string; readonly spec: EtcdClusterSpec }[] = [
   {
-    what: 'an annotation of the Pods',
+    what: 'a Pod annotation',
     spec: { podTemplate: { metadata: { annotations: { team: 'blue' } } } },
   },
-  { what: 'an option of etcd', spec: { etcd: { snapshotCount: 5_000 } } },
-  { what: 'the resources', spec: { resources: { requests: { memory: '96Mi' } } } },
+  { what: 'an etcd option', spec: { etcd: { snapshotCount: 5_000 } } },
+  { what: 'a resource request', spec: { resources: { requests: { memory: '96Mi' } } } },
 ];
 
 for (const { what, spec } of CHANGES) {
   e2eTest(
-    `${what} is changed: Pods are replaced one by one, each when all serve again, and the leader last`,
+    `${what} is changed: Pods are replaced one at a time, only while all others serve, and the leader last`,
     { minutes: 8 },
-    async (ground) => {
-      const cluster = await applyCluster(ground, { spec: { size: 3 } });
+    async (testbed) => {
+      const cluster = await applyCluster(testbed, { spec: { size: 3 } });
       await cluster.untilSettled({ size: 3 });
       const writer = await startWriter(cluster);
       await writer.untilMore(50);
@@ -44,17 +44,22 @@ for (const [from, to] of [
   ['v3.6.16', 'v3.7.3'],
 ] as const) {
   e2eTest(
-    `etcd goes from ${from} to ${to} while clients write, and not back`,
+    `etcd goes from ${from} to ${to} while clients write, and the downgrade is blocked`,
     { minutes: 10 },
-    async (ground) => {
-      const cluster = await applyCluster(ground, { spec: { size: 3, version: from } });
+    async (testbed) => {
+      const cluster = await applyCluster(testbed, { spec: { size: 3, version: from } });
       await cluster.untilSettled({ size: 3, version: from });
       const writer = await startWriter(cluster);
       await writer.untilMore(50);
       await writer.section('rolling');
       await roll(cluster, { version: to }, to);
       await writer.section('after');
-      await refused(cluster, { version: from }, /does not go back from/);
+      const [older, newer] = [from.slice(1), to.slice(1)];
+      await assertBlocked(
+        cluster,
+        { version: from },
+        new RegExp(`${newer}.*${older}.*spec\\.version .*${newer}`),
+      );
       await cluster.edit({ version: to });
       await writer.untilMore(20);
       await assertSound(cluster, { size: 3, version: to, writer, warnings: [BLOCKED] });
@@ -63,14 +68,14 @@ for (const [from, to] of [
 }
 
 e2eTest(
-  'a cluster of etcd 3.5 goes to 3.6 and on to 3.7 while clients write; both at once is refused',
+  'etcd is upgraded from 3.5 through 3.6 to 3.7 while clients write, and skipping 3.6 is blocked',
   { minutes: 15 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3, version: 'v3.5.35' } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3, version: 'v3.5.35' } });
     await cluster.untilSettled({ size: 3, version: 'v3.5.35' });
     const writer = await startWriter(cluster);
     await writer.untilMore(50);
-    await refused(cluster, { version: 'v3.7.3' }, /one minor at a time.*set spec\.version to a 3\.6 first/);
+    await assertBlocked(cluster, { version: 'v3.7.3' }, /3\.5\.35.*3\.7\.3.*spec\.version .*3\.6\b/);
     await writer.section('3.5 to 3.6');
     await roll(cluster, { version: 'v3.6.16' }, 'v3.6.16');
     await writer.section('3.6 to 3.7');
@@ -81,9 +86,9 @@ e2eTest(
   },
 );
 
-/** Makes a change that replaces every Pod, and checks how that was done. */
+/** Applies a change that replaces every Pod, and checks the order of the replacements. */
 async function roll(cluster: TestCluster, spec: SpecPatch, version?: string): Promise<void> {
-  const { ground, space } = cluster;
+  const { ground: testbed, space } = cluster;
   const before = new Map(cluster.pods().map(({ name, uid }) => [name, uid]));
   const watch = watchReplacements(cluster);
   const startedMs = performance.now();
@@ -96,28 +101,29 @@ async function roll(cluster: TestCluster, spec: SpecPatch, version?: string): Pr
     ROLL_MS_MAX,
   );
   await cluster.untilSettled({ size: before.size, version });
-  ground.note(`${version ?? 'rolled'} after ${seconds(performance.now() - startedMs)}`);
+  testbed.note(`${version ?? 'rolled'} after ${seconds(performance.now() - startedMs)}`);
   const replaced = watch.stop();
   const order = replaced.map(({ pod, leader }) => `${pod}${pod === leader ? ' (leads)' : ''}`).join(', ');
-  ground.note(`order: ${order}`);
+  testbed.note(`order: ${order}`);
   assert.equal(replaced.length, before.size, `each Pod is replaced once: ${order}`);
   for (const [index, { pod, leader, others }] of replaced.entries()) {
     assert.deepEqual(others, [], `Pods that did not serve when ${pod} was replaced`);
-    assert.equal(pod === leader, index === replaced.length - 1, `the leader is the last: ${order}`);
+    assert.equal(pod === leader, index === replaced.length - 1, `the leader is replaced last: ${order}`);
   }
 }
 
-/** Asks for a version that cannot follow: a condition says so with a remedy, and nothing is replaced. */
-async function refused(cluster: TestCluster, spec: SpecPatch, remedy: RegExp): Promise<void> {
+/** Requests an unsupported version change. Checks that UpgradeBlocked gives the remedy and that no Pod is replaced. */
+async function assertBlocked(cluster: TestCluster, spec: SpecPatch, remedy: RegExp): Promise<void> {
   const before = cluster.pods().map(({ uid }) => uid);
   await cluster.edit(spec);
-  const blocked = await cluster.space.view.until('UpgradeBlocked says why', () => {
+  const blocked = await cluster.space.view.until('UpgradeBlocked is True', () => {
     const { conditions, observedGeneration } = cluster.status();
     return (
       observedGeneration === cluster.object().metadata.generation &&
       conditions?.find(({ type, status }) => type === 'UpgradeBlocked' && status === 'True')
     );
   });
+  assert.equal(blocked.reason, 'StepNotSupported');
   assert.match(blocked.message, remedy);
   assert.deepEqual(
     cluster.pods().map(({ uid }) => uid),

@@ -1,6 +1,5 @@
-/** Everything that is done to a cluster is done over TLS, whoever issues the certificates. */
+/** Runs the lifecycle of a cluster over TLS, with each source of certificates. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { SecuritySpec } from '../../src/api/types/security-spec.ts';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
 import { startWriter, type Writer } from './support/a-writer.ts';
@@ -16,24 +15,24 @@ import { GIVEN, giveCertificates, giveSecret, membersLeaf, newCa } from './suppo
 const FROM = 'v3.6.16';
 const TO = 'v3.7.3';
 
-/** Prepares what the spec names, and gives it. */
-type Source = (ground: Ground) => Promise<SecuritySpec>;
+/** Creates the objects that a certificate source needs, and returns its security settings. */
+type Source = (testbed: Ground) => Promise<SecuritySpec>;
 
 const SOURCES: Readonly<Record<string, Source>> = {
-  'that the operator issues': async () => TLS,
-  'that are given in Secrets': async ({ space }) => {
+  'from the operator': async () => TLS,
+  'from user-provided Secrets': async ({ space }) => {
     const ca = await newCa('given');
     await giveCertificates(space, await membersLeaf(space, ca), ca.certificate);
     return GIVEN;
   },
-  'of a CA that is given': async ({ space }) => {
+  'from a user-provided CA': async ({ space }) => {
     const { certificate, key } = await newCa('given');
     await giveSecret(space, 'own-ca', { 'ca.crt': certificate, 'tls.key': key });
     return { tls: { enabled: true, caSecret: 'own-ca' } };
   },
-  'of cert-manager, whose part hand-made Secrets play': async ({ space, kubectl }) => {
+  'from a fake cert-manager': async ({ space, kubectl }) => {
     const definition = readFileSync(
-      join(import.meta.dirname, '..', 'support', 'cert-manager-stand-in.yaml'),
+      new URL('../support/cert-manager-stand-in.yaml', import.meta.url),
       'utf8',
     );
     await kubectl.must(['apply', '--server-side', '-f', '-'], { input: definition });
@@ -46,7 +45,7 @@ const SOURCES: Readonly<Record<string, Source>> = {
         'tls.key': key,
         'ca.crt': ca.certificate,
       });
-      // As cert-manager does. Any other Secret of that name is somebody else's, and is left alone.
+      // cert-manager sets this annotation. The operator treats a Secret without it as foreign, and does not use it.
       await space.kubectl.must(['annotate', 'secret', name, `cert-manager.io/certificate-name=${name}`]);
     }
     return { tls: { enabled: true, issuerRef: { name: 'house', kind: 'ClusterIssuer' } } };
@@ -55,18 +54,18 @@ const SOURCES: Readonly<Record<string, Source>> = {
 
 for (const [what, prepare] of Object.entries(SOURCES)) {
   e2eTest(
-    `with certificates ${what} a cluster forms, grows, shrinks, restarts, heals and is upgraded`,
+    `with certificates ${what}, a cluster forms, scales, restarts, heals and is upgraded`,
     { minutes: 12 },
-    async (ground) => {
-      const security = await prepare(ground);
+    async (testbed) => {
+      const security = await prepare(testbed);
       const startedMs = performance.now();
-      const cluster = await applyCluster(ground, { spec: { size: 3, version: FROM, security } });
+      const cluster = await applyCluster(testbed, { spec: { size: 3, version: FROM, security } });
       await cluster.untilSettled({ size: 3 });
-      ground.note(`settled after ${seconds(performance.now() - startedMs)}`);
+      testbed.note(`settled after ${seconds(performance.now() - startedMs)}`);
       await untilReason(cluster, 'TLSReady', 'Encrypted');
       const writer = await startWriter(cluster);
       await writer.untilMore(20);
-      await liveThrough(cluster, writer);
+      await runLifecycle(cluster, writer);
       await assertSound(cluster, {
         size: 3,
         version: TO,
@@ -77,7 +76,7 @@ for (const [what, prepare] of Object.entries(SOURCES)) {
   );
 }
 
-async function liveThrough(cluster: TestCluster, writer: Writer): Promise<void> {
+async function runLifecycle(cluster: TestCluster, writer: Writer): Promise<void> {
   for (const size of [5, 3]) {
     await writer.section(`to ${size}`);
     await cluster.edit({ size });

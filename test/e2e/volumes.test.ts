@@ -1,4 +1,4 @@
-/** Volumes are lost, or outlive their cluster. */
+/** Tests volumes that are lost, and volumes that outlive their cluster. */
 import assert from 'node:assert/strict';
 import type { Condition } from '../../src/api/types/kubernetes.ts';
 import { applyCluster, type TestCluster } from './support/a-cluster.ts';
@@ -14,25 +14,25 @@ import { renewCertificates } from './support/program-pod.ts';
 import { replacePods } from './support/replace-pods.ts';
 import { seconds } from './support/seconds.ts';
 
-for (const who of ['leader', 'follower'] as const) {
+for (const role of ['leader', 'follower'] as const) {
   e2eTest(
-    `the Pod of the ${who} is deleted with its volume: its place is taken by a new member, and the old one is removed`,
+    `the Pod of the ${role} is deleted with its volume: a new member replaces it, and the old member is removed`,
     { minutes: 10 },
-    async (ground) => {
-      const cluster = await applyCluster(ground, { spec: { size: 3 } });
+    async (testbed) => {
+      const cluster = await applyCluster(testbed, { spec: { size: 3 } });
       await cluster.untilSettled({ size: 3 });
       const writer = await startWriter(cluster);
       await writer.untilMore(50);
       await writer.section('the volume is lost');
       const leader = cluster.leader();
-      const pod = cluster.pods().find(({ name }) => (name === leader) === (who === 'leader'))?.name;
+      const pod = cluster.pods().find(({ name }) => (name === leader) === (role === 'leader'))?.name;
       assert.ok(pod !== undefined);
       const [before, claims] = [idsOf(cluster), cluster.space.view.claims()];
       const startedMs = performance.now();
       await replacePods(cluster, [pod], { claims: true });
-      ground.note(`the new Pod is there ${seconds(performance.now() - startedMs)} after the deletion`);
+      testbed.note(`the new Pod exists ${seconds(performance.now() - startedMs)} after the deletion`);
       await cluster.untilSettled({ size: 3 });
-      ground.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
+      testbed.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
       await writer.untilMore(20);
       await assertSound(cluster, {
         size: 3,
@@ -44,95 +44,101 @@ for (const who of ['leader', 'follower'] as const) {
         assert.equal(after.get(name) === before.get(name), name !== pod, `the member ID of ${name}`);
       }
       const claim = `data-${pod}`;
-      assert.notEqual(cluster.space.view.claims().get(claim), claims.get(claim), 'the volume is another');
+      assert.notEqual(cluster.space.view.claims().get(claim), claims.get(claim), 'the PVC is new');
     },
   );
 }
 
-/** So long nothing may be done; each agent looks several times a second. */
+/** The period in which nothing may change. Each agent polls several times per second. */
 const QUIET_MS = 15_000;
 
 e2eTest(
-  'two of three volumes are lost: that is named, and nothing is removed, added, set aside or written anew',
+  'two of three volumes are lost: the status reports it, and no member, volume or record is changed',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     const writer = await startWriter(cluster);
     await writer.untilMore(50);
     await writer.finish();
     const { view } = cluster.space;
-    const before = await facts(cluster);
+    const before = await readDurableState(cluster);
     const startedMs = performance.now();
     await replacePods(cluster, ['demo-1', 'demo-2'], { claims: true });
-    const lost = await view.until('QuorumLost is named', () => condition(cluster, 'QuorumLost', 'True'));
-    ground.note(
-      `QuorumLost named ${seconds(performance.now() - startedMs)} after the deletion: ${lost.message}`,
+    const lost = await view.until('QuorumLost is True', () => condition(cluster, 'QuorumLost', 'True'));
+    testbed.note(
+      `QuorumLost reported ${seconds(performance.now() - startedMs)} after the deletion: ${lost.message}`,
     );
-    const data = await view.until('DataLost is named', () => condition(cluster, 'DataLost', 'True'));
-    ground.note(
-      `DataLost named ${seconds(performance.now() - startedMs)} after the deletion: ${data.message}`,
+    const data = await view.until('DataLost is True', () => condition(cluster, 'DataLost', 'True'));
+    testbed.note(
+      `DataLost reported ${seconds(performance.now() - startedMs)} after the deletion: ${data.message}`,
     );
     assert.match(data.message, /demo-1/);
     assert.match(data.message, /demo-2/);
     await view.until('the phase is Failed', () => cluster.status().phase === 'Failed');
     const calls = destructiveLines(cluster);
-    // The operator notes how far the one that is left has come once its Pod is not ready; the record is compared below.
-    const isNote = ({ kind, change }: Seen): boolean => kind === 'ConfigMap' && change === 'changed';
+    // The operator records the survivor's applied index when its Pod becomes unready. The formation record is compared
+    // below.
+    const isAppliedIndexUpdate = ({ kind, change }: Seen): boolean =>
+      kind === 'ConfigMap' && change === 'changed';
     await assertNothingHappens(
-      ground,
+      testbed,
       cluster.space,
       QUIET_MS,
-      (seen) => touchesMembers(seen) && !isNote(seen),
+      (seen) => touchesMembers(seen) && !isAppliedIndexUpdate(seen),
     );
-    assert.deepEqual(destructiveLines(cluster), calls, 'what agents did to members and data');
-    assert.deepEqual(calls, [], 'what agents did to members and data');
-    assert.deepEqual(await facts(cluster), before, 'record, member list and volume of the one that is left');
-    ground.note(`status: ${cluster.status().message}`);
+    assert.deepEqual(destructiveLines(cluster), calls, 'destructive actions of the agents');
+    assert.deepEqual(calls, [], 'destructive actions of the agents');
+    assert.deepEqual(
+      await readDurableState(cluster),
+      before,
+      'the formation record, and the member list and volume of the survivor',
+    );
+    testbed.note(`status: ${cluster.status().message}`);
   },
 );
 
 e2eTest(
-  'a cluster is deleted and applied again: it is blocked by the volumes of the old one, which stay as they are',
+  'a cluster is deleted and applied again: the old volumes block its creation and are not changed',
   { minutes: 10 },
-  async (ground) => {
-    const first = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const first = await applyCluster(testbed, { spec: { size: 3 } });
     await first.untilSettled({ size: 3 });
     const { space } = first;
     const claims = [...space.view.claims()];
     const { clusterID } = first.status();
     await space.kubectl.must(['delete', 'etcdcluster', 'demo', '--timeout=90s'], { timeoutMs: 120_000 });
-    await space.view.until('its Pods are gone', () => space.view.pods('demo').length === 0);
+    await space.view.until('the Pods are gone', () => space.view.pods('demo').length === 0);
     assert.deepEqual([...space.view.claims()], claims, 'volumes after the deletion');
-    const second = await applyCluster(ground, { spec: { size: 3 } });
+    const second = await applyCluster(testbed, { spec: { size: 3 } });
     await space.view.until('the phase is Failed', () => second.status().phase === 'Failed');
-    const blocked = await space.view.until('it is not available', () =>
+    const blocked = await space.view.until('Available is False', () =>
       condition(second, 'Available', 'False'),
     );
     assert.equal(blocked.reason, 'FormationBlocked');
     for (const [claim] of claims) {
       assert.ok(blocked.message.includes(claim), `the message names ${claim}: ${blocked.message}`);
     }
-    assert.match(blocked.message, /annotate/);
-    ground.note(`status: ${second.status().message}`);
-    await assertNothingHappens(ground, space, QUIET_MS, touchesMembers);
+    assert.match(blocked.message, /etcd\.etcd\.io\/adopt=true.*etcd\.etcd\.io\/discard=true/);
+    testbed.note(`status: ${second.status().message}`);
+    await assertNothingHappens(testbed, space, QUIET_MS, touchesMembers);
     assert.equal(space.view.record('demo')?.phase, 'Blocked');
     assert.deepEqual([...space.view.claims()], claims, 'volumes after the second apply');
     assert.notEqual(second.status().clusterID, clusterID);
   },
 );
 
-/** What is said of a cluster that waits for a human's word. */
+/** The Warnings of a cluster that waits for the adopt or discard annotation. */
 const BLOCKED: readonly WarningPattern[] = [
   { about: 'EtcdCluster/demo', reason: 'ClusterFailed' },
   { about: 'EtcdCluster/demo', reason: 'MemberNeedsHuman', message: /FormationBlocked/ },
 ];
 
 e2eTest(
-  'a cluster that is blocked by old volumes goes on with their data when they are adopted',
+  'a cluster that is blocked by old volumes continues with their data when they are adopted',
   { minutes: 10 },
-  async (ground) => {
-    const first = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const first = await applyCluster(testbed, { spec: { size: 3 } });
     await first.untilSettled({ size: 3 });
     const { clusterID } = first.status();
     const writer = await startWriter(first);
@@ -143,26 +149,26 @@ e2eTest(
     const startedMs = performance.now();
     await second.space.kubectl.must(['annotate', 'etcdcluster', 'demo', 'etcd.etcd.io/adopt=true']);
     await second.untilSettled({ size: 3 });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the word`);
-    assert.equal(second.status().clusterID, clusterID, 'it is the same cluster');
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the annotation`);
+    assert.equal(second.status().clusterID, clusterID, 'the cluster ID is unchanged');
     await writer.untilMore(20);
     await assertSound(second, { size: 3, writer, warnings: BLOCKED });
   },
 );
 
 e2eTest(
-  'a cluster that is blocked by old volumes starts empty when they are discarded, and their data is set aside',
+  'a cluster that is blocked by old volumes starts empty when they are discarded, and their data is quarantined',
   { minutes: 10 },
-  async (ground) => {
-    const first = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const first = await applyCluster(testbed, { spec: { size: 3 } });
     await first.untilSettled({ size: 3 });
     const { clusterID } = first.status();
     const second = await applyAgain(first);
     const startedMs = performance.now();
     await second.space.kubectl.must(['annotate', 'etcdcluster', 'demo', 'etcd.etcd.io/discard=true']);
     await second.untilSettled({ size: 3 });
-    ground.note(`settled ${seconds(performance.now() - startedMs)} after the word`);
-    assert.notEqual(second.status().clusterID, clusterID, 'it is another cluster');
+    testbed.note(`settled ${seconds(performance.now() - startedMs)} after the annotation`);
+    assert.notEqual(second.status().clusterID, clusterID, 'the cluster ID is new');
     const writer = await startWriter(second);
     await assertSound(second, {
       size: 3,
@@ -176,14 +182,14 @@ e2eTest(
   },
 );
 
-/** Deletes a cluster, applies the same again, and waits until that is blocked. */
+/** Deletes a cluster, applies it again, and waits until the new cluster is blocked. */
 async function applyAgain(first: TestCluster): Promise<TestCluster> {
-  const { ground, space } = first;
+  const { ground: testbed, space } = first;
   await space.kubectl.must(['delete', 'etcdcluster', 'demo', '--timeout=90s'], { timeoutMs: 120_000 });
-  await space.view.until('its Pods are gone', () => space.view.pods('demo').length === 0);
-  const second = await applyCluster(ground, { spec: { size: 3 } });
+  await space.view.until('the Pods are gone', () => space.view.pods('demo').length === 0);
+  const second = await applyCluster(testbed, { spec: { size: 3 } });
   await space.view.until(
-    'it is blocked',
+    'formation is blocked',
     () => condition(second, 'Available', 'False')?.reason === 'FormationBlocked',
   );
   return second;
@@ -197,10 +203,16 @@ function condition(cluster: TestCluster, type: string, status: string): Conditio
   return cluster.status().conditions?.find((each) => each.type === type && each.status === status);
 }
 
-type Facts = { readonly record: unknown; readonly list: MemberList; readonly claim: string | undefined };
+type DurableState = {
+  readonly record: unknown;
+  readonly list: MemberList;
+  readonly claim: string | undefined;
+};
 
-/** What must outlive the loss: as demo-0 has it, since no quorum can be asked any more. */
-async function facts(cluster: TestCluster): Promise<Facts> {
+/**
+ * Returns the state that must survive the loss. Reads the member list from demo-0 alone, because there is no quorum.
+ */
+async function readDurableState(cluster: TestCluster): Promise<DurableState> {
   const { space, name } = cluster;
   const gateway = gatewayOf(cluster);
   return {
@@ -210,7 +222,7 @@ async function facts(cluster: TestCluster): Promise<Facts> {
   };
 }
 
-/** Log lines of agents that called for a change of members, or set data aside, after the cluster was formed. */
+/** Returns the log lines in which an agent other than demo-0 removed a member, quarantined data or claimed the seed. */
 function destructiveLines({ space }: TestCluster): readonly string[] {
   return space.logs
     .lines('agent')
@@ -224,7 +236,10 @@ function destructiveLines({ space }: TestCluster): readonly string[] {
     .map(({ line }) => JSON.stringify(line));
 }
 
-/** The record or a volume: whatever would make the loss worse. Pods come and go as Kubernetes has them. */
+/**
+ * Returns whether a change affects the formation record or a PVC, which could make the loss worse. Pod changes are
+ * harmless.
+ */
 function touchesMembers({ kind, name }: Seen): boolean {
   return kind === 'ConfigMap' ? name === 'demo-formation' : kind === 'PersistentVolumeClaim';
 }

@@ -1,4 +1,4 @@
-/** Secrets that the operator may not read, or that nobody has made yet. */
+/** Tests Secrets that the operator may not read, or that do not exist yet. */
 import assert from 'node:assert/strict';
 import { applyCluster } from './support/a-cluster.ts';
 import { startWriter } from './support/a-writer.ts';
@@ -9,26 +9,21 @@ import { untilReason } from './support/said.ts';
 import { GIVEN, giveCertificates, LEAF_SECRET, membersLeaf, newCa } from './support/some-certificates.ts';
 
 e2eTest(
-  'a namespace that did not let the operator in, and Secrets that are not there yet, are named; then it comes up',
+  'missing access to Secrets and missing Secrets are reported, and the cluster starts after both are fixed',
   { minutes: 8 },
-  async (ground) => {
-    const { space } = ground;
+  async (testbed) => {
+    const { space } = testbed;
     await space.kubectl.must(['delete', 'rolebinding', CERTIFICATES_BINDING, '--ignore-not-found']);
-    const cluster = await applyCluster(ground, { spec: { size: 1, security: GIVEN } });
-    if (ground.facts.deployment !== undefined) {
+    const cluster = await applyCluster(testbed, { spec: { size: 1, security: GIVEN } });
+    if (testbed.facts.deployment !== undefined) {
       const { message } = await untilReason(cluster, 'TLSReady', 'SecretsForbidden');
-      const command =
-        message
-          .split(': ')
-          .at(-1)
-          ?.replace(/^kubectl /, '')
-          .split(' ') ?? [];
-      ground.note(message);
+      const command = /kubectl (.*)$/.exec(message)?.[1]?.split(' ') ?? assert.fail(message);
+      testbed.note(message);
       await space.kubectl.must(command);
     }
     const { message } = await untilReason(cluster, 'TLSReady', 'SecretMissing');
     assert.match(message, new RegExp(`Secret ${LEAF_SECRET}`));
-    assert.deepEqual(cluster.pods(), [], 'nothing is started in plain text');
+    assert.deepEqual(cluster.pods(), [], 'no member starts in plaintext');
     const ca = await newCa('given');
     await giveCertificates(space, await membersLeaf(space, ca), ca.certificate);
     await cluster.untilSettled({ size: 1 });

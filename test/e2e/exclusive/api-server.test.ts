@@ -1,4 +1,4 @@
-/** The API server is restarted under everybody's feet. */
+/** Restarts the API server while a cluster scales. */
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -11,20 +11,20 @@ import { readRunFacts } from '../support/run-facts.ts';
 
 const RESTART_MS_MAX = 180_000;
 
-/** What Kubernetes' own parts say that asked it meanwhile. */
-const API_AWAY: readonly WarningPattern[] = [
+/** Warnings from Kubernetes components that call the API server during the restart. */
+const API_OUTAGE_WARNINGS: readonly WarningPattern[] = [
   { about: 'Pod', reason: 'FailedScheduling', message: /dial tcp|refused|EOF/ },
-  // A server that has just come back may still tell a kubelet of a claim as it was before it was bound.
+  // Right after a restart, the API server can still return the unbound state of a PVC to a kubelet.
   { about: 'Pod', reason: 'FailedMount', message: /dial tcp|refused|EOF|timed out|PVC is not bound/ },
 ];
 
 const { restartApi } = readRunFacts();
 if (restartApi !== undefined) {
   e2eTest(
-    'the API server is restarted while a cluster grows: clients notice nothing, and the size is reached',
+    'the API server restarts during a scale-up: no write is lost, and the cluster reaches the desired size',
     { minutes: 8 },
-    async (ground) => {
-      const cluster = await applyCluster(ground, { spec: { size: 3 } });
+    async (testbed) => {
+      const cluster = await applyCluster(testbed, { spec: { size: 3 } });
       await cluster.untilSettled({ size: 3 });
       const writer = await startWriter(cluster);
       await writer.untilMore(50);
@@ -35,19 +35,19 @@ if (restartApi !== undefined) {
       assert.equal(status, 0, stderr);
       await cluster.untilSettled({ size: 5 }, RESTART_MS_MAX);
       await writer.untilMore(50);
-      await assertSound(cluster, { size: 5, writer, warnings: API_AWAY });
+      await assertSound(cluster, { size: 5, writer, warnings: API_OUTAGE_WARNINGS });
     },
   );
 
   e2eTest(
-    'the API server is restarted while 3 become 1: whoever leaves asks until it answers, and one is left that serves',
+    'the API server restarts during a scale-down from 3 to 1: the leaving members retry, and one member keeps serving',
     { minutes: 8 },
-    async (ground) => {
-      const cluster = await applyCluster(ground, { spec: { size: 3 } });
+    async (testbed) => {
+      const cluster = await applyCluster(testbed, { spec: { size: 3 } });
       await cluster.untilSettled({ size: 3 });
       const writer = await startWriter(cluster);
       await writer.untilMore(50);
-      await writer.section('the API server restarts while the last but one leaves');
+      await writer.section('the API server restarts while demo-1 leaves');
       await cluster.edit({ size: 1 });
       await cluster.space.view.until('demo-1 is deleted', () =>
         cluster.pods().some(({ name, deleting }) => name === 'demo-1' && deleting),
@@ -57,7 +57,7 @@ if (restartApi !== undefined) {
       assert.equal(status, 0, stderr);
       await cluster.untilSettled({ size: 1 }, RESTART_MS_MAX);
       await writer.untilMore(50);
-      await assertSound(cluster, { size: 1, writer, warnings: API_AWAY });
+      await assertSound(cluster, { size: 1, writer, warnings: API_OUTAGE_WARNINGS });
     },
   );
 }

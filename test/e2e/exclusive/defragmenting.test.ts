@@ -1,4 +1,4 @@
-/** What a schedule has defragmented, while clients write. */
+/** Runs a scheduled defragmentation while clients write. */
 import assert from 'node:assert/strict';
 import { put } from '../support/a-backup.ts';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
@@ -7,76 +7,83 @@ import { e2eTest } from '../support/e2e-test.ts';
 import { answerOf, base64 } from '../support/etcd-ask.ts';
 import { assertSound } from '../support/oracle.ts';
 
-/** From one minute to the next, and the Job's own time on a busy machine, which may replace three Pods. */
+/** Covers the wait for the next minute, and a Job that may replace three Pods on a busy machine. */
 const JOB_SECONDS_MAX = 300;
 const VALUE = 'x'.repeat(900_000);
 
-const RESTARTED = 'restarted, which defragments it';
+type Method = 'online' | 'restart';
 
 type Case = {
   readonly what: string;
   readonly values: number;
-  readonly how: string;
-  /** With a log so short that whoever restarts is sent the whole database. */
-  readonly isSent?: true;
+  readonly how: Method;
+  /** Keeps the raft log so short that the leader sends a snapshot to each member that restarts. */
+  readonly receivesSnapshot?: true;
 };
 
 const SHORT_LOG = { snapshotCount: 10, extraArgs: { 'snapshot-catchup-entries': '1' } };
 
 const CASES: readonly Case[] = [
-  { what: 'small databases are defragmented where they are', values: 10, how: 'defragmented' },
+  { what: 'small databases are defragmented online', values: 10, how: 'online' },
   {
-    what: 'members with large databases are restarted to be defragmented, so that their clients go to the others',
+    what: 'members with large databases are defragmented by a restart, so that their clients use the other members',
     values: 60,
-    how: RESTARTED,
+    how: 'restart',
   },
   {
-    what: 'a member that is sent the whole database after its restart is defragmented before its Pod is ready',
+    what: 'a member that receives a snapshot after its restart is defragmented before its Pod is ready',
     values: 60,
-    how: RESTARTED,
-    isSent: true,
+    how: 'restart',
+    receivesSnapshot: true,
   },
 ];
 
-for (const { what, values, how, isSent } of CASES) {
-  e2eTest(`${what}: one at a time, the leader after it has handed over`, { minutes: 10 }, async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3, ...(isSent ? { etcd: SHORT_LOG } : {}) } });
-    await cluster.untilSettled({ size: 3 });
-    const before = cluster.pods().map(({ uid }) => uid);
-    await leaveFreeSpace(cluster, values);
-    const writer = await startWriter(cluster);
-    await writer.section('defragmenting');
-    await cluster.edit({ maintenance: { defrag: { schedule: '* * * * *', freeRatio: 0.3 } } });
-    const { kubectl } = cluster.space;
-    await kubectl.must(['wait', 'cronjob/demo-defrag', '--for=create', '--timeout=60s']);
-    const flags = ['--for=jsonpath={.status.lastSuccessfulTime}', `--timeout=${JOB_SECONDS_MAX}s`];
-    await kubectl.must(['wait', 'cronjob/demo-defrag', ...flags], { timeoutMs: 1_100 * JOB_SECONDS_MAX });
-    await writer.section('afterwards');
-    const lines = await linesOfJob(cluster);
-    const membersOf = (what: string) => lines.filter(({ msg }) => msg === what).map(({ member }) => member);
-    const members = membersOf(how);
-    ground.note(`${how}: ${members.join(', ')}`);
-    assert.deepEqual(members.toSorted(), ['demo-0', 'demo-1', 'demo-2']);
-    assert.equal(members.at(-1), lines.findLast(({ leader }) => leader !== undefined)?.leader);
-    if (how !== 'defragmented') {
-      // Where the API server takes seconds to say that it is wanted, a member starts without.
-      assert.ok(membersOf('defragmented').length < members.length, 'none was defragmented as it started');
-    }
-    if (isSent) {
-      const agents = cluster.space.logs.lines('agent');
-      const repeated = agents.filter(({ line }) => line['reason'] === 'DefragBeforeReady');
-      ground.note(`defragmented before they were ready: ${repeated.map(({ file }) => file).join(', ')}`);
-      assert.ok(repeated.length > 0, 'no agent has defragmented its member');
-    }
-    const stayed = cluster.pods().filter(({ uid }) => before.includes(uid)).length;
-    assert.equal(stayed, how === 'defragmented' ? 3 : 0);
-    // Another one would take the leadership in the middle of what follows.
-    await cluster.edit({ maintenance: null });
-    await assertSound(cluster, { size: 3, writer });
-  });
+for (const { what, values, how, receivesSnapshot } of CASES) {
+  e2eTest(
+    `${what}: one at a time, and the leader last, after it transfers leadership`,
+    { minutes: 10 },
+    async (testbed) => {
+      const cluster = await applyCluster(testbed, {
+        spec: { size: 3, ...(receivesSnapshot ? { etcd: SHORT_LOG } : {}) },
+      });
+      await cluster.untilSettled({ size: 3 });
+      const before = cluster.pods().map(({ uid }) => uid);
+      await leaveFreeSpace(cluster, values);
+      const writer = await startWriter(cluster);
+      await writer.section('defragmenting');
+      await cluster.edit({ maintenance: { defrag: { schedule: '* * * * *', freeRatio: 0.3 } } });
+      const { kubectl } = cluster.space;
+      await kubectl.must(['wait', 'cronjob/demo-defrag', '--for=create', '--timeout=60s']);
+      const flags = ['--for=jsonpath={.status.lastSuccessfulTime}', `--timeout=${JOB_SECONDS_MAX}s`];
+      await kubectl.must(['wait', 'cronjob/demo-defrag', ...flags], { timeoutMs: 1_100 * JOB_SECONDS_MAX });
+      await writer.section('afterwards');
+      const lines = await linesOfJob(cluster);
+      const membersOf = (method: Method) =>
+        lines.filter((line) => methodOf(line) === method).map(({ member }) => member);
+      const members = membersOf(how);
+      testbed.note(`${how}: ${members.join(', ')}`);
+      assert.deepEqual(members.toSorted(), ['demo-0', 'demo-1', 'demo-2']);
+      assert.equal(members.at(-1), lines.findLast(({ leader }) => leader !== undefined)?.leader);
+      if (how === 'restart') {
+        // If the API server takes seconds to respond, a restarted member starts without defragmentation.
+        assert.ok(membersOf('online').length < members.length, 'no member was defragmented at startup');
+      }
+      if (receivesSnapshot) {
+        const agents = cluster.space.logs.lines('agent');
+        const repeated = agents.filter(({ line }) => line['reason'] === 'DefragBeforeReady');
+        testbed.note(`defragmented before they were ready: ${repeated.map(({ file }) => file).join(', ')}`);
+        assert.ok(repeated.length > 0, 'no agent defragmented its member');
+      }
+      const stayed = cluster.pods().filter(({ uid }) => before.includes(uid)).length;
+      assert.equal(stayed, how === 'online' ? 3 : 0);
+      // Another Job would transfer the leadership during the checks that follow.
+      await cluster.edit({ maintenance: null });
+      await assertSound(cluster, { size: 3, writer });
+    },
+  );
 }
 
-/** Writes `values` times 900 kB that stay, as many that are deleted, and compacts. */
+/** Writes twice `values` values of 900 kB, deletes half of them, and compacts. */
 async function leaveFreeSpace(cluster: TestCluster, values: number): Promise<void> {
   for (const prefix of ['kept/', 'gone/']) {
     for (let number = 0; number < values; number++) {
@@ -88,9 +95,24 @@ async function leaveFreeSpace(cluster: TestCluster, values: number): Promise<voi
   await answerOf(cluster, '/v3/kv/compaction', { revision: header.revision, physical: true });
 }
 
-type JobLine = { readonly msg: string; readonly member?: string; readonly leader?: string };
+type JobLine = {
+  readonly level: number;
+  readonly member?: string;
+  readonly leader?: string;
+  readonly answer?: string;
+};
 
-/** What the first Job has logged; the next one may have begun. */
+const PINO_INFO = 30;
+
+/** Returns how a member was defragmented, if the line reports that. Only an online defragmentation has etcd's answer. */
+function methodOf({ level, member, answer }: JobLine): Method | undefined {
+  if (level !== PINO_INFO || member === undefined) {
+    return undefined;
+  }
+  return answer === undefined ? 'restart' : 'online';
+}
+
+/** Returns the log of the first Job. The next Job may already have started. */
 async function linesOfJob({ space: { kubectl } }: TestCluster): Promise<readonly JobLine[]> {
   const succeeded = 'jsonpath={.items[?(@.status.succeeded==1)].metadata.name}';
   const [first = ''] = (

@@ -1,4 +1,4 @@
-/** Whoever has clusters of an earlier release puts this one over it, and may go back. */
+/** Upgrades the operator from an earlier release while it manages clusters, and then downgrades it again. */
 
 import assert from 'node:assert/strict';
 import { FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
@@ -12,35 +12,35 @@ import { withAuth } from '../support/security-mode.ts';
 import { type Replacement, watchReplacements } from '../support/watch-replacements.ts';
 
 const SIZE = 3;
-/** Six members, one after the other, on two cores. */
+/** Covers the replacement of six members, one at a time, on two CPU cores. */
 const ROLL_MS_MAX = 400_000;
 
 e2eTest(
-  'clusters of the first format go over to this release member by member, and back, while clients write',
+  'clusters of format 1 are upgraded to this release and downgraded again, member by member, while clients write',
   { minutes: 25, skip: whyNotBuilt(FORMAT_1_COMMIT) },
-  async (ground) => {
-    const [before, today] = [await earlierRelease(ground, FORMAT_1_COMMIT), todaysRelease(ground)];
+  async (testbed) => {
+    const [before, current] = [await earlierRelease(testbed, FORMAT_1_COMMIT), todaysRelease(testbed)];
     try {
-      await installRelease(ground, before);
+      await installRelease(testbed, before);
       const clusters = [
-        await applyCluster(ground, { name: 'plain', spec: { size: SIZE, security: {} } }),
-        await applyCluster(ground, { name: 'secured', spec: { size: SIZE, security: withAuth('secured') } }),
+        await applyCluster(testbed, { name: 'plain', spec: { size: SIZE, security: {} } }),
+        await applyCluster(testbed, { name: 'secured', spec: { size: SIZE, security: withAuth('secured') } }),
       ];
       await Promise.all(clusters.map((cluster) => cluster.untilSettled({ size: SIZE })));
       const writers = await Promise.all(clusters.map((cluster) => startWriter(cluster)));
 
       await Promise.all(writers.map((writer) => writer.section('this release')));
       const rolls = clusters.map((cluster) => rollOut(cluster));
-      await installRelease(ground, today);
+      await installRelease(testbed, current);
       const [plain] = clusters;
       assert.ok(plain);
-      const lost = await loseOneBesideOlderOnes(plain);
+      const lost = await loseUpgradedMember(plain);
       assertOneByOne((await Promise.all(rolls)).flat().filter(({ uid }) => uid !== lost));
       await Promise.all(clusters.map(assertMembers));
 
-      await Promise.all(writers.map((writer) => writer.section('the earlier one again')));
+      await Promise.all(writers.map((writer) => writer.section('the earlier release again')));
       const back = clusters.map((cluster) => rollOut(cluster));
-      await installRelease(ground, before);
+      await installRelease(testbed, before);
       assertOneByOne((await Promise.all(back)).flat());
       await Promise.all(writers.map((writer) => writer.finish()));
       for (const cluster of clusters) {
@@ -48,23 +48,23 @@ e2eTest(
         await assertEqualHashes(cluster);
       }
     } finally {
-      await installRelease(ground, today);
+      await installRelease(testbed, current);
     }
   },
 );
 
-/** Resolves with what was replaced once every Pod is of another template than now. */
+/** Waits until every Pod has a new template revision, and returns the replacements. */
 async function rollOut(cluster: TestCluster): Promise<readonly Replacement[]> {
-  const { ground, space, name } = cluster;
+  const { ground: testbed, space, name } = cluster;
   const before = new Map(cluster.pods().map((pod) => [pod.name, pod.revision]));
   const watch = watchReplacements(cluster);
   const isNew = (): boolean =>
     cluster.pods().length === SIZE &&
     cluster.pods().every((pod) => !pod.deleting && pod.revision !== before.get(pod.name));
-  await space.view.until(`every Pod of ${name} is of the other release`, isNew, ROLL_MS_MAX);
+  await space.view.until(`every Pod of ${name} runs the other release`, isNew, ROLL_MS_MAX);
   await cluster.untilSettled({ size: SIZE });
   const replaced = watch.stop();
-  ground.note(`${name}: ${replaced.map(({ pod }) => pod).join(', ')}`);
+  testbed.note(`${name}: ${replaced.map(({ pod }) => pod).join(', ')}`);
   return replaced;
 }
 
@@ -75,15 +75,16 @@ function assertOneByOne(replaced: readonly Replacement[]): void {
 }
 
 /**
- * A member of the new release, beside older ones, while the operator replaces the next one. Not before: it cannot know of
- * a deletion in the very moment of its own. Gives the UID of the Pod that was deleted.
+ * Deletes a member of the new release with its volume, while older members still run. Returns the UID of the deleted
+ * Pod. The deletion waits until the operator is replacing the next member, because the operator cannot know about a
+ * deletion that is simultaneous with its own.
  */
-async function loseOneBesideOlderOnes(cluster: TestCluster): Promise<string> {
+async function loseUpgradedMember(cluster: TestCluster): Promise<string> {
   const first = new Set(cluster.pods().map(({ revision }) => revision));
-  const { name, uid } = await cluster.space.view.until('one member is of the new release', () =>
+  const { name, uid } = await cluster.space.view.until('one member runs the new release', () =>
     cluster.pods().find(({ revision, ready, deleting }) => ready && !deleting && !first.has(revision)),
   );
-  await cluster.space.view.until('the next one is being replaced', () =>
+  await cluster.space.view.until('the next member is being replaced', () =>
     cluster.pods().some((pod) => pod.name !== name && (pod.deleting || !first.has(pod.revision))),
   );
   await replacePods(cluster, [name], { claims: true });

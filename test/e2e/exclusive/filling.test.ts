@@ -1,4 +1,4 @@
-/** Clients write more than a cluster holds. */
+/** Clients write more data than a cluster can hold. */
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
@@ -6,27 +6,27 @@ import { e2eTest } from '../support/e2e-test.ts';
 import { answerOf, askOf, base64 } from '../support/etcd-ask.ts';
 import { assertSound } from '../support/oracle.ts';
 
-/** Most of what one request may carry, and more requests than the volume could hold. */
+/** Each value is close to the request size limit, and the writes add up to more than the volume size. */
 const VALUE = Buffer.alloc(900_000, 'x').toString('base64');
 const WRITES_MAX = 600;
-/** All keys that begin with `big/`, as etcd's gateway wants them: `0` is what comes after `/`. */
+/** The range of all keys that start with `big/`, for etcd's gateway. `0` is the character after `/`. */
 const BIG = { key: base64('big/'), range_end: base64('big0') };
 
 const foundSchema = v.object({ kvs: v.array(v.object({ key: v.string() })) });
 const deletedSchema = v.object({ header: v.object({ revision: v.string() }) });
 
 e2eTest(
-  'a small cluster on emptyDirs is filled: writes are refused, no Pod is evicted, and no key is lost',
+  'a small cluster on emptyDir volumes fills up: writes are rejected, no Pod is evicted, and no key is lost',
   { minutes: 10 },
-  async (ground) => {
+  async (testbed) => {
     const storage = { medium: 'Ephemeral', size: '512Mi' } as const;
-    const cluster = await applyCluster(ground, { spec: { size: 3, storage } });
+    const cluster = await applyCluster(testbed, { spec: { size: 3, storage } });
     await cluster.untilSettled({ size: 3 });
     const before = cluster.pods().map(({ uid }) => uid);
-    const taken = await fill(cluster);
-    ground.note(`${taken.length} writes of 900 kB were taken`);
+    const accepted = await fill(cluster);
+    testbed.note(`${accepted.length} writes of 900 kB were accepted`);
     const { view } = cluster.space;
-    const ready = await view.until('it is not ready', () =>
+    const ready = await view.until('the cluster is not ready', () =>
       cluster.status().conditions?.find(({ type, status }) => type === 'Ready' && status === 'False'),
     );
     assert.equal(ready.reason, 'WritesRefused');
@@ -36,7 +36,7 @@ e2eTest(
     );
     const keys = new Set(found.kvs.map(({ key }) => key));
     assert.deepEqual(
-      taken.filter((key) => !keys.has(key)),
+      accepted.filter((key) => !keys.has(key)),
       [],
     );
     const { header } = v.parse(deletedSchema, JSON.parse(await answerOf(cluster, '/v3/kv/deleterange', BIG)));
@@ -44,7 +44,7 @@ e2eTest(
     await assertSound(cluster, {
       size: 3,
       warnings: [
-        { about: 'EtcdCluster/demo', reason: 'MemberWarns', message: /SpaceLow.*more than 80 %/ },
+        { about: 'EtcdCluster/demo', reason: 'MemberWarns', message: /SpaceLow.*80%/ },
         { about: 'EtcdCluster/demo', reason: 'MemberNeedsHuman', message: /SpaceExhausted/ },
       ],
     });
@@ -55,18 +55,18 @@ e2eTest(
   },
 );
 
-/** Writes until etcd refuses; gives the keys that were acknowledged. */
+/** Writes until etcd rejects a write, and returns the acknowledged keys. */
 async function fill(cluster: TestCluster): Promise<readonly string[]> {
   const askEtcd = askOf(cluster);
-  const taken: string[] = [];
-  while (taken.length < WRITES_MAX) {
-    const key = base64(`big/${taken.length}`);
+  const accepted: string[] = [];
+  while (accepted.length < WRITES_MAX) {
+    const key = base64(`big/${accepted.length}`);
     const answer = await askEtcd('demo-0', '/v3/kv/put', { key, value: VALUE });
     if (answer.kind !== 'answered' || answer.status !== 200) {
       assert.match(JSON.stringify(answer), /database space exceeded/);
-      return taken;
+      return accepted;
     }
-    taken.push(key);
+    accepted.push(key);
   }
-  throw new Error(`${taken.length} writes were taken, more than the volume holds`);
+  throw new Error(`${accepted.length} writes were accepted, which is more than the volume can hold`);
 }

@@ -18,17 +18,17 @@ for (const ending of ['completes', 'rolls back']) {
   e2eTest(
     `a restore that an operator of format 1 has started ${ending} after the upgrade`,
     { minutes: 12, skip: whyNotBuilt(RESTORE_FORMAT_1_COMMIT) },
-    async (ground) => {
-      const { space } = ground;
+    async (testbed) => {
+      const { space } = testbed;
       try {
-        await installRelease(ground, await earlierRelease(ground, RESTORE_FORMAT_1_COMMIT));
-        const cluster = await aBackedUpCluster(ground, { size: 1 });
+        await installRelease(testbed, await earlierRelease(testbed, RESTORE_FORMAT_1_COMMIT));
+        const cluster = await aBackedUpCluster(testbed, { size: 1 });
         await restore(space, 'finished', REPLACE);
         await put(cluster, 'shop/later', 'yes');
         await holdBeforeCommit(cluster, 'running');
         await space.view.until('the member has stopped', () => cluster.pods().length === 0);
 
-        await installRelease(ground, todaysRelease(ground));
+        await installRelease(testbed, todaysRelease(testbed));
         await space.kubectl.must([
           'wait',
           'etcdrestore/running',
@@ -48,7 +48,7 @@ for (const ending of ['completes', 'rolls back']) {
         await cluster.untilSettled({ size: 1 });
         assert.deepEqual(await keysOf(cluster, 'shop/'), ending === 'completes' ? BACKED_UP : CURRENT);
       } finally {
-        await installRelease(ground, todaysRelease(ground));
+        await installRelease(testbed, todaysRelease(testbed));
       }
     },
   );

@@ -1,4 +1,4 @@
-/** Two of three nodes are gone, and with them the quorum: a human goes on with what is left. */
+/** Two of three nodes fail, so quorum is lost. An administrator recovers from the surviving member. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { keysOf, put, untilPhase } from '../support/a-backup.ts';
@@ -10,41 +10,41 @@ import { assertSound } from '../support/oracle.ts';
 import { readRunFacts } from '../support/run-facts.ts';
 import { seconds } from '../support/seconds.ts';
 
-/** Nodes boot, and Kubernetes believes in them again. */
+/** The time for nodes to boot and become ready again. */
 const BACK_MS_MAX = 240_000;
-const COMMAND = /`(kubectl .*? patch etcdcluster .*?)`/;
+const COMMAND = /`(kubectl [^`]* patch etcdcluster [^`]*)`/;
 
 const facts = readRunFacts();
 
 e2eTest(
-  'two of three nodes are gone for good: the command in the status makes a new cluster of what is left',
-  { minutes: 15, skip: facts.nodectl === undefined ? 'nobody can take nodes away here' : undefined },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  'two of three nodes are lost: the command in the status recovers the cluster from the surviving member',
+  { minutes: 15, skip: facts.nodectl === undefined ? 'QUORATE_E2E_NODECTL is not set' : undefined },
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     for (let number = 0; number < 20; number++) {
       await put(cluster, `kept/${number}`, 'yes');
     }
     const before = cluster.status().clusterID;
-    const [left, ...lost] = cluster.pods().toReversed();
-    assert.ok(left !== undefined);
+    const [survivor, ...lost] = cluster.pods().toReversed();
+    assert.ok(survivor !== undefined);
     const nodes = lost.map(({ node }) => node);
-    assert.equal(new Set([left.node, ...nodes]).size, 3, 'members are on three nodes');
-    await ground.operator.keepOff(...nodes);
+    assert.equal(new Set([survivor.node, ...nodes]).size, 3, 'members are on three nodes');
+    await testbed.operator.keepOff(...nodes);
     for (const node of nodes) {
       actOnNode(facts, node, 'stop');
     }
     const lostMs = performance.now();
     try {
       const message = await untilLost(cluster);
-      ground.note(`named after ${seconds(performance.now() - lostMs)}: ${message}`);
+      testbed.note(`reported after ${seconds(performance.now() - lostMs)}: ${message}`);
       const command = COMMAND.exec(message)?.[1]?.replace(/^kubectl/, facts.kubectl) ?? '';
       const declaredMs = performance.now();
       assert.equal(spawnSync('sh', ['-c', command]).status, 0, command);
-      const isFormedAnew = () => (cluster.status().clusterID ?? before) !== before;
-      await cluster.space.view.until('a new cluster is formed', isFormedAnew, BACK_MS_MAX);
+      const hasNewClusterId = () => (cluster.status().clusterID ?? before) !== before;
+      await cluster.space.view.until('a new cluster is formed', hasNewClusterId, BACK_MS_MAX);
       const writer = await startWriter(cluster, nodes);
-      ground.note(`written to again ${seconds(performance.now() - declaredMs)} after the command`);
+      testbed.note(`writes resumed ${seconds(performance.now() - declaredMs)} after the command`);
       await writer.untilMore(50);
       for (const node of nodes) {
         actOnNode(facts, node, 'start');
@@ -68,7 +68,7 @@ e2eTest(
   },
 );
 
-/** What Kubernetes says of Pods whose node is away, and quorate of the loss and of the data that was replaced. */
+/** Kubernetes warns about Pods on unavailable nodes. quorate warns about the lost quorum and the replaced data. */
 const WARNINGS = [
   ...['NodeNotReady', 'FailedScheduling', 'Unhealthy', 'FailedMount', 'FailedCreatePodSandBox'].map(
     (reason) => ({
@@ -82,7 +82,7 @@ const WARNINGS = [
 
 function untilLost({ space, status }: TestCluster): Promise<string> {
   return space.view.until(
-    'the loss of the quorum is named',
+    'QuorumLost is True',
     () => status().conditions?.find((each) => each.type === 'QuorumLost' && each.status === 'True')?.message,
   );
 }

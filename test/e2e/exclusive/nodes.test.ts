@@ -1,4 +1,4 @@
-/** Nodes are drained, die, and are cut off; other tests would feel it, so these run alone. */
+/** Drains, stops and partitions nodes. These tests run alone, because they would disturb other tests. */
 import assert from 'node:assert/strict';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
@@ -10,10 +10,10 @@ import { readRunFacts } from '../support/run-facts.ts';
 import { seconds } from '../support/seconds.ts';
 
 const DRAIN_SECONDS = 60;
-/** A Pod that may not be evicted is asked for again every 5 s. */
-const REFUSED_SECONDS = 12;
+/** `kubectl drain` retries a denied eviction every 5 s. */
+const DENIED_SECONDS = 12;
 
-/** What Kubernetes and quorate say of Pods whose node is away. */
+/** The Warnings that Kubernetes emits for Pods on an unavailable node. */
 const NODE_WARNINGS: readonly WarningPattern[] = [
   { about: 'Pod', reason: 'NodeNotReady' },
   { about: 'Pod', reason: 'FailedScheduling' },
@@ -26,16 +26,19 @@ const NODE_WARNINGS: readonly WarningPattern[] = [
 const facts = readRunFacts();
 
 e2eTest(
-  'a node is drained: one member goes, a second may not, and with the node back all are there',
+  'a node is drained: one member is evicted, a second eviction is denied, and all members return with the node',
   {
     minutes: 10,
-    // Who runs the operator of each test on this machine shares the cluster with others.
-    skip: facts.deployment === undefined ? 'a node that is cordoned would be missed by others' : undefined,
+    // If the operator runs on this machine, the Kubernetes cluster may be shared with other users.
+    skip:
+      facts.deployment === undefined
+        ? 'cordoning a node would disturb other users of the cluster'
+        : undefined,
   },
-  async (ground) => {
-    // A name of its own: drain chooses Pods by label, in all namespaces.
-    const name = `drained-${ground.facts.run}`;
-    const cluster = await applyCluster(ground, { name, spec: { size: 3 } });
+  async (testbed) => {
+    // The name must be unique, because `kubectl drain` selects Pods by label in all namespaces.
+    const name = `drained-${testbed.facts.run}`;
+    const cluster = await applyCluster(testbed, { name, spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     const leader = cluster.leader();
     const [first, second] = [leader, ...cluster.pods().map((pod) => pod.name)].flatMap((pod, index, all) =>
@@ -51,7 +54,7 @@ e2eTest(
     const drain = async (node: string, secondsMax: number): Promise<number> => {
       const flags = ['--ignore-daemonsets', '--delete-emptydir-data', `--timeout=${secondsMax}s`];
       const only = `--pod-selector=etcd.etcd.io/cluster=${name}`;
-      const { code } = await ground.kubectl.run(['drain', node, only, ...flags], {
+      const { code } = await testbed.kubectl.run(['drain', node, only, ...flags], {
         timeoutMs: secondsMax * 2_000,
       });
       return code;
@@ -59,14 +62,14 @@ e2eTest(
     try {
       assert.equal(await drain(first, DRAIN_SECONDS), 0, `draining ${first}`);
       await writer.untilMore(50);
-      const isAway = cluster.pods().some(({ node }) => node === '');
-      if (isAway) {
-        // With volumes that cannot move, the budget is used up.
-        assert.notEqual(await drain(second, REFUSED_SECONDS), 0, `draining ${second}, too`);
+      const isUnscheduled = cluster.pods().some(({ node }) => node === '');
+      if (isUnscheduled) {
+        // The evicted Pod cannot move because of its local volume, so the PodDisruptionBudget is used up.
+        assert.notEqual(await drain(second, DENIED_SECONDS), 0, `draining ${second}, too`);
         await writer.untilMore(50);
       }
     } finally {
-      await ground.kubectl.must(['uncordon', first, second]);
+      await testbed.kubectl.must(['uncordon', first, second]);
     }
     await writer.section('the nodes are back');
     await assertSound(cluster, { size: 3, writer, warnings: NODE_WARNINGS });
@@ -76,31 +79,34 @@ e2eTest(
 if (facts.nodectl !== undefined) {
   for (const [what, down, up] of [
     ['dies', 'stop', 'start'],
-    ['is cut off from all others', 'cut', 'heal'],
+    ['is partitioned', 'cut', 'heal'],
   ] as const) {
     e2eTest(
-      `the node of the leader ${what}: another leads, that is named, and with the node back all are there`,
+      `the node of the leader ${what}: a new leader is elected, Degraded is reported, and all members return with the node`,
       { minutes: 12 },
-      async (ground) => {
-        const cluster = await applyCluster(ground, { spec: { size: 3 } });
+      async (testbed) => {
+        const cluster = await applyCluster(testbed, { spec: { size: 3 } });
         await cluster.untilSettled({ size: 3 });
         const before = (cluster.status().members ?? []).map(({ name, id }) => `${name} ${id}`);
         const [pod, node] = [cluster.leader(), nodeOf(cluster, cluster.leader())];
-        // Another one would take over once Kubernetes gives the node up, which is a minute or more.
-        await ground.operator.keepOff(node);
+        // Another operator Pod would start only after Kubernetes marks the node as lost, which takes a minute or more.
+        await testbed.operator.keepOff(node);
         const writer = await startWriter(cluster, [node]);
         await writer.untilMore(50);
         await writer.section(`${node} ${what}`);
         actOnNode(facts, node, down);
         const startedMs = performance.now();
         try {
-          await cluster.space.view.until('another leads', () => (cluster.status().leader ?? pod) !== pod);
-          ground.note(`another leads, by the status, after ${seconds(performance.now() - startedMs)}`);
-          const named = await cluster.space.view.until('that is named', () =>
+          await cluster.space.view.until(
+            'another member is the leader',
+            () => (cluster.status().leader ?? pod) !== pod,
+          );
+          testbed.note(`the status shows a new leader after ${seconds(performance.now() - startedMs)}`);
+          const degraded = await cluster.space.view.until('Degraded is True', () =>
             cluster.status().conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True'),
           );
-          ground.note(`named after ${seconds(performance.now() - startedMs)}: ${named.message}`);
-          assert.ok(named.message.includes(pod), named.message);
+          testbed.note(`reported after ${seconds(performance.now() - startedMs)}: ${degraded.message}`);
+          assert.ok(degraded.message.includes(pod), degraded.message);
           await writer.untilMore(200);
         } finally {
           actOnNode(facts, node, up);
@@ -108,7 +114,7 @@ if (facts.nodectl !== undefined) {
         await writer.section(`${node} is back`);
         const backMs = performance.now();
         await cluster.untilSettled({ size: 3 }, NODE_BACK_MS_MAX);
-        ground.note(`settled ${seconds(performance.now() - backMs)} after the node was back`);
+        testbed.note(`settled ${seconds(performance.now() - backMs)} after the node was back`);
         await assertSound(cluster, {
           size: 3,
           writer,
@@ -123,28 +129,31 @@ if (facts.nodectl !== undefined) {
 }
 
 e2eTest(
-  'the node of a member is declared lost: the member joins anew on another node, and the lost volume is given up',
-  { minutes: 12, skip: facts.nodectl === undefined ? 'nobody can take nodes away here' : undefined },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  'a node is marked out of service: its member rejoins on another node as a new member, with a new volume',
+  { minutes: 12, skip: facts.nodectl === undefined ? 'QUORATE_E2E_NODECTL is not set' : undefined },
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     const [lost] = cluster.pods().filter(({ name }) => name !== cluster.leader());
     assert.ok(lost !== undefined);
     const { name, node } = lost;
-    await ground.operator.keepOff(node);
+    await testbed.operator.keepOff(node);
     const writer = await startWriter(cluster, [node]);
     await writer.untilMore(50);
     await writer.section(`${node} is lost`);
     actOnNode(facts, node, 'stop');
     try {
-      // Before that, Kubernetes does not act on the taint.
-      await ground.kubectl.must(['wait', '--for=condition=Ready=Unknown', `node/${node}`, '--timeout=120s'], {
-        timeoutMs: 130_000,
-      });
+      // Kubernetes ignores the taint while the node is still ready.
+      await testbed.kubectl.must(
+        ['wait', '--for=condition=Ready=Unknown', `node/${node}`, '--timeout=120s'],
+        {
+          timeoutMs: 130_000,
+        },
+      );
       const declaredMs = performance.now();
-      await ground.kubectl.must(['taint', 'node', node, `${OUT_OF_SERVICE}=nodeshutdown:NoExecute`]);
-      await cluster.untilSettled({ size: 3 }, BACK_ELSEWHERE_MS_MAX);
-      ground.note(
+      await testbed.kubectl.must(['taint', 'node', node, `${OUT_OF_SERVICE}=nodeshutdown:NoExecute`]);
+      await cluster.untilSettled({ size: 3 }, RESCHEDULE_MS_MAX);
+      testbed.note(
         `three voters again ${seconds(performance.now() - declaredMs)} after the node was declared lost`,
       );
       const now = cluster.pods().find((pod) => pod.name === name);
@@ -152,7 +161,7 @@ e2eTest(
       await writer.untilMore(50);
     } finally {
       actOnNode(facts, node, 'start');
-      await ground.kubectl.must(['taint', 'node', node, `${OUT_OF_SERVICE}-`]);
+      await testbed.kubectl.must(['taint', 'node', node, `${OUT_OF_SERVICE}-`]);
     }
     await assertSound(cluster, {
       size: 3,
@@ -168,9 +177,9 @@ e2eTest(
 );
 
 const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
-/** Kubernetes looks for Pods on such nodes every 20 s. */
-const BACK_ELSEWHERE_MS_MAX = 120_000;
-/** A node boots, its kubelet starts every Pod anew, and Kubernetes believes in it again. */
+/** Kubernetes checks for Pods on out-of-service nodes every 20 s. */
+const RESCHEDULE_MS_MAX = 120_000;
+/** The time for a node to boot, restart its Pods and become ready again. */
 const NODE_BACK_MS_MAX = 240_000;
 
 function nodeOf(cluster: TestCluster, pod: string): string {

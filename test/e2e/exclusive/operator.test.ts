@@ -1,4 +1,4 @@
-/** The operator is away, or dies at every step: agents heal without it, and it takes up where it was. */
+/** The operator is stopped or killed. Agents heal the cluster without it, and it resumes its work after a restart. */
 import assert from 'node:assert/strict';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
@@ -11,64 +11,64 @@ import { seconds } from '../support/seconds.ts';
 import { strike } from '../support/strike.ts';
 
 e2eTest(
-  'while no operator runs, members that are killed, deleted or emptied come back; afterwards status is right again',
+  'without an operator, members recover from a kill, a Pod deletion and a lost volume, and the status catches up later',
   { minutes: 10 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
     const writer = await startWriter(cluster);
     await writer.untilMore(50);
-    await ground.operator.stop();
+    await testbed.operator.stop();
     const leader = cluster.leader();
-    const [struck = '', emptied = ''] = cluster.pods().flatMap(({ name }) => (name === leader ? [] : [name]));
+    const [killed = '', emptied = ''] = cluster.pods().flatMap(({ name }) => (name === leader ? [] : [name]));
 
     await writer.section('etcd of a follower is killed');
-    await strike(cluster, struck, 'etcd');
-    await untilServing(cluster, struck, 1);
+    await strike(cluster, killed, 'etcd');
+    await untilServing(cluster, killed, 1);
     await writer.section('the Pod of the leader is deleted');
     await replacePods(cluster, [leader]);
     await untilServing(cluster, leader, 0);
     await writer.section('a follower loses its volume');
     await replacePods(cluster, [emptied], { claims: true });
     await untilServing(cluster, emptied, 0);
-    await writer.section('a size is wanted');
+    await writer.section('the size is changed');
     await cluster.edit({ size: 5 });
-    assert.equal(cluster.pods().length, 3, 'Pods while nobody is there to make any');
+    assert.equal(cluster.pods().length, 3, 'no Pod is created without an operator');
     await writer.untilMore(20);
 
     await writer.section('the operator is back');
     const startedMs = performance.now();
-    await ground.operator.start();
+    await testbed.operator.start();
     await cluster.untilSettled({ size: 5 });
-    ground.note(
-      `status is right and two members have joined ${seconds(performance.now() - startedMs)} after its start`,
+    testbed.note(
+      `the status is current and two members have joined ${seconds(performance.now() - startedMs)} after the operator started`,
     );
     await assertSound(cluster, {
       size: 5,
       writer,
-      restarts: { [`${struck}/etcd`]: 1 },
+      restarts: { [`${killed}/etcd`]: 1 },
       warnings: [{ about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /LostIdentity/ }],
     });
   },
 );
 
 e2eTest(
-  'an operator that dies at every step of a create and of a scale leaves nothing undone',
+  'an operator that is restarted at every step still completes the creation and scaling of a cluster',
   { minutes: 15 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     const { view } = cluster.space;
     const ready = (): number => cluster.pods().filter((pod) => pod.ready).length;
     const replicas = (): unknown => {
       const spec = view.statefulSet('demo')?.['spec'];
       return typeof spec === 'object' && spec !== null && 'replicas' in spec ? spec.replicas : undefined;
     };
-    await dieAtEach(cluster, [
+    await restartAtEachStep(cluster, [
       ['the finalizer is set', () => (cluster.object().metadata.finalizers ?? []).length > 0],
-      ['the record is there', () => view.record('demo') !== undefined],
-      ['the StatefulSet is there', () => view.statefulSet('demo') !== undefined],
-      ['a status is there', () => cluster.object().status?.phase !== undefined],
-      ['a Pod is there', () => cluster.pods().length > 0],
+      ['the formation record exists', () => view.record('demo') !== undefined],
+      ['the StatefulSet exists', () => view.statefulSet('demo') !== undefined],
+      ['the cluster has a status', () => cluster.object().status?.phase !== undefined],
+      ['a Pod exists', () => cluster.pods().length > 0],
       ['the cluster is formed', () => view.record('demo')?.phase === 'Formed'],
       ['two members serve', () => ready() >= 2],
     ]);
@@ -76,15 +76,15 @@ e2eTest(
     const writer = await startWriter(cluster);
     await writer.section('3 to 5');
     await cluster.edit({ size: 5 });
-    await dieAtEach(cluster, [
+    await restartAtEachStep(cluster, [
       ['the StatefulSet is edited', () => replicas() === 5],
-      ['a fourth Pod is there', () => cluster.pods().length > 3],
+      ['a fourth Pod exists', () => cluster.pods().length > 3],
       ['four members serve', () => ready() >= 4],
     ]);
     await cluster.untilSettled({ size: 5 });
     await writer.section('5 to 3');
     await cluster.edit({ size: 3 });
-    await dieAtEach(cluster, [
+    await restartAtEachStep(cluster, [
       ['the StatefulSet is edited', () => replicas() === 3],
       ['a Pod leaves', () => cluster.pods().some(({ deleting }) => deleting) || cluster.pods().length < 5],
     ]);
@@ -92,36 +92,39 @@ e2eTest(
   },
 );
 
-/** An operator has looked at everything, and heard every agent, long before. */
+/** Much longer than an operator needs to read all objects and poll all agents. */
 const QUIET_MS = 20_000;
 
 e2eTest(
-  'an operator that comes back to a cluster that is settled writes nothing and tells nothing',
+  'an operator that restarts with a settled cluster changes no object and emits no Event',
   { minutes: 8 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3 } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
-    // Agents compare hashes and note what they found for a moment after the last one has joined.
-    await ground.operator.stop();
-    await assertNothingHappens(ground, cluster.space, QUIET_MS, ({ kind }) => kind !== 'Event');
-    await ground.operator.start();
-    await assertNothingHappens(ground, cluster.space, QUIET_MS, () => true);
+    // For a short time after the last member has joined, the agents compare hashes and record the result.
+    await testbed.operator.stop();
+    await assertNothingHappens(testbed, cluster.space, QUIET_MS, ({ kind }) => kind !== 'Event');
+    await testbed.operator.start();
+    await assertNothingHappens(testbed, cluster.space, QUIET_MS, () => true);
     await assertSound(cluster, { size: 3 });
   },
 );
 
-type Step = readonly [what: string, isThere: () => boolean];
+type Step = readonly [what: string, isReached: () => boolean];
 
-/** Ends the operator as soon as each step is seen, now with a word and now without, and starts the next one. */
-async function dieAtEach({ ground, space }: TestCluster, steps: readonly Step[]): Promise<void> {
-  for (const [index, [what, isThere]] of steps.entries()) {
-    await space.view.until(what, isThere);
-    await (index % 2 === 0 ? ground.operator.kill() : ground.operator.stop());
-    await ground.operator.start();
+/** Restarts the operator as soon as each step is observed. Alternates between killing it and stopping it gracefully. */
+async function restartAtEachStep(
+  { ground: testbed, space }: TestCluster,
+  steps: readonly Step[],
+): Promise<void> {
+  for (const [index, [what, isReached]] of steps.entries()) {
+    await space.view.until(what, isReached);
+    await (index % 2 === 0 ? testbed.operator.kill() : testbed.operator.stop());
+    await testbed.operator.start();
   }
 }
 
-/** Resolves once the Pod serves, its etcd restarted so often, and its member is a voter by the others' list. */
+/** Waits until the Pod is ready with `restarts` restarts of etcd, and checks that all three members are voters. */
 async function untilServing(cluster: TestCluster, pod: string, restarts: number): Promise<void> {
   const startedMs = performance.now();
   await cluster.space.view.until(`${pod} serves again`, () => {

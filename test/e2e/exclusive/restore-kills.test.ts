@@ -1,4 +1,4 @@
-/** Restores and recoveries in turn, each with one Pod killed in a random state. */
+/** Alternates restores and recoveries, and kills one Pod in a random state of each. */
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { seededRandom } from '../../support/test-seed.ts';
@@ -25,9 +25,9 @@ const pick = (items: readonly string[]): string => items[Math.floor(seededRandom
 e2eTest(
   'every restore and recovery ends with the right data although a Pod is killed',
   { minutes: 5 + 2 * ROUNDS },
-  async (ground) => {
-    // Each round leaves 64 MB in quarantine, and a restore waits if its data does not fit next to that.
-    const cluster = await aBackedUpCluster(ground, { size: 3, storage: { size: '8Gi' } });
+  async (testbed) => {
+    // Each round leaves 64 MB in quarantine, and a restore waits if the volume has too little free space for its data.
+    const cluster = await aBackedUpCluster(testbed, { size: 3, storage: { size: '8Gi' } });
     const { space } = cluster;
     let expected: Readonly<Record<string, string>> = CURRENT;
     for (let round = 0; round < ROUNDS; round++) {
@@ -44,7 +44,7 @@ e2eTest(
       await reached;
       // The delay spreads the kills over the state.
       await delay(seededRandom() * 2_000);
-      ground.note(`${name}: ${state}, killed ${await kill(cluster, name, victim)}`);
+      testbed.note(`${name}: ${state}, killed ${await kill(cluster, name, victim)}`);
       assert.equal(await resultOf(space, name), 'Completed Completed', name);
       await cluster.untilSettled({ size: 3 });
       assert.deepEqual(await keysOf(cluster, 'shop/'), expected, name);
@@ -64,7 +64,7 @@ function untilState({ space: { view } }: TestCluster, name: string, state: strin
   );
 }
 
-/** Returns what was killed. If the Job has no Pod, that is the operator. */
+/** Kills `victim` and returns its name. If the victim has no Pod, kills the operator instead. */
 async function kill(
   { ground: { operator }, space }: TestCluster,
   restore: string,

@@ -6,33 +6,34 @@ import { seconds } from '../support/seconds.ts';
 import { commandIn, NOTICED_MS_MAX, waitOf } from './go-through.ts';
 import { NO_DEPLOYED_OPERATOR, type Tools, withPrometheus } from './with-prometheus.ts';
 
-e2eTest('on call: no operator runs', { minutes: 25, skip: NO_DEPLOYED_OPERATOR }, (ground) =>
-  withPrometheus(ground, async (tools) => {
-    const cluster = await applyCluster(ground, { spec: { size: 1 } });
+e2eTest('on call: no operator runs', { minutes: 25, skip: NO_DEPLOYED_OPERATOR }, (testbed) =>
+  withPrometheus(testbed, async (tools) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });
     try {
       await loseOperator(cluster, tools);
     } finally {
-      // Whatever came of it, the cluster has to go.
-      await ground.operator.start();
+      // The cluster can only be deleted while an operator runs, so start it even if the test failed.
+      await testbed.operator.start();
     }
   }),
 );
 
 async function loseOperator(cluster: TestCluster, { prometheus, terminal }: Tools): Promise<void> {
-  const { ground, space, name } = cluster;
+  const { ground: testbed, space, name } = cluster;
   const labels = { alertname: 'EtcdOperatorSilent' };
-  await ground.operator.stop();
+  await testbed.operator.stop();
   const startedMs = performance.now();
   await prometheus.untilFiring(labels, waitOf(labels.alertname) + NOTICED_MS_MAX);
-  ground.note(`${labels.alertname} fired after ${seconds(performance.now() - startedMs)}`);
-  const line = await terminal.why(space.namespace, name);
-  ground.note(line);
-  assert.match(line, /^No operator runs/);
+  testbed.note(`${labels.alertname} fired after ${seconds(performance.now() - startedMs)}`);
+  const { line, diagnosis } = await terminal.why(space.namespace, name);
+  testbed.note(line);
+  assert.equal(diagnosis, 'OperatorDown', line);
+  assert.match(commandIn(line), / scale deployment /);
   const typedMs = performance.now();
   await terminal.type(commandIn(line));
   await cluster.edit({ size: 3 });
   await cluster.untilSettled({ size: 3 });
   await prometheus.untilOver(labels, NOTICED_MS_MAX);
-  ground.note(`the alert ended ${seconds(performance.now() - typedMs)} after the command`);
+  testbed.note(`the alert was resolved ${seconds(performance.now() - typedMs)} after the command`);
 }

@@ -1,4 +1,4 @@
-/** Prometheus as people have it: it scrapes whom our monitors name, and tells its Alertmanager what fires. */
+/** Runs a real Prometheus that scrapes the targets of the shipped monitors and sends alerts to a fake Alertmanager. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream, mkdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,13 +14,13 @@ const RULES = join(import.meta.dirname, '..', '..', '..', 'manifests', 'monitori
 
 export type Prometheus = {
   /** Resolves once an alert with these labels fires. */
-  readonly untilFiring: (labels: Labels, patienceMs: number) => Promise<void>;
-  /** Resolves once none does. */
-  readonly untilOver: (labels: Labels, patienceMs: number) => Promise<void>;
+  readonly untilFiring: (labels: Labels, timeoutMs: number) => Promise<void>;
+  /** Resolves once no alert with these labels fires. */
+  readonly untilOver: (labels: Labels, timeoutMs: number) => Promise<void>;
   readonly stop: () => Promise<void>;
 };
 
-/** Starts it on this machine, which has to reach Pods; what it stores stays in `folder`. */
+/** Starts Prometheus on this machine, which must be able to reach Pod IPs. Prometheus stores its data in `folder`. */
 export async function startPrometheus({ t, kubectl, signal }: Ground, folder: string): Promise<Prometheus> {
   mkdirSync(folder, { recursive: true });
   const program = await ensureGoTool(PROMETHEUS);
@@ -37,21 +37,21 @@ export async function startPrometheus({ t, kubectl, signal }: Ground, folder: st
     '--web.listen-address=127.0.0.1:0',
   ];
   const child = spawn(program, flags, { stdio: ['ignore', 'ignore', 'pipe'], signal });
-  const ended = once(child, 'close').catch(() => undefined);
+  const exited = once(child, 'close').catch(() => undefined);
   child.stderr.pipe(createWriteStream(join(folder, 'prometheus.log')));
-  void ended.then(() => manager.giveUp(`Prometheus has ended; its log is in ${folder}`));
+  void exited.then(() => manager.giveUp(`Prometheus has exited; its log is in ${folder}`));
   return {
-    untilFiring: (labels, patienceMs) => manager.until(labels, true, patienceMs),
-    untilOver: (labels, patienceMs) => manager.until(labels, false, patienceMs),
+    untilFiring: (labels, timeoutMs) => manager.until(labels, true, timeoutMs),
+    untilOver: (labels, timeoutMs) => manager.until(labels, false, timeoutMs),
     stop: async () => {
       child.kill('SIGTERM');
-      await ended;
+      await exited;
       rmSync(kubeconfig);
     },
   };
 }
 
-/** Times as the Prometheus operator has them unless somebody says otherwise. */
+/** Returns a configuration with the default intervals of the Prometheus Operator. */
 function configFor(kubeconfig: string, manager: string): object {
   return {
     global: { scrape_interval: '30s', evaluation_interval: '30s' },

@@ -1,4 +1,7 @@
-/** Seen, not believed: in each trouble the right alert fires in time, `why` names the cause, and its command ends it. */
+/**
+ * For each incident, the expected alert fires in time, `kubectl etcd why` reports the cause, and its command helps to
+ * resolve it.
+ */
 import assert from 'node:assert/strict';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import { e2eTest } from '../support/e2e-test.ts';
@@ -8,15 +11,15 @@ import { TROUBLES } from './troubles.ts';
 import { NO_DEPLOYED_OPERATOR, type Tools, withPrometheus } from './with-prometheus.ts';
 
 e2eTest(
-  'on call: every trouble is told, named and mended',
+  'on call: every incident raises an alert, is diagnosed and is resolved',
   { minutes: 60, namespaces: TROUBLES.length, skip: NO_DEPLOYED_OPERATOR },
-  (ground) => withPrometheus(ground, (tools) => goThroughAll(ground, tools)),
+  (testbed) => withPrometheus(testbed, (tools) => runIncidents(testbed, tools)),
 );
 
-/** Into trouble one after another, since two cores carry it; what takes minutes is waited for side by side. */
-async function goThroughAll(ground: Ground, tools: Tools): Promise<void> {
+/** Causes the incidents one at a time, because the machine has two CPU cores. The long waits run concurrently. */
+async function runIncidents(testbed: Ground, tools: Tools): Promise<void> {
   const failures: string[] = [];
-  // One trouble does not end the others.
+  // A failure in one incident does not stop the others.
   const attempt = async <T>(what: string, work: () => Promise<T>): Promise<T | undefined> => {
     try {
       return await work();
@@ -25,14 +28,14 @@ async function goThroughAll(ground: Ground, tools: Tools): Promise<void> {
       return undefined;
     }
   };
-  const ways: Promise<void>[] = [];
-  for (const [index, trouble] of TROUBLES.entries()) {
-    const space = ground.spaces[index] ?? assert.fail();
-    const cluster = await attempt(trouble.what, () => getInto(ground, space, trouble));
+  const resolutions: Promise<void>[] = [];
+  for (const [index, incident] of TROUBLES.entries()) {
+    const space = testbed.spaces[index] ?? assert.fail();
+    const cluster = await attempt(incident.what, () => getInto(testbed, space, incident));
     if (cluster !== undefined) {
-      ways.push(attempt(trouble.what, () => getOut(cluster, trouble, tools)));
+      resolutions.push(attempt(incident.what, () => getOut(cluster, incident, tools)));
     }
   }
-  await Promise.all(ways);
+  await Promise.all(resolutions);
   assert.deepEqual(failures, []);
 }

@@ -1,5 +1,7 @@
-/** What happens to clusters at night: how it comes about, which alert tells, what `why` names, and how it ends. */
+/** The incidents of the on-call test, each with its cause, alert, diagnosis and resolution. */
+
 import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
+import type { Cause } from '../../../src/resources/diagnosis/diagnosis-table.ts';
 import { applyBackup, KEY, put } from '../support/a-backup.ts';
 import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import { giveS3Credentials, startS3Store } from '../support/an-s3-store.ts';
@@ -12,25 +14,27 @@ import { strike } from '../support/strike.ts';
 
 export type Trouble = {
   readonly what: string;
-  /** Of a cluster that serves before it is in trouble, unless `isStillborn`. */
+  /** The cluster is healthy before the incident, unless `neverStarts` is set. */
   readonly spec: EtcdClusterSpec;
   readonly isStillborn?: true;
-  /** What is in the namespace before the cluster. */
+  /** Runs before the cluster is created. */
   readonly prepare?: (space: Space) => Promise<unknown>;
   readonly begin?: (cluster: TestCluster) => Promise<unknown>;
   readonly alert: string;
-  /** The first line of `kubectl etcd why`, up to the command. */
+  /** The `diagnosis` of the first problem in `kubectl etcd why -o json`. */
+  readonly diagnosis: Cause;
+  /** The facts that the first line of `kubectl etcd why` must contain. */
   readonly cause: RegExp;
-  /** To what the command asks. */
+  /** The answer to the confirmation prompt of the suggested command. */
   readonly answer?: string;
-  /** What a command that only looks has to show. */
+  /** The expected output, if the suggested command only shows information. */
   readonly shown?: RegExp;
-  /** What is left to whoever has read what the command shows. */
-  readonly mend?: (cluster: TestCluster) => Promise<unknown>;
+  /** The manual fix that follows from that output. */
+  readonly fix?: (cluster: TestCluster) => Promise<unknown>;
   readonly settled: Wanted;
 };
 
-/** A dozen clusters stand side by side. */
+/** The requests are small, because a dozen clusters run at the same time. */
 const SMALL = { requests: { cpu: '20m', memory: '48Mi' }, limits: { memory: '256Mi' } };
 const ONE: EtcdClusterSpec = { size: 1, resources: SMALL };
 const THREE: EtcdClusterSpec = { size: 3, resources: SMALL };
@@ -38,12 +42,12 @@ const VERSION = 'v3.6.16';
 
 export const TROUBLES: readonly Trouble[] = [
   {
-    what: 'the store of its backups is away',
+    what: 'the backup store is unavailable',
     spec: ONE,
     begin: async (cluster) => {
-      const { ground, space } = cluster;
-      const s3 = await startS3Store(ground);
-      await ground.kubectl.must(['delete', 'pod,service', 'store', '-n', ground.backstage]);
+      const { ground: testbed, space } = cluster;
+      const s3 = await startS3Store(testbed);
+      await testbed.kubectl.must(['delete', 'pod,service', 'store', '-n', testbed.backstage]);
       await giveS3Credentials(space);
       await applyBackup(cluster, 'nightly', {
         schedule: '* * * * *',
@@ -53,16 +57,17 @@ export const TROUBLES: readonly Trouble[] = [
       });
     },
     alert: 'EtcdBackupStale',
-    cause: /^EtcdBackup nightly: The (backup Job|store check) \S+ failed: \S+ cannot be reached/,
-    shown: /cannot be reached/,
-    mend: async ({ ground, space }) => {
-      await startS3Store(ground);
+    diagnosis: 'BackupFailing',
+    cause: /^EtcdBackup nightly: .*store\.\S+:7070 .*s3\.endpoint/,
+    shown: /s3\.endpoint/,
+    fix: async ({ ground: testbed, space }) => {
+      await startS3Store(testbed);
       await space.kubectl.must(['create', 'job', 'nightly-now', '--from=cronjob/nightly']);
     },
     settled: { size: 1 },
   },
   {
-    what: 'the key for its changes is a password',
+    what: 'the encryption key of the continuous backup is a password',
     spec: ONE,
     prepare: ({ kubectl }) =>
       kubectl.must(['create', 'secret', 'generic', 'typed', '--from-literal=key=password']),
@@ -73,109 +78,120 @@ export const TROUBLES: readonly Trouble[] = [
         encryption: { keySecret: { name: 'typed' } },
       }),
     alert: 'EtcdArchiveBehind',
-    cause: /^EtcdBackup always: .*not 32 bytes in base64/,
+    diagnosis: 'BackupFailing',
+    cause: /^EtcdBackup always: .*encryption\.keySecret/,
     shown: /openssl rand/,
-    mend: ({ space }) =>
+    fix: ({ space }) =>
       space.kubectl.must(['patch', 'secret', 'typed', '-p', JSON.stringify({ stringData: KEY.stringData })]),
     settled: { size: 1 },
   },
   {
-    what: 'it goes to a version that does not exist',
+    what: 'the cluster is upgraded to a version that does not exist',
     spec: { ...THREE, version: VERSION },
     begin: (cluster) => cluster.edit({ version: 'v3.6.99' }),
     alert: 'EtcdMemberDown',
-    cause: /^demo-\d does not start, since its image \S+:v3\.6\.99 cannot be had\./,
+    diagnosis: 'EtcdImagePullFailed',
+    cause: /^demo-\d .*:v3\.6\.99\b/,
     settled: { size: 3, version: VERSION },
   },
   {
-    what: 'its database takes nearly all of its quota',
+    what: 'the database is close to its quota',
     spec: { ...ONE, storage: { size: '2Gi' }, etcd: { quotaBackendBytes: '16Mi' } },
     begin: fill,
     alert: 'EtcdDatabaseNearQuota',
-    cause: /^demo-0: The database takes more than 80 % of its quota/,
+    diagnosis: 'SpaceLow',
+    cause: /^demo-0 .*quota/,
     settled: { size: 1 },
   },
   {
-    what: 'it gets less memory than its data needs',
+    what: 'the memory limit is too low for the data',
     spec: ONE,
     begin: async (cluster) => {
       await fill(cluster);
       await cluster.edit({ resources: { requests: { memory: '8Mi' }, limits: { memory: '8Mi' } } });
     },
     alert: 'EtcdClusterDown',
-    cause: /^demo-0 is killed for memory again and again\./,
+    diagnosis: 'OutOfMemory',
+    cause: /^demo-0 .*memory/,
     settled: { size: 1 },
   },
   {
-    what: 'two of its three volumes are lost',
+    what: 'two of three volumes are lost',
     spec: THREE,
     begin: (cluster) => replacePods(cluster, ['demo-1', 'demo-2'], { claims: true }),
     alert: 'EtcdClusterDown',
-    cause: /^Nothing can be written: the quorum is lost\./,
+    diagnosis: 'QuorumLost',
+    cause: /quorum/,
     answer: 'demo',
     settled: { size: 3 },
   },
   {
-    what: 'etcd of two members hangs',
+    what: 'etcd hangs on two members',
     spec: THREE,
     begin: async (cluster) => {
       await strike(cluster, 'demo-1', 'etcd', 'SIGSTOP');
       await strike(cluster, 'demo-2', 'etcd', 'SIGSTOP');
     },
     alert: 'EtcdNoLeader',
-    cause: /^etcd of demo-1 and demo-2 hangs: it runs and answers nobody/,
+    diagnosis: 'EtcdHung',
+    cause: /demo-1 and demo-2/,
     settled: { size: 3 },
   },
   {
-    what: 'volumes of an earlier cluster are in its way',
+    what: 'volumes of an earlier cluster block the creation',
     spec: ONE,
-    begin: async ({ ground, space }) => {
+    begin: async ({ ground: testbed, space }) => {
       await space.kubectl.must(['delete', 'etcdcluster', 'demo', '--timeout=150s'], { timeoutMs: 160_000 });
-      await applyCluster(ground, { space, spec: ONE });
+      await applyCluster(testbed, { space, spec: ONE });
     },
     alert: 'EtcdNeedsHuman',
-    cause: /^Volumes are older than this cluster .*: data-demo-0\./,
+    diagnosis: 'FormationBlocked',
+    cause: /data-demo-0/,
     settled: { size: 1 },
   },
   {
-    what: 'it asks for more processors than any node has',
+    what: 'the cluster requests more CPU than any node has',
     spec: { size: 1, resources: { requests: { cpu: '500' } } },
     isStillborn: true,
     alert: 'EtcdClusterDown',
-    cause: /^demo-0 finds no node with enough cpu\./,
+    diagnosis: 'CpuOrMemoryInsufficient',
+    cause: /^demo-0 .*\bcpu\b/,
     settled: { size: 1 },
   },
   {
-    what: 'its StorageClass does not exist',
+    what: 'the StorageClass does not exist',
     spec: { ...ONE, storage: { size: '1Gi', storageClassName: 'no-such-class' } },
     isStillborn: true,
     alert: 'EtcdNeedsHuman',
-    cause: /^demo-0 gets no volume: there is no StorageClass "no-such-class"\./,
+    diagnosis: 'StorageClassMissing',
+    cause: /^demo-0 .*"no-such-class"/,
     settled: { size: 1 },
   },
   {
-    what: 'the operator may not keep its certificates',
+    what: 'the operator has no access to Secrets',
     spec: { ...ONE, security: TLS },
     isStillborn: true,
     prepare: ({ kubectl }) => kubectl.must(['delete', 'rolebinding', CERTIFICATES_BINDING]),
     alert: 'EtcdNeedsHuman',
-    cause: /^The operator has no access to Secrets in namespace/,
+    diagnosis: 'SecretsForbidden',
+    cause: /Secrets/,
     settled: { size: 1 },
   },
   {
-    what: 'a quota leaves no room for its Pods',
+    what: 'a ResourceQuota allows no Pods',
     spec: ONE,
     isStillborn: true,
     prepare: ({ kubectl }) => kubectl.must(['create', 'quota', 'small', '--hard=pods=0']),
     alert: 'EtcdClusterDown',
-    cause: /^demo gets no Pod, since the quota small is used up\./,
+    diagnosis: 'ComputeQuotaExceeded',
+    cause: /^demo .*ResourceQuota small\b/,
     shown: /pods\s+0\s+0/,
-    mend: ({ space }) => space.kubectl.must(['delete', 'quota', 'small']),
+    fix: ({ space }) => space.kubectl.must(['delete', 'quota', 'small']),
     settled: { size: 1 },
   },
 ];
 
-/** 15 MB, pages of the database included. More at once would leave free space, which the agents give back. */
+/** The writes add up to a database of 15 MB. Larger writes would leave free pages, which the agents would reclaim. */
 const VALUE = 'x'.repeat(100_000);
 const WRITES = 140;
 

@@ -6,17 +6,19 @@ import type { getOut } from './go-through.ts';
 import { startPrometheus } from './prometheus.ts';
 
 /** If set, Prometheus keeps its data in this directory after the test. */
-const { QUORATE_E2E_PROMETHEUS: keptIn } = process.env;
+const { QUORATE_E2E_PROMETHEUS: dataDirectory } = process.env;
 
 export const NO_DEPLOYED_OPERATOR =
-  readRunFacts().deployment === undefined ? 'Prometheus scrapes the operator in the cluster' : undefined;
+  readRunFacts().deployment === undefined
+    ? 'Prometheus can scrape only an operator that runs in the cluster'
+    : undefined;
 
 export type Tools = Parameters<typeof getOut>[2];
 
-export async function withPrometheus(ground: Ground, work: (tools: Tools) => Promise<void>): Promise<void> {
-  const prometheus = await startPrometheus(ground, keptIn ?? join(ground.folder, 'prometheus'));
+export async function withPrometheus(testbed: Ground, work: (tools: Tools) => Promise<void>): Promise<void> {
+  const prometheus = await startPrometheus(testbed, dataDirectory ?? join(testbed.folder, 'prometheus'));
   try {
-    await work({ prometheus, terminal: openTerminal(ground, ground.folder) });
+    await work({ prometheus, terminal: openTerminal(testbed, testbed.folder) });
   } finally {
     await prometheus.stop();
   }

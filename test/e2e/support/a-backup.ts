@@ -1,4 +1,4 @@
-/** Backups on a volume, and what they are made with. */
+/** Helpers that create backups on a volume, restore them, and read and write keys. */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import * as v from 'valibot';
@@ -14,14 +14,14 @@ const VOLUME = {
   metadata: { name: 'backups' },
   spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
 };
-/** For the encryption of every backup here. */
+/** The encryption key of all test backups. */
 export const KEY = {
   apiVersion: 'v1',
   kind: 'Secret',
   metadata: { name: 'backup-key' },
   stringData: { key: randomBytes(32).toString('base64') },
 };
-/** Of a backup on that volume, with all that can be done to it. */
+/** The spec of a compressed and encrypted backup on the `backups` volume. */
 const SPEC = {
   storageType: 'Local',
   local: { claimName: 'backups', path: 'etcd' },
@@ -29,7 +29,7 @@ const SPEC = {
   encryption: { keySecret: { name: 'backup-key' } },
 };
 
-/** Has a backup of `cluster` made, as people do, and waits until it is complete. */
+/** Creates an EtcdBackup of `cluster`, waits until it is complete, and returns its status. */
 export async function backUp(cluster: TestCluster, backup: string): Promise<EtcdBackupStatus> {
   const { space } = cluster;
   await applyBackup(cluster, backup, {});
@@ -38,13 +38,13 @@ export async function backUp(cluster: TestCluster, backup: string): Promise<Etcd
   return (JSON.parse(text) as { readonly status: EtcdBackupStatus }).status;
 }
 
-/** An EtcdBackup with `more` in its spec, and what it needs. */
+/** Applies an EtcdBackup with its volume and key. `more` is merged into the spec. */
 export async function applyBackup({ space, name }: TestCluster, backup: string, more: object): Promise<void> {
   const spec = { ...SPEC, clusterName: name, ...more };
   await applyAll(space, [VOLUME, KEY, anObject('EtcdBackup', backup, spec)]);
 }
 
-/** Restores, and waits until it is complete. */
+/** Creates an EtcdRestore and waits until it is complete. */
 export async function restore(space: Space, name: string, spec: object): Promise<void> {
   await beginRestore(space, name, spec);
   await untilComplete(space, 'etcdrestore', name);
@@ -66,7 +66,7 @@ async function applyAll({ kubectl }: Space, objects: readonly object[]): Promise
 
 const PHASE_SECONDS = 240;
 
-/** Until the object says that it is. */
+/** Waits until the phase of the object is Completed. */
 export function untilComplete(space: Space, kind: string, name: string): Promise<void> {
   return untilPhase(space, kind, name, 'Completed');
 }
@@ -86,14 +86,14 @@ export async function put(cluster: TestCluster, key: string, value: string): Pro
   await answerOf(cluster, '/v3/kv/put', { key: base64(key), value: base64(value) });
 }
 
-/** All keys that begin with `prefix`, and their values. */
+/** Returns all keys that start with `prefix`, with their values. */
 export async function keysOf(
   cluster: TestCluster,
   prefix: string,
 ): Promise<Readonly<Record<string, string>>> {
   const end = `${prefix.slice(0, -1)}${String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)}`;
-  const question = { key: base64(prefix), range_end: base64(end) };
-  const { kvs = [] } = v.parse(rangeSchema, JSON.parse(await answerOf(cluster, '/v3/kv/range', question)));
+  const range = { key: base64(prefix), range_end: base64(end) };
+  const { kvs = [] } = v.parse(rangeSchema, JSON.parse(await answerOf(cluster, '/v3/kv/range', range)));
   const plain = (each: string): string => Buffer.from(each, 'base64').toString();
   return Object.fromEntries(kvs.map(({ key, value }) => [plain(key), plain(value)]));
 }
@@ -102,7 +102,7 @@ const rangeSchema = v.object({
   kvs: v.exactOptional(v.array(v.object({ key: v.string(), value: v.string() }))),
 });
 
-/** What a file on the volume of the backups holds, as a Pod sees it that mounts the volume. */
+/** Returns the content of a file on the backup volume, read by a Pod that mounts the volume. */
 export async function readFile({ space }: TestCluster, path: string): Promise<string> {
   const name = `reader-${randomBytes(3).toString('hex')}`;
   const pods = JSON.parse(
@@ -124,7 +124,7 @@ export async function readFile({ space }: TestCluster, path: string): Promise<st
     volumes: [{ name: 'backups', persistentVolumeClaim: { claimName: 'backups' } }],
   });
   await space.kubectl.must(['create', '-f', '-'], { input: JSON.stringify(reader) });
-  await space.view.until(`${name} has ended`, () =>
+  await space.view.until(`${name} has terminated`, () =>
     space.view.pod(name)?.containers.find(({ state }) => state === 'terminated'),
   );
   return space.kubectl.must(['logs', name]);

@@ -1,4 +1,4 @@
-/** An EtcdCluster under test, handled as people handle theirs. */
+/** Creates and edits an EtcdCluster under test with kubectl, as a user would. */
 
 import { randomBytes } from 'node:crypto';
 import type { EtcdClusterStatus } from '../../../src/api/types/cluster-status.ts';
@@ -9,59 +9,63 @@ import type { PodView } from './pod-view.ts';
 import { secured, userSecretOf } from './security-mode.ts';
 import { type Wanted, whyNotSettled } from './settled.ts';
 
-export type TestCluster = {
+/** Identifies a cluster, which need not have an EtcdCluster object. */
+export type ClusterRef = {
   readonly ground: Ground;
   readonly space: Space;
   readonly name: string;
-  /** Its object as last seen. @throws Error when there is none */
+};
+
+export type TestCluster = ClusterRef & {
+  /** Returns the last observed object. @throws Error if the object does not exist */
   readonly object: () => EtcdCluster;
   readonly status: () => EtcdClusterStatus;
   readonly pods: () => readonly PodView[];
-  /** The Pod that leads, by the status. @throws Error while none does */
+  /** Returns the leader's Pod according to the status. @throws Error if there is no leader */
   readonly leader: () => string;
-  /** `kubectl patch --type=merge` of the spec. */
+  /** Patches the spec with `kubectl patch --type=merge`. */
   readonly edit: (spec: SpecPatch) => Promise<void>;
-  /** `kubectl wait --for=…`. */
+  /** Runs `kubectl wait --for=…`. */
   readonly waitFor: (condition: string, seconds: number) => Promise<void>;
-  /** Resolves once status, Pods and members are as wanted, and says nothing is under way; in ms it took. */
-  readonly untilSettled: (wanted: Wanted, patienceMs?: number) => Promise<number>;
+  /** Waits until the status, Pods and members match and no change is in progress. Returns the elapsed milliseconds. */
+  readonly untilSettled: (desired: Wanted, timeoutMs?: number) => Promise<number>;
 };
 
-/** Fields of the spec; null removes one. */
+/** Fields of the spec. A null value removes the field. */
 export type SpecPatch = { readonly [field in keyof EtcdClusterSpec]?: EtcdClusterSpec[field] | null };
 
 export type ClusterWish = {
   readonly spec?: EtcdClusterSpec;
   readonly name?: string;
-  /** The first of the ground unless given. */
+  /** Defaults to the first namespace of the test. */
   readonly space?: Space;
   readonly annotations?: Readonly<Record<string, string>>;
 };
 
-/** Small: nothing here writes much. */
+/** The volumes are small, because the tests write little data. */
 const STORAGE = { size: '1Gi' };
 
 /** Applies an EtcdCluster with `kubectl apply`. */
-export async function applyCluster(ground: Ground, wish: ClusterWish): Promise<TestCluster> {
-  const { space = ground.space, name = 'demo', spec = {} } = wish;
-  const full = await secureSpec(ground, space, name, spec);
-  await space.kubectl.must(['apply', '-f', '-'], { input: manifestOf({ ...wish, spec: full }) });
-  const cluster = clusterOf(ground, space, name);
-  await space.view.until(`EtcdCluster ${name} is there`, () => space.view.cluster(name));
+export async function applyCluster(testbed: Ground, options: ClusterWish): Promise<TestCluster> {
+  const { space = testbed.space, name = 'demo', spec = {} } = options;
+  const full = await secureSpec(testbed, space, name, spec);
+  await space.kubectl.must(['apply', '-f', '-'], { input: manifestOf({ ...options, spec: full }) });
+  const cluster = clusterOf(testbed, space, name);
+  await space.view.until(`EtcdCluster ${name} exists`, () => space.view.cluster(name));
   return cluster;
 }
 
-/** The spec of a cluster that a restore makes. */
+/** Returns the `clusterTemplate` for a restore that creates a cluster. */
 export async function templateOf(
-  ground: Ground,
+  testbed: Ground,
   space: Space,
   name: string,
   spec: EtcdClusterSpec,
 ): Promise<EtcdClusterSpec> {
-  return { storage: STORAGE, ...(await secureSpec(ground, space, name, spec)) };
+  return { storage: STORAGE, ...(await secureSpec(testbed, space, name, spec)) };
 }
 
-/** As secure as this run wants it; a password is made where one is needed. */
+/** Adds the security mode of this run to the spec, and creates a password Secret if the mode needs one. */
 async function secureSpec(
   { facts }: Ground,
   space: Space,
@@ -75,7 +79,7 @@ async function secureSpec(
   return full;
 }
 
-/** The manifest that `applyCluster` applies. */
+/** Returns the manifest that `applyCluster` applies. */
 export function manifestOf({ name = 'demo', spec = {}, annotations }: ClusterWish): string {
   return JSON.stringify({
     apiVersion: 'etcd.etcd.io/v1alpha1',
@@ -85,7 +89,7 @@ export function manifestOf({ name = 'demo', spec = {}, annotations }: ClusterWis
   });
 }
 
-/** For the user that the tests' own programs are; a cluster that is applied once more keeps it. */
+/** Creates the password Secret for the etcd user of the test programs. An existing Secret is kept. */
 export async function giveUserPassword(space: Space, cluster: string): Promise<void> {
   const secret = {
     apiVersion: 'v1',
@@ -99,8 +103,8 @@ export async function giveUserPassword(space: Space, cluster: string): Promise<v
   }
 }
 
-/** A cluster that is there already. */
-export function clusterOf(ground: Ground, space: Space, name: string): TestCluster {
+/** Returns a handle for an existing cluster. */
+export function clusterOf(testbed: Ground, space: Space, name: string): TestCluster {
   const { view, kubectl } = space;
   const object = (): EtcdCluster => {
     const found = view.cluster(name);
@@ -109,26 +113,26 @@ export function clusterOf(ground: Ground, space: Space, name: string): TestClust
     }
     return found;
   };
-  const untilSettled = async (wanted: Wanted, patienceMs = PATIENCE_MS): Promise<number> => {
+  const untilSettled = async (desired: Wanted, timeoutMs = PATIENCE_MS): Promise<number> => {
     const startedMs = performance.now();
     let why: string | undefined;
-    const what = `${name} is settled at size ${wanted.size}`;
+    const what = `${name} is settled at size ${desired.size}`;
     try {
       await view.until(
         what,
         () => {
-          why = whyNotSettled(view.cluster(name), view.pods(name), wanted);
+          why = whyNotSettled(view.cluster(name), view.pods(name), desired);
           return why === undefined;
         },
-        patienceMs,
+        timeoutMs,
       );
     } catch (error) {
-      throw new Error(`${name} is not settled at size ${wanted.size}: ${why}`, { cause: error });
+      throw new Error(`${name} is not settled at size ${desired.size}: ${why}`, { cause: error });
     }
     return performance.now() - startedMs;
   };
   return {
-    ground,
+    ground: testbed,
     space,
     name,
     object,
@@ -137,14 +141,14 @@ export function clusterOf(ground: Ground, space: Space, name: string): TestClust
     leader: () => {
       const { leader } = object().status ?? {};
       if (leader === undefined) {
-        throw new Error(`nobody leads ${name}\n${view.describe()}`);
+        throw new Error(`${name} has no leader\n${view.describe()}`);
       }
       return leader;
     },
     edit: async (spec) => {
       const patch = JSON.stringify({ spec });
       await kubectl.must(['patch', 'etcdcluster', name, '--type=merge', '-p', patch]);
-      await untilEdited(ground, space, name, spec);
+      await untilEdited(testbed, space, name, spec);
     },
     waitFor: async (condition, seconds) => {
       const flags = [`--for=${condition}`, `--timeout=${seconds}s`];
@@ -159,14 +163,17 @@ export function clusterOf(ground: Ground, space: Space, name: string): TestClust
   };
 }
 
-/** What is seen lags behind what was written: without this, a cluster would seem settled before it begins. */
+/**
+ * Waits until the view shows the edit. The view lags behind writes, so the cluster could otherwise appear settled
+ * before the change has started.
+ */
 async function untilEdited(
-  ground: Ground,
+  testbed: Ground,
   { view, namespace }: Space,
   name: string,
   spec: SpecPatch,
 ): Promise<void> {
-  const text = await ground.kubectl.must([
+  const text = await testbed.kubectl.must([
     'get',
     '-n',
     namespace,
@@ -177,7 +184,7 @@ async function untilEdited(
   ]);
   const generation = Number(text);
   await view.until(
-    `${name} is seen as edited (${JSON.stringify(spec)})`,
+    `the edit of ${name} is observed (${JSON.stringify(spec)})`,
     () => (view.cluster(name)?.metadata.generation ?? 0) >= generation,
   );
 }

@@ -1,4 +1,4 @@
-/** Steps that the tests of restores share. */
+/** Steps that the restore tests share. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
@@ -14,10 +14,10 @@ export const BACKED_UP = { 'shop/kept': 'yes' };
 export const CURRENT = { ...BACKED_UP, 'shop/later': 'yes' };
 
 export async function aBackedUpCluster(
-  ground: Ground,
+  testbed: Ground,
   spec: EtcdClusterSpec & { size: number },
 ): Promise<TestCluster> {
-  const cluster = await applyCluster(ground, { spec });
+  const cluster = await applyCluster(testbed, { spec });
   await cluster.untilSettled({ size: spec.size });
   await put(cluster, 'shop/kept', 'yes');
   await backUp(cluster, 'good');
@@ -48,7 +48,7 @@ export function jobPodOf({ view }: Space, restore: string): string | undefined {
   return view.pods().find(({ name, deleting }) => name.startsWith(`${restore}-restore-`) && !deleting)?.name;
 }
 
-/** Sets how many Pods the namespace may have. Undefined lifts the limit. Running Pods are not affected. */
+/** Sets the maximum number of Pods in the namespace. `undefined` removes the limit. Running Pods are not affected. */
 export async function limitPods({ kubectl }: Space, pods: number | undefined): Promise<void> {
   const quota = {
     apiVersion: 'v1',
@@ -80,11 +80,11 @@ export async function loseQuorum(cluster: TestCluster): Promise<void> {
 export async function followAdvice(cluster: TestCluster): Promise<void> {
   const command = await cluster.space.view.until(
     'the status recommends a recovery',
-    () => /`kubectl( .*? patch etcdcluster .*?)`/.exec(messageIfTrue(cluster, 'QuorumLost') ?? '')?.[1],
+    () => /`kubectl( [^`]* patch etcdcluster [^`]*)`/.exec(messageIfTrue(cluster, 'QuorumLost') ?? '')?.[1],
   );
   assert.equal(spawnSync('sh', ['-c', `${cluster.ground.facts.kubectl}${command}`]).status, 0, command);
 }
 
-function messageIfTrue({ status }: TestCluster, wanted: string): string | undefined {
-  return status().conditions?.find((each) => each.type === wanted && each.status === 'True')?.message;
+function messageIfTrue({ status }: TestCluster, type: string): string | undefined {
+  return status().conditions?.find((each) => each.type === type && each.status === 'True')?.message;
 }

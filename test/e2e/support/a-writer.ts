@@ -1,20 +1,20 @@
-/** A client in a Pod that writes through the Service all the time, and checks at the end that nothing was lost. */
+/** Runs a client Pod that writes continuously through the Service, and verifies at the end that no write was lost. */
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
 import { PORTS } from '../../../src/resources/ports.ts';
 import { pause } from '../../../src/runtime/abort.ts';
-import type { TestCluster } from './a-cluster.ts';
+import type { ClusterRef } from './a-cluster.ts';
 import type { Gap } from './ledger.ts';
 import { PROGRAM_PORT, startProgram } from './program-pod.ts';
 
 export type WriterReport = v.InferOutput<typeof reportSchema>;
 
 export type Writer = {
-  /** Names the stretch of the test that begins now; gaps are told for each. */
+  /** Starts a named section of the test. The longest write gap is reported for each section. */
   readonly section: (name: string) => Promise<void>;
   /** Resolves once `count` more writes were acknowledged. */
   readonly untilMore: (count: number) => Promise<void>;
-  /** Stops writing, reads everything back, tells what came out; fails if anything is lost or changed. */
+  /** Stops writing, reads all keys back, and prints a report. Fails if a write is lost or changed. */
   readonly finish: () => Promise<WriterReport>;
 };
 
@@ -28,20 +28,17 @@ const reportSchema = v.object({
 });
 const progressSchema = v.object({ acknowledged: v.number() });
 
-/** One question to the writer waits this long; then it is asked again. */
+/** The duration of one long-poll request to the writer. */
 const WAIT_SECONDS = 10;
-const ASK_AGAIN_MS = 500;
-/** Nothing is acknowledged for so long only if something is wrong. */
+const RETRY_MS = 500;
+/** If no write is acknowledged for this long, the cluster is broken. */
 const MORE_MS_MAX = 120_000;
-/** Reading tens of thousands of keys back on a busy machine. */
+/** The time to read tens of thousands of keys on a busy machine. */
 const FINISH_MS_MAX = 180_000;
 
-/** Whose Service is written through: `NAME-client`. */
-export type WrittenCluster = Pick<TestCluster, 'ground' | 'space' | 'name'>;
-
-/** Starts a writer for `cluster`, on none of the nodes in `notOn`; resolves once it has written something. */
-export async function startWriter(cluster: WrittenCluster, notOn: readonly string[] = []): Promise<Writer> {
-  const { ground, space, name } = cluster;
+/** Starts a writer for `cluster` on a node that is not in `notOn`. Resolves after the first acknowledged write. */
+export async function startWriter(cluster: ClusterRef, notOn: readonly string[] = []): Promise<Writer> {
+  const { ground: testbed, space, name } = cluster;
   const pod = `writer-${name}`;
   await startProgram(cluster, {
     pod,
@@ -50,9 +47,9 @@ export async function startWriter(cluster: WrittenCluster, notOn: readonly strin
     probePath: '/progress',
     notOn,
   });
-  const ask = async (method: 'GET' | 'POST', path: string, timeoutMs: number): Promise<unknown> => {
+  const callWriter = async (method: 'GET' | 'POST', path: string, timeoutMs: number): Promise<unknown> => {
     const place = { namespace: space.namespace, pod, port: PROGRAM_PORT };
-    const answer = await ground.access.askPod(place, { method, path, timeoutMs }, ground.signal);
+    const answer = await testbed.access.askPod(place, { method, path, timeoutMs }, testbed.signal);
     if (answer.kind !== 'answered' || answer.status !== 200) {
       throw new Error(`the writer did not answer: ${JSON.stringify(answer)}`);
     }
@@ -60,18 +57,18 @@ export async function startWriter(cluster: WrittenCluster, notOn: readonly strin
   };
   const acknowledged = async (more: number): Promise<number> => {
     const path = `/progress?more=${more}&wait=${WAIT_SECONDS}`;
-    return v.parse(progressSchema, await ask('GET', path, WAIT_SECONDS * 2_000)).acknowledged;
+    return v.parse(progressSchema, await callWriter('GET', path, WAIT_SECONDS * 2_000)).acknowledged;
   };
   const untilMore = (count: number): Promise<void> => waitForMore(cluster, acknowledged, count);
   await untilMore(1);
   return {
     section: async (section) => {
-      await ask('POST', `/section?name=${encodeURIComponent(section)}`, WAIT_SECONDS * 1_000);
+      await callWriter('POST', `/section?name=${encodeURIComponent(section)}`, WAIT_SECONDS * 1_000);
     },
     untilMore,
     finish: async () => {
-      const report = v.parse(reportSchema, await ask('POST', '/finish', FINISH_MS_MAX));
-      tell(cluster, report);
+      const report = v.parse(reportSchema, await callWriter('POST', '/finish', FINISH_MS_MAX));
+      printReport(cluster, report);
       assert.deepEqual(
         report.lost.slice(0, SHOWN_MAX),
         [],
@@ -89,26 +86,26 @@ export async function startWriter(cluster: WrittenCluster, notOn: readonly strin
 
 const SHOWN_MAX = 10;
 
-/** An API server that is away for a moment is no reason to give up. */
+/** Waits for `count` more acknowledged writes. Retries on errors, because the API server may be briefly unavailable. */
 async function waitForMore(
-  { ground, space, name }: WrittenCluster,
+  { ground: testbed, space, name }: ClusterRef,
   acknowledged: (more: number) => Promise<number>,
   count: number,
 ): Promise<void> {
   const deadlineMs = performance.now() + MORE_MS_MAX;
   let first: number | undefined;
   let last: unknown;
-  while (performance.now() < deadlineMs && !ground.signal.aborted) {
+  while (performance.now() < deadlineMs && !testbed.signal.aborted) {
     try {
       const now = await acknowledged(first === undefined ? 0 : 1);
       first ??= now;
       if (now - first >= count) {
         return;
       }
-      last = `${now - first} were`;
+      last = `only ${now - first} were acknowledged`;
     } catch (error) {
       last = error;
-      await pause(ASK_AGAIN_MS, ground.signal);
+      await pause(RETRY_MS, testbed.signal);
     }
   }
   throw new Error(
@@ -116,15 +113,15 @@ async function waitForMore(
   );
 }
 
-function tell(
-  { ground, name }: WrittenCluster,
+function printReport(
+  { ground: testbed, name }: ClusterRef,
   { acknowledged, sections, lost, changed }: WriterReport,
 ): void {
   const verdict =
     lost.length + changed.length === 0 ? 'none lost' : `${lost.length} LOST, ${changed.length} CHANGED`;
-  ground.note(`writer of ${name}: ${acknowledged} acknowledged, ${verdict}`);
+  testbed.note(`writer of ${name}: ${acknowledged} acknowledged, ${verdict}`);
   for (const section of sections) {
-    ground.note(
+    testbed.note(
       `  ${section.name}: ${section.acknowledged} acknowledged, longest gap ${gapText(section.longestGap)}`,
     );
   }

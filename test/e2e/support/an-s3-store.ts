@@ -1,4 +1,4 @@
-/** A store that speaks S3, in a namespace that nobody deletes with a cluster. */
+/** Runs an S3-compatible store in the helper namespace, so that it outlives the namespace of a cluster. */
 import { S3_IMAGE } from '../../../scripts/e2e/load-images.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
 import type { Ground, Space } from './ground.ts';
@@ -8,9 +8,12 @@ export const S3_CREDENTIALS = { accessKey: 'tester', secretKey: 'tester-secret' 
 const BUCKET = 'backups';
 const NAME = 'store';
 
-/** Starts it, and gives what the spec of a backup says of it; the Secret has to be in the namespace of the backup. */
-export async function startS3Store(ground: Ground): Promise<object> {
-  const { backstage, kubectl } = ground;
+/**
+ * Starts the store and returns the `s3` field of a backup spec. The credentials Secret must exist in the namespace of
+ * the backup.
+ */
+export async function startS3Store(testbed: Ground): Promise<object> {
+  const { backstage, kubectl } = testbed;
   const command = ['versitygw', '--port', `:${PORT}`, '--access', S3_CREDENTIALS.accessKey];
   const pod = barePod(NAME, {
     containers: [
@@ -25,7 +28,7 @@ export async function startS3Store(ground: Ground): Promise<object> {
         readinessProbe: { tcpSocket: { port: PORT }, periodSeconds: 1 },
         volumeMounts: [
           { name: 'data', mountPath: '/data' },
-          // A folder is a bucket.
+          // Each top-level directory is a bucket.
           { name: 'bucket', mountPath: `/data/${BUCKET}` },
         ],
       },

@@ -1,7 +1,7 @@
 /**
- * Runs in a Pod: passes questions on to members over whatever they speak. `POST /ask?host=HOST:PORT&path=/v3/…` gives
- * what etcd's gateway answered, or a 502 with what was said instead. Node's own modules and the files beside it are all
- * it has.
+ * A proxy that runs in a Pod and forwards requests to members, with or without TLS and authentication. `POST
+ * /ask?host=HOST:PORT&path=/v3/…` returns the response of etcd's gateway, or status 502 with the error. The program can
+ * import only Node.js modules and the files that are mounted with it.
  */
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -9,7 +9,7 @@ import { GatewayClient } from './gateway-client.ts';
 
 const { PORT, TLS_FOLDER: tlsFolder = '', ETCD_USER: name = '', ETCD_PASSWORD: password } = process.env;
 const ASK_MS_MAX = 4_000;
-/** Plain text, TLS, and TLS once more with files that have just come. */
+/** One attempt in plaintext, one with TLS, and one more with TLS in case the certificate files have just changed. */
 const TRIES_MAX = 3;
 const clients = new Map<string, GatewayClient>();
 
@@ -18,12 +18,12 @@ createServer((incoming, response) => {
   response.shouldKeepAlive = false;
   const url = new URL(incoming.url ?? '/', 'http://asker');
   text(incoming)
-    .then((body) => answerTo(url, body))
-    .then((said) => response.writeHead(200, { 'content-type': 'application/json' }).end(said))
+    .then((body) => forward(url, body))
+    .then((reply) => response.writeHead(200, { 'content-type': 'application/json' }).end(reply))
     .catch((error: unknown) => response.writeHead(502).end(String(error)));
 }).listen(Number(PORT));
 
-async function answerTo({ pathname, searchParams }: URL, body: string): Promise<string> {
+async function forward({ pathname, searchParams }: URL, body: string): Promise<string> {
   if (pathname !== '/ask') {
     return '{}';
   }

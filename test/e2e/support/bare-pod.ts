@@ -1,6 +1,6 @@
-/** Pods of the tests' own, as Pod Security's `restricted` wants them. */
+/** Builds helper Pods that satisfy the `restricted` Pod Security level. */
 
-/** A Pod that is started once; `spec` adds to it. */
+/** Returns a Pod that is never restarted. `spec` is merged into the Pod spec. */
 export function barePod(name: string, spec: Readonly<Record<string, unknown>>): unknown {
   return {
     apiVersion: 'v1',
@@ -22,10 +22,10 @@ export function barePod(name: string, spec: Readonly<Record<string, unknown>>): 
   };
 }
 
-/** `nonroot` of distroless images. */
+/** The `nonroot` user of distroless images. */
 const NON_ROOT_ID = 65_532;
 
-/** A container that may do nothing special. */
+/** Returns an unprivileged container. */
 export function bareContainer(
   name: string,
   image: string,

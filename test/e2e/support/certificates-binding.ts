@@ -1,9 +1,9 @@
 import type { DeploymentRef } from '../../../scripts/e2e/operator-manifest.ts';
 
-/** Name of the RoleBinding in each namespace of a test that lets the operator keep certificates there. */
+/** The name of the RoleBinding that gives the operator access to Secrets in a test namespace. */
 export const CERTIFICATES_BINDING = 'quorate-operator-secrets';
 
-/** As `certificateNamespaces` of the chart makes it. */
+/** Returns the RoleBinding that the chart value `certificateNamespaces` would create. */
 export function certificatesBinding(namespace: string, operator: DeploymentRef): unknown {
   return {
     apiVersion: 'rbac.authorization.k8s.io/v1',

@@ -1,4 +1,6 @@
-/** Our way to the API server: reads and watches by the product's own client, and Pods through the server's proxy. */
+/**
+ * Access to the API server: reads and watches use quorate's own client, and requests to Pods use the API server proxy.
+ */
 import type { ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
@@ -6,7 +8,6 @@ import { findCredentials } from '../../../src/adapters/kube/kube-config-credenti
 import type { ObjectReader } from '../../../src/adapters/kube/object-api.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 
-/** A Pod and a port of it. */
 export type PodPort = { readonly namespace: string; readonly pod: string; readonly port: number };
 
 export type PodRequest = {
@@ -25,15 +26,17 @@ export type LogPlace = {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;
-  /** That of the container's life before. */
+  /** Selects the log of the previous instance of the container. */
   readonly previous?: boolean;
 };
 
 export type ClusterAccess = {
   readonly reader: ObjectReader;
-  /** Asks a Pod through the API server, so that tests may run where no Pod can be reached. */
+  /** Sends a request to a Pod through the API server, so that the tests need no route to Pod IPs. */
   readonly askPod: (place: PodPort, request: PodRequest, signal: AbortSignal) => Promise<PodAnswer>;
-  /** A container's log from its start, until the container ends, `signal` fires, or the connection breaks. */
+  /**
+   * Streams the log of a container from its start, until the container exits, `signal` aborts or the connection breaks.
+   */
   readonly followLog: (
     place: LogPlace,
     signal: AbortSignal,
@@ -41,12 +44,12 @@ export type ClusterAccess = {
   readonly close: () => Promise<void>;
 };
 
-/** A member answers within milliseconds, or not at all. */
+/** A member responds within milliseconds or not at all. */
 const ASK_MS_MAX = 5_000;
-/** A page of a thousand keys has 200 KB. */
+/** A page of a thousand keys is about 200 KB. */
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
-/** @throws Error when the kubeconfig cannot be used */
+/** @throws Error if the kubeconfig cannot be used */
 export async function openClusterAccess(): Promise<ClusterAccess> {
   const found = await findCredentials({ kind: 'usual' }, () => systemClock.nowMs());
   if (found.kind === 'unusable') {

@@ -5,7 +5,7 @@ import type { OperatorControl } from './operator-control.ts';
 const SCALED_SECONDS_MAX = 120;
 const SELECTOR = 'app.kubernetes.io/component=operator';
 
-/** The operator's own arguments. */
+/** The JSON pointer to the operator's arguments. */
 const ARGS_PATH = '/spec/template/spec/containers/0/args';
 const ARGS = ['-o', 'jsonpath={.spec.template.spec.containers[0].args}'];
 const argsSchema = v.array(v.string());
@@ -37,14 +37,14 @@ const podsSchema = v.object({
 });
 
 /**
- * The operator in the cluster, which all tests share: only tests that run alone may stop it. `kubectl` works in its
- * namespace.
+ * Controls the operator Deployment. All tests share that operator, so only tests that run alone may stop it. `kubectl`
+ * must use the operator's namespace.
  */
 export function deployedOperator(kubectl: Kubectl, deployment: string): OperatorControl {
   let earlier = '';
-  let earlierAccident: string | undefined;
-  let usual: readonly string[] | undefined;
-  const accident = async (): Promise<string | undefined> => {
+  let earlierCrash: string | undefined;
+  let defaultArgs: readonly string[] | undefined;
+  const findCrash = async (): Promise<string | undefined> => {
     const { items } = v.parse(
       podsSchema,
       JSON.parse(await kubectl.must(['get', 'pods', '-l', SELECTOR, '-o', 'json'])),
@@ -53,10 +53,10 @@ export function deployedOperator(kubectl: Kubectl, deployment: string): Operator
       .flatMap(({ status }) => status.containerStatuses)
       .find((each) => each.restartCount > 0);
     if (restarted === undefined) {
-      return earlierAccident;
+      return earlierCrash;
     }
-    const { reason = 'for no reason that is known', exitCode = '-' } = restarted.lastState.terminated ?? {};
-    return `its container was restarted ${restarted.restartCount} times; the last one ended with ${exitCode} (${reason})`;
+    const { reason = 'unknown reason', exitCode = '-' } = restarted.lastState.terminated ?? {};
+    return `the container restarted ${restarted.restartCount} times; the last exit code was ${exitCode} (${reason})`;
   };
   const log = async (): Promise<string> => {
     const flags = ['-l', SELECTOR, '--tail=-1'];
@@ -66,9 +66,9 @@ export function deployedOperator(kubectl: Kubectl, deployment: string): Operator
   };
   const scale = (replicas: number): Promise<string> =>
     kubectl.must(['scale', `deployment/${deployment}`, `--replicas=${replicas}`]);
-  const end = async (graceSeconds: number): Promise<void> => {
+  const terminate = async (graceSeconds: number): Promise<void> => {
     earlier = await log();
-    earlierAccident = await accident();
+    earlierCrash = await findCrash();
     await scale(0);
     const flags = [
       `--grace-period=${graceSeconds}`,
@@ -79,17 +79,17 @@ export function deployedOperator(kubectl: Kubectl, deployment: string): Operator
       timeoutMs: SCALED_SECONDS_MAX * 1_500,
     });
   };
-  const give = async (flags: readonly string[]): Promise<void> => {
-    usual ??= v.parse(
+  const setFlags = async (flags: readonly string[]): Promise<void> => {
+    defaultArgs ??= v.parse(
       argsSchema,
       JSON.parse(await kubectl.must(['get', `deployment/${deployment}`, ...ARGS])),
     );
-    // Of an option that is given twice, the last counts.
-    const patch = [{ op: 'replace', path: ARGS_PATH, value: [...usual, ...flags] }];
+    // If a flag is repeated, the last value applies.
+    const patch = [{ op: 'replace', path: ARGS_PATH, value: [...defaultArgs, ...flags] }];
     await kubectl.must(['patch', `deployment/${deployment}`, '--type=json', '-p', JSON.stringify(patch)]);
   };
   const start = async (flags: readonly string[] = []): Promise<void> => {
-    await give(flags);
+    await setFlags(flags);
     await scale(1);
     const wait = [`--timeout=${SCALED_SECONDS_MAX}s`];
     await kubectl.must(['rollout', 'status', `deployment/${deployment}`, ...wait], {
@@ -101,16 +101,16 @@ export function deployedOperator(kubectl: Kubectl, deployment: string): Operator
     keepOff: async (...nodes) => {
       await kubectl.must(['cordon', ...nodes]);
       try {
-        await end(30);
+        await terminate(30);
         await start();
       } finally {
         await kubectl.must(['uncordon', ...nodes]);
       }
     },
-    stop: () => end(30),
-    // The shortest that the kubelet still carries out before the Pod is gone from the API.
-    kill: () => end(1),
+    stop: () => terminate(30),
+    // This is the shortest grace period with which the kubelet stops the container before the Pod object is removed.
+    kill: () => terminate(1),
     log,
-    accident,
+    accident: findCrash,
   };
 }

@@ -5,7 +5,10 @@ import type { PodView } from './pod-view.ts';
 
 const EVENTS_SHOWN = 12;
 
-/** What was seen last of a namespace: phase, conditions, members and Pods of each cluster, the latest Events. */
+/**
+ * Describes the last observed state of a namespace: each cluster's phase, conditions and members, the Pods, and the
+ * latest Events.
+ */
 export function describeView(
   view: Pick<NamespaceView, 'namespace' | 'clusters' | 'pods' | 'events'>,
 ): string {
@@ -33,7 +36,7 @@ function describeCluster({ metadata, spec, status }: EtcdCluster): readonly stri
   ];
 }
 
-/** One Pod in a line, such as `demo-0 Running ready on node1; agent running, etcd running (1 restart)`. */
+/** Describes a Pod in one line, such as `demo-0 Running ready on node1; agent running, etcd running (1 restart)`. */
 export function describePod({ name, phase, ready, deleting, node, containers }: PodView): string {
   const states = containers.map((container) => {
     const { restarts, reason, state } = container;

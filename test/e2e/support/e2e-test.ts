@@ -1,4 +1,6 @@
-/** A test on a real cluster: namespaces of its own, an operator, and its traces kept when it fails. */
+/**
+ * Runs a test on a real Kubernetes cluster, with its own namespaces and an operator. Saves artifacts if the test fails.
+ */
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,34 +22,34 @@ import { readRunFacts } from './run-facts.ts';
 import { slugOf } from './slug.ts';
 
 export type E2eOptions = {
-  /** How long the test may take, on a busy machine. */
+  /** The time limit of the test on a busy machine. */
   readonly minutes: number;
-  /** How many namespaces it needs; 1 unless given. */
+  /** The number of namespaces that the test needs. Defaults to 1. */
   readonly namespaces?: number;
-  /** Why it cannot run here, if it cannot. */
+  /** If set, the test is skipped for this reason. */
   readonly skip?: string | undefined;
 };
 
-/** For what comes after the test itself, so that the runner never breaks that off. */
+/** Extra time for the cleanup, so that the test runner never interrupts it. */
 const CLEAN_UP_MINUTES = 8;
-/** Pods end within their grace period of 60 s; the operator lets go at once. */
+/** Pods terminate within their grace period of 60 s, and the operator then removes its finalizer immediately. */
 const DELETED_SECONDS_MAX = 150;
 
-/** For clusters of a test that failed, whose operator may be what is amiss. */
+/** The deletion timeout for the clusters of a failed test, in which the operator itself may be broken. */
 const STUCK_SECONDS = 40;
 
-/** Registers a test whose `title` tells the behaviour; `body` has a ground of its own. */
-export function e2eTest(title: string, options: E2eOptions, body: (ground: Ground) => Promise<void>): void {
+/** Registers a test. `body` receives its own testbed. */
+export function e2eTest(title: string, options: E2eOptions, body: (testbed: Ground) => Promise<void>): void {
   const timeout = (options.minutes + CLEAN_UP_MINUTES) * 60_000;
   const skip = options.skip ?? false;
-  test(title, { timeout, skip }, (t) => runOnGround(t, title, options, body));
+  test(title, { timeout, skip }, (t) => runOnTestbed(t, title, options, body));
 }
 
-async function runOnGround(
+async function runOnTestbed(
   t: TestContext,
   title: string,
   { minutes, namespaces = 1 }: E2eOptions,
-  body: (ground: Ground) => Promise<void>,
+  body: (testbed: Ground) => Promise<void>,
 ): Promise<void> {
   const facts = readRunFacts();
   const name = `${TEST_PREFIX}${slugOf(title)}-${randomBytes(2).toString('hex')}`;
@@ -60,9 +62,9 @@ async function runOnGround(
     index === 0 ? name : `${name}-${index + 1}`,
   );
   const operator = operatorFor(facts, names, folder, closing.signal);
-  let ground: Ground | undefined;
+  let testbed: Ground | undefined;
   try {
-    ground = await openGround({
+    testbed = await openTestbed({
       t,
       title,
       facts,
@@ -73,14 +75,14 @@ async function runOnGround(
       signal,
       closing: closing.signal,
     });
-    await body(ground);
-    await removeClusters(ground);
+    await body(testbed);
+    await removeClusters(testbed);
     rmSync(folder, { recursive: true, force: true });
   } catch (error) {
-    if (ground !== undefined) {
-      await keepArtefacts(ground).catch((why: unknown) => t.diagnostic(`artefacts: ${errorText(why)}`));
+    if (testbed !== undefined) {
+      await keepArtefacts(testbed).catch((why: unknown) => t.diagnostic(`artefacts: ${errorText(why)}`));
     }
-    t.diagnostic(`what was seen is in ${folder}`);
+    t.diagnostic(`artifacts are in ${folder}`);
     throw error;
   } finally {
     await removeNamespaces(facts, names, closing.signal);
@@ -92,13 +94,13 @@ async function runOnGround(
   }
 }
 
-type GroundParts = Pick<Ground, 't' | 'facts' | 'folder' | 'access' | 'operator' | 'signal'> & {
+type TestbedParts = Pick<Ground, 't' | 'facts' | 'folder' | 'access' | 'operator' | 'signal'> & {
   readonly title: string;
   readonly names: readonly string[];
   readonly closing: AbortSignal;
 };
 
-async function openGround(parts: GroundParts): Promise<Ground> {
+async function openTestbed(parts: TestbedParts): Promise<Ground> {
   const { t, title, facts, names, folder, access, operator, signal, closing } = parts;
   const kubectl = createKubectl(facts.kubectl, undefined, signal);
   const backstage = `${names[0]}-backstage`;
@@ -150,7 +152,7 @@ function namespaceList({ run, deployment }: E2eRunInfo, names: readonly string[]
   return JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
 }
 
-/** The end of every test that went well: clusters go when they are told to, and volumes stay. */
+/** Deletes the clusters at the end of a successful test, and fails if the deletion does not complete. */
 async function removeClusters({ facts, spaces, note }: Ground): Promise<void> {
   if (facts.keep) {
     return;
@@ -165,7 +167,10 @@ async function removeClusters({ facts, spaces, note }: Ground): Promise<void> {
   }
 }
 
-/** What is stuck loses its finalizers when the whole run has ended, which also waits for the namespaces. */
+/**
+ * Starts the deletion of the namespaces. The end of the whole run removes stuck finalizers and waits for the
+ * namespaces.
+ */
 async function removeNamespaces(
   facts: E2eRunInfo,
   names: readonly string[],

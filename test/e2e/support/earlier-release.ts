@@ -1,4 +1,4 @@
-/** The product as it was at an earlier commit, built from the history of this checkout, and what puts a release into the cluster. */
+/** Builds quorate at an earlier commit of this repository, and installs releases into the cluster. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { loadingCommand } from '../../../scripts/e2e/load-images.ts';
@@ -8,9 +8,9 @@ import { runCommand } from '../../../src/runtime/run-command.ts';
 import type { Ground } from './ground.ts';
 
 export type Release = {
-  /** Of operator and agents; every node has it. */
+  /** The image of the operator and the agents. It is present on every node. */
   readonly image: string;
-  /** Its folder `manifests`. */
+  /** The `manifests` directory of the release. */
   readonly manifests: string;
 };
 
@@ -34,7 +34,7 @@ export async function earlierRelease({ facts, signal }: Ground, commit: string):
   return { image, manifests: join(place, 'manifests') };
 }
 
-/** As `make install` does, over whatever release is there. */
+/** Installs the release over the current one, as `make install` does. */
 export async function installRelease({ kubectl }: Ground, { image, manifests }: Release): Promise<void> {
   const apply = ['apply', '--server-side', '--force-conflicts'];
   await kubectl.must([...apply, '-f', join(manifests, 'crd')]);

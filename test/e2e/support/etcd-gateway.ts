@@ -1,11 +1,11 @@
-/** etcd's own words, asked of one member over its JSON gateway. */
+/** Queries one etcd member through its JSON gateway. */
 import * as v from 'valibot';
 import type { EtcdAsk } from './etcd-ask.ts';
 
-/** IDs in hexadecimal, as status has them. */
+/** IDs are hexadecimal, as in the cluster status. */
 export type EtcdMember = {
   readonly id: string;
-  /** Empty for one that never started. */
+  /** Empty if the member has never started. */
   readonly name: string;
   readonly isLearner: boolean;
 };
@@ -15,7 +15,7 @@ export type MemberList = { readonly clusterId: string; readonly members: readonl
 export type EtcdStatus = {
   readonly clusterId: string;
   readonly memberId: string;
-  /** Empty while there is none. */
+  /** Empty if there is no leader. */
   readonly leaderId: string;
   readonly version: string;
   readonly errors: readonly string[];
@@ -28,12 +28,12 @@ export type EtcdHash = {
 };
 
 export type EtcdGateway = {
-  /** The list as a quorum has it. */
+  /** Returns the member list, confirmed by a quorum. */
   readonly listMembers: (pod: string) => Promise<MemberList>;
-  /** The list as this member has it, which it tells without a quorum. */
+  /** Returns the member's local copy of the list, which needs no quorum. */
   readonly listMembersLocally: (pod: string) => Promise<MemberList>;
   readonly status: (pod: string) => Promise<EtcdStatus>;
-  /** Of everything at the member's newest revision. */
+  /** Returns the hash of all keys at the member's newest revision. */
   readonly hashKv: (pod: string) => Promise<EtcdHash>;
 };
 
@@ -61,13 +61,13 @@ const hashSchema = v.object({
   compact_revision: v.optional(v.string(), '0'),
 });
 
-/** Asks members by `askEtcd`; what is not answered as expected throws, with what was. */
+/** Returns a gateway client that uses `askEtcd`. Each method throws if the response is not successful. */
 export function createEtcdGateway(askEtcd: EtcdAsk): EtcdGateway {
   const ask = async (pod: string, path: string, json: unknown): Promise<unknown> => {
     const answer = await askEtcd(pod, path, json);
     if (answer.kind !== 'answered' || answer.status !== 200) {
-      const said = answer.kind === 'answered' ? `${answer.status} ${answer.body}` : answer.why;
-      throw new Error(`etcd of ${pod} did not answer ${path}: ${said}`);
+      const detail = answer.kind === 'answered' ? `${answer.status} ${answer.body}` : answer.why;
+      throw new Error(`etcd of ${pod} did not answer ${path}: ${detail}`);
     }
     return JSON.parse(answer.body);
   };

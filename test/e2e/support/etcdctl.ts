@@ -1,15 +1,18 @@
-/** `etcdctl` as people use it who are users of etcd. */
+/** Runs `etcdctl` as an etcd user. */
 import assert from 'node:assert/strict';
 import type { TestCluster } from './a-cluster.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
 
-/** etcd checks a password with bcrypt, which takes seconds where clusters share two cores. */
-const PATIENCE = '--command-timeout=30s';
+/** etcd checks passwords with bcrypt, which takes seconds if several clusters share two CPU cores. */
+const COMMAND_TIMEOUT = '--command-timeout=30s';
 
-/** Why etcd refuses, beside what it says of the connection. */
+/** Matches the errors with which etcd denies a request, as opposed to connection errors. */
 export const REFUSED = /permission denied|user name is empty|authentication failed|invalid auth token/;
 
-/** What `etcdctl` prints, run beside a member with that member's certificate, as `user` (`NAME:PASSWORD`) or nobody. */
+/**
+ * Runs `etcdctl` in a member's container with that member's certificate, and returns its output. `user` is
+ * `NAME:PASSWORD`, or undefined to send no user.
+ */
 export async function etcdctl(
   cluster: TestCluster,
   user: string | undefined,
@@ -26,17 +29,17 @@ export async function assertRefused(
   args: readonly string[],
 ): Promise<void> {
   const { code, stderr } = await runEtcdctl(cluster, user, args);
-  assert.notEqual(code, 0, `etcdctl ${args.join(' ')} was to be refused`);
+  assert.notEqual(code, 0, `etcdctl ${args.join(' ')} should have been denied`);
   assert.match(stderr, REFUSED);
 }
 
 function runEtcdctl({ space }: TestCluster, user: string | undefined, args: readonly string[]) {
-  const who = user === undefined ? [] : [`--user=${user}`];
-  const command = commandWith('/etc/quorate/tls/client', 'localhost', [...who, ...args]);
+  const userFlags = user === undefined ? [] : [`--user=${user}`];
+  const command = commandWith('/etc/quorate/tls/client', 'localhost', [...userFlags, ...args]);
   return space.kubectl.run(['exec', 'demo-0', '-c', 'etcd', '--', ...command]);
 }
 
-/** What `etcdctl` prints in a Pod of its own that mounts the certificate of `user` and nothing else. */
+/** Runs `etcdctl` in a separate Pod that mounts only the certificate of `user`, and returns its output. */
 export async function saidToCertificate(
   { space }: TestCluster,
   user: string,
@@ -50,7 +53,7 @@ export async function saidToCertificate(
     'jsonpath={.spec.containers[?(@.name=="etcd")].image}',
   ]);
   const pod = `${user}-${args[0]}`;
-  const visitor = barePod(pod, {
+  const client = barePod(pod, {
     containers: [
       {
         ...bareContainer('etcdctl', image, commandWith('/tls', 'demo-client', args)),
@@ -59,15 +62,15 @@ export async function saidToCertificate(
     ],
     volumes: [{ name: 'tls', secret: { secretName: `demo-user-${user}-tls` } }],
   });
-  await space.kubectl.must(['create', '-f', '-'], { input: JSON.stringify(visitor) });
-  await space.view.until(`${pod} has ended`, () =>
+  await space.kubectl.must(['create', '-f', '-'], { input: JSON.stringify(client) });
+  await space.view.until(`${pod} has terminated`, () =>
     space.view.pod(pod)?.containers.find(({ state }) => state === 'terminated'),
   );
   return (await space.kubectl.must(['logs', pod])).trim();
 }
 
-/** With the certificate that lies in `folder`. */
+/** Returns an `etcdctl` command that uses the certificate in `folder`. */
 function commandWith(folder: string, host: string, args: readonly string[]): readonly string[] {
   const files = [`--cacert=${folder}/ca.crt`, `--cert=${folder}/tls.crt`, `--key=${folder}/tls.key`];
-  return ['/usr/local/bin/etcdctl', `--endpoints=https://${host}:2379`, PATIENCE, ...files, ...args];
+  return ['/usr/local/bin/etcdctl', `--endpoints=https://${host}:2379`, COMMAND_TIMEOUT, ...files, ...args];
 }

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 
-/** An Event of Kubernetes, whoever told it. */
+/** A Kubernetes Event from any source. */
 export type EventView = {
   readonly type: string;
   readonly reason: string;
@@ -9,26 +9,26 @@ export type EventView = {
   readonly about: string;
   readonly source: string;
   readonly count: number;
-  /** RFC 3339, the last time it happened. */
+  /** The time of the last occurrence, in RFC 3339 format. */
   readonly at: string;
 };
 
-const word = v.optional(v.nullable(v.string()), '');
+const optionalText = v.optional(v.nullable(v.string()), '');
 const eventSchema = v.object({
-  metadata: v.object({ creationTimestamp: word }),
-  involvedObject: v.object({ kind: word, name: word }),
-  type: word,
-  reason: word,
-  message: word,
+  metadata: v.object({ creationTimestamp: optionalText }),
+  involvedObject: v.object({ kind: optionalText, name: optionalText }),
+  type: optionalText,
+  reason: optionalText,
+  message: optionalText,
   count: v.optional(v.nullable(v.number()), 1),
-  firstTimestamp: word,
-  lastTimestamp: word,
-  eventTime: word,
-  reportingComponent: word,
-  source: v.optional(v.object({ component: word }), {}),
+  firstTimestamp: optionalText,
+  lastTimestamp: optionalText,
+  eventTime: optionalText,
+  reportingComponent: optionalText,
+  source: v.optional(v.object({ component: optionalText }), {}),
 });
 
-/** @throws ValiError for something that is no Event */
+/** @throws ValiError if the object is not an Event */
 export function eventView(object: unknown): EventView {
   const event = v.parse(eventSchema, object);
   const { involvedObject, metadata } = event;
@@ -43,7 +43,7 @@ export function eventView(object: unknown): EventView {
   };
 }
 
-/** Events in the order in which they last happened, a line each. */
+/** Formats Events one per line, ordered by their last occurrence. */
 export function eventLines(events: readonly EventView[]): string {
   return events
     .toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0))

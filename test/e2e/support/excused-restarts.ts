@@ -1,51 +1,56 @@
 import type { WarningPattern } from './expected-warning.ts';
 import type { LogLine } from './follow-logs.ts';
 
-/** Restarts of a container that are known to happen, and why. */
+/** The number of container restarts that have a known harmless cause, and that cause. */
 export type Excuse = { readonly most: number; readonly why: string };
 
 /**
- * A first start fails when somebody registers or leaves in the very moment: etcd compares lists. Agents avoid it by taking
- * turns; where they miss one another, the next start has the new list.
+ * etcd compares member lists at its first start, and exits if another member joins or leaves at that moment. Agents
+ * avoid this by taking turns. If they still collide, the next start uses the new list.
  */
 const UNEQUAL_LISTS = 'error validating peerURLs';
 const UNEQUAL_LISTS_MAX = 2;
 
 /**
- * A member that gets no answer in time starts on its own data, and learns only then that it was removed (F43, F84).
- * After so many ends the agent sets data aside in any case.
+ * A member that gets no response in time starts with its own data, and only then learns that it was removed (F43, F84).
+ * After this many exits, the agent always quarantines the data.
  */
 const REMOVED_DATA_MAX = 5;
 
-/** What excuses restarts of the etcd in `pod`, by what it and its agent have logged; undefined: nothing does. */
+/**
+ * Returns the excuse for restarts of etcd in `pod`, based on the etcd and agent logs, or undefined if there is none.
+ */
 export function excuseFor(
   pod: string,
   etcdLines: readonly LogLine[],
   agentLines: readonly LogLine[],
 ): Excuse | undefined {
   const isOfPod = ({ file }: LogLine): boolean => file.startsWith(`${pod}.`);
-  const saidRemoved = agentLines.some(
+  const hadRemovedData = agentLines.some(
     (each) =>
       isOfPod(each) && each.line['decision'] === 'set-data-aside' && each.line['reason'] === 'RemovedData',
   );
-  if (saidRemoved) {
-    return { most: REMOVED_DATA_MAX, why: 'it started on data of a member that had been removed' };
+  if (hadRemovedData) {
+    return { most: REMOVED_DATA_MAX, why: 'it started with the data of a removed member' };
   }
-  // A life may have been logged twice: while it ran, and as the one before.
+  // A container instance can be logged twice: while it ran, and as the previous instance.
   const times = etcdLines
-    .filter((each) => isOfPod(each) && saysListsDiffer(each))
+    .filter((each) => isOfPod(each) && isMemberListMismatch(each))
     .map(({ line }) => line['ts']);
   return times.length === 0
     ? undefined
     : {
         most: Math.min(UNEQUAL_LISTS_MAX, new Set(times).size),
-        why: 'the members changed while it started for the first time',
+        why: 'the member list changed during its first start',
       };
 }
 
-/** What follows from such a first start: the kubelet may wait with the next one, and the member joins under another ID. */
+/**
+ * Returns the Warnings that follow from a failed first start: the kubelet may back off, and the member joins with a new
+ * ID.
+ */
 export function excusedWarnings(etcdLines: readonly LogLine[]): readonly WarningPattern[] {
-  return etcdLines.filter(saysListsDiffer).flatMap(({ file }) => {
+  return etcdLines.filter(isMemberListMismatch).flatMap(({ file }) => {
     const [pod] = file.split('.');
     return [
       { about: `Pod/${pod}`, reason: 'BackOff', message: /container etcd/ },
@@ -54,6 +59,6 @@ export function excusedWarnings(etcdLines: readonly LogLine[]): readonly Warning
   });
 }
 
-function saysListsDiffer({ line }: LogLine): boolean {
+function isMemberListMismatch({ line }: LogLine): boolean {
   return line['level'] === 'fatal' && String(line['error']).includes(UNEQUAL_LISTS);
 }

@@ -1,4 +1,4 @@
-/** Logs of all containers, kept while they run: those of a Pod that is gone cannot be had any more. */
+/** Saves the logs of all containers while they run, because the logs of a deleted Pod are unavailable. */
 import { createWriteStream, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pause } from '../../../src/runtime/abort.ts';
@@ -7,12 +7,12 @@ import type { NamespaceView } from './namespace-view.ts';
 import type { ContainerView } from './pod-view.ts';
 
 export type LogKeeper = {
-  /** JSON lines of all containers of this name, of every Pod and each of its lives; what is no JSON is left out. */
+  /** Returns the JSON lines of all containers with this name, from every Pod and restart. Other lines are omitted. */
   readonly lines: (container: string) => readonly LogLine[];
 };
 
 export type LogLine = {
-  /** The file it is in, such as `demo-0.agent.2.log`. */
+  /** The name of the log file, such as `demo-0.agent.2.log`. */
   readonly file: string;
   readonly line: Readonly<Record<string, unknown>>;
 };
@@ -24,35 +24,35 @@ type LogParts = {
   readonly signal: AbortSignal;
 };
 
-/** A server that breaks off a log may be restarting. */
-const AGAIN_MS = 1_000;
+/** The delay before a retry. An API server that interrupts a log stream may be restarting. */
+const RETRY_MS = 1_000;
 const TRIES_MAX = 30;
 
-/** Follows the log of each container that starts, into `folder`, until `signal` fires. */
+/** Streams the log of each container that starts into `folder`, until `signal` aborts. */
 export function followLogs(parts: LogParts): LogKeeper {
   const { view, folder } = parts;
   mkdirSync(folder, { recursive: true });
-  const lives = new Map<string, Set<string>>();
-  const look = (): void => {
+  const instances = new Map<string, Set<string>>();
+  const followNewContainers = (): void => {
     for (const pod of view.pods()) {
       for (const container of pod.containers.filter(({ state }) => state === 'running')) {
-        const who = `${pod.name}.${container.name}`;
-        const known = lives.get(who) ?? new Set();
-        lives.set(who, known);
+        const key = `${pod.name}.${container.name}`;
+        const known = instances.get(key) ?? new Set();
+        instances.set(key, known);
         if (!known.has(container.id)) {
           known.add(container.id);
-          const path = (word: string): string => join(folder, `${who}.${known.size}${word}.log`);
+          const path = (suffix: string): string => join(folder, `${key}.${known.size}${suffix}.log`);
           void follow(parts, pod.name, container, path(''));
           if (container.restarts > 0) {
-            // Its life before may have been too short to be followed.
+            // The previous instance may have been too short-lived to be streamed.
             void copyPrevious(parts, pod.name, container.name, path('-previous'));
           }
         }
       }
     }
   };
-  view.onSeen(look);
-  look();
+  view.onSeen(followNewContainers);
+  followNewContainers();
   return {
     lines: (container) =>
       readdirSync(folder)
@@ -62,7 +62,7 @@ export function followLogs(parts: LogParts): LogKeeper {
   };
 }
 
-/** Never rejects: a log that cannot be had fails no test. */
+/** Streams one log to `path`. Never rejects, because an unavailable log must not fail a test. */
 async function follow(parts: LogParts, pod: string, container: ContainerView, path: string): Promise<void> {
   const { access, view, signal } = parts;
   const place = { namespace: view.namespace, pod, container: container.name };
@@ -71,13 +71,13 @@ async function follow(parts: LogParts, pod: string, container: ContainerView, pa
   for (let attempt = 0; attempt < TRIES_MAX && !signal.aborted; attempt++) {
     const chunks = await access.followLog(place, signal);
     if (chunks !== undefined) {
-      // From its start each time, so that nothing is missing and nothing is there twice.
+      // Each attempt rewrites the file from the start, so that no line is missing or duplicated.
       await copy(chunks, path);
     }
     if (!isRunning()) {
       return;
     }
-    await pause(AGAIN_MS, signal);
+    await pause(RETRY_MS, signal);
   }
 }
 

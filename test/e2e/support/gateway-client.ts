@@ -1,6 +1,6 @@
 /**
- * etcd's JSON gateway as a client in a Pod uses it, which follows a cluster to TLS and to authentication, and back.
- * Node's own modules are all it has.
+ * A client for etcd's JSON gateway that runs in a Pod. It adapts when the cluster enables or disables TLS or
+ * authentication. The file can import only Node.js modules.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { Agent, request as requestPlain } from 'node:http';
@@ -10,33 +10,33 @@ import { join } from 'node:path';
 export type GatewayClientOptions = {
   /** Host and port. */
   readonly host: string;
-  /** Where a client certificate lies, once the cluster has one for its people. */
+  /** The directory in which the client certificate appears once the cluster has one. */
   readonly tlsFolder: string;
-  /** Who to be where etcd asks; undefined: nobody. */
+  /** The credentials to use if etcd requires authentication, or undefined for none. */
   readonly user: { readonly name: string; readonly password: string } | undefined;
 };
 
-type Way = {
+type Connection = {
   readonly endpoint: URL;
   readonly agent: Agent;
   readonly request: typeof requestPlain;
 };
 
-/** A token is had with the first question, and again after whatever failed. */
+/** The timeout for getting a token. The client requests a token before its first request and after every failure. */
 const TOKEN_MS_MAX = 5_000;
 
 export class GatewayClient {
   readonly #options: GatewayClientOptions;
-  #way: Way;
-  /** Undefined: not known; empty: etcd asks nobody. */
+  #way: Connection;
+  /** Undefined if no token was requested yet, and empty if authentication is disabled. */
   #token: string | undefined;
 
   constructor(options: GatewayClientOptions) {
     this.#options = options;
-    this.#way = plainWay(options.host);
+    this.#way = plainConnection(options.host);
   }
 
-  /** The body of a 200; anything else throws what was said, and the next question takes another way. */
+  /** Returns the body of a 200 response. Any other outcome throws, and the next request uses a new connection. */
   async ask(path: string, json: unknown, timeoutMs: number): Promise<string> {
     try {
       this.#token ??= await this.#authenticate();
@@ -95,23 +95,23 @@ export class GatewayClient {
     return promise;
   }
 
-  /** Another connection; over TLS and not, in turn, wherever there is a certificate to show. */
+  /** Switches to a new connection. Alternates between TLS and plaintext if a client certificate exists. */
   #turn(): void {
     const { host, tlsFolder } = this.#options;
     this.#way.agent.destroy();
     this.#token = undefined;
     const isSecureNext = this.#way.endpoint.protocol === 'http:' && existsSync(join(tlsFolder, 'tls.crt'));
-    this.#way = isSecureNext ? secureWay(host, tlsFolder) : plainWay(host);
+    this.#way = isSecureNext ? secureConnection(host, tlsFolder) : plainConnection(host);
   }
 }
 
-function plainWay(host: string): Way {
+function plainConnection(host: string): Connection {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   return { endpoint: new URL(`http://${host}`), agent, request: requestPlain };
 }
 
-/** With the files as they are now: certificates are renewed, and CAs replaced. */
-function secureWay(host: string, tlsFolder: string): Way {
+/** Returns a TLS connection. Reads the files each time, because certificates are renewed and CAs are rotated. */
+function secureConnection(host: string, tlsFolder: string): Connection {
   const read = (file: string): string => readFileSync(join(tlsFolder, file), 'utf8');
   const identity = { cert: read('tls.crt'), key: read('tls.key'), ca: read('ca.crt') };
   return {
@@ -123,12 +123,12 @@ function secureWay(host: string, tlsFolder: string): Way {
 
 function whyOf(error: Error): string {
   if (error.name === 'TimeoutError' || error.name === 'AbortError') {
-    return 'no answer in time';
+    return 'timed out';
   }
   return 'code' in error && typeof error.code === 'string' ? error.code : error.message;
 }
 
-/** What etcd's gateway says of a failure (grpc-gateway's `Status`). */
+/** Returns the error message of a gateway response (grpc-gateway's `Status`). */
 function messageIn(body: string): string | undefined {
   try {
     const json: unknown = JSON.parse(body);

@@ -1,4 +1,4 @@
-/** Where one test stands: its namespaces, its operator, and whom it asks. */
+/** The environment of one test: its namespaces, its operator and its clients. */
 import type { TestContext } from 'node:test';
 import type { E2eRunInfo } from '../../../scripts/e2e/run-info.ts';
 import type { ClusterAccess } from './cluster-access.ts';
@@ -12,26 +12,26 @@ export type Space = {
   readonly namespace: string;
   readonly kubectl: Kubectl;
   readonly view: NamespaceView;
-  /** What every container of the namespace has logged, those that are gone included. */
+  /** The logs of every container in the namespace, including deleted containers. */
   readonly logs: LogKeeper;
 };
 
 export type Ground = {
   readonly t: TestContext;
   readonly facts: E2eRunInfo;
-  /** Where Pods run that the test needs and that are not under test, with every privilege. */
+  /** The privileged namespace for helper Pods that are not under test. */
   readonly backstage: string;
-  /** The first, for tests that need one. */
+  /** The first namespace, for tests that need only one. */
   readonly space: Space;
   readonly spaces: readonly Space[];
-  /** Without a namespace. */
+  /** A kubectl without a default namespace. */
   readonly kubectl: Kubectl;
   readonly access: ClusterAccess;
   readonly operator: OperatorControl;
   /** Fires when the test has run out of time. */
   readonly signal: AbortSignal;
-  /** This test's own folder; what is in it stays if the test fails. */
+  /** The directory of this test. It is retained if the test fails. */
   readonly folder: string;
-  /** A line for people under the test's title. */
+  /** Prints a diagnostic line under the title of the test. */
   readonly note: (line: string) => void;
 };

@@ -3,21 +3,21 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import type { OperatorControl } from './operator-control.ts';
 
 export type HostOperatorOptions = {
-  /** The bundle. */
+  /** The path of the bundled program. */
   readonly program: string;
   readonly image: string;
   readonly namespaces: readonly string[];
   readonly logFile: string;
 };
 
-/** It gives its Lease back and ends; whoever takes longer is stuck. */
+/** The operator only has to release its Lease and exit. If that takes longer, it is stuck. */
 const STOP_MS_MAX = 20_000;
 
-/** An operator for a few namespaces as a process of this machine, with KUBECONFIG as it is. */
+/** Runs an operator for a few namespaces as a local process, with the current KUBECONFIG. */
 export function hostOperator(options: HostOperatorOptions): OperatorControl {
   let running: { readonly child: ChildProcess; readonly ended: Promise<void> } | undefined;
-  let accident: string | undefined;
-  const end = async (signal: NodeJS.Signals): Promise<void> => {
+  let crash: string | undefined;
+  const terminate = async (signal: NodeJS.Signals): Promise<void> => {
     const ending = running;
     running = undefined;
     if (ending !== undefined) {
@@ -33,25 +33,25 @@ export function hostOperator(options: HostOperatorOptions): OperatorControl {
       }
       const child = launch(options, flags);
       const { promise: ended, resolve } = Promise.withResolvers<void>();
-      const life = { child, ended };
+      const instance = { child, ended };
       child.once('error', (error) => {
-        accident = `it could not be started: ${error.message}`;
+        crash = `the process could not be started: ${error.message}`;
         resolve();
       });
       child.once('exit', (code, signal) => {
-        if (running === life) {
+        if (running === instance) {
           running = undefined;
-          accident = `it ended by itself with ${code ?? signal}`;
+          crash = `the process exited unexpectedly with ${code ?? signal}`;
         }
         resolve();
       });
-      running = life;
+      running = instance;
     },
     keepOff: async () => undefined,
-    stop: () => end('SIGTERM'),
-    kill: () => end('SIGKILL'),
+    stop: () => terminate('SIGTERM'),
+    kill: () => terminate('SIGKILL'),
     log: async () => readFileSync(options.logFile, 'utf8'),
-    accident: async () => accident,
+    accident: async () => crash,
   };
 }
 

@@ -1,4 +1,4 @@
-/** What a failed test leaves for people beside the logs: objects, Events, and how the status went. */
+/** Saves the artifacts of a failed test in addition to its logs: objects, Events and the history of the status. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorText } from '../../../src/runtime/error-text.ts';
@@ -6,29 +6,29 @@ import { eventLines } from './event-view.ts';
 import type { Ground, Space } from './ground.ts';
 import { createKubectl } from './kubectl.ts';
 
-/** No Secrets: they are nobody's business but their owner's. */
+/** Secrets are omitted, because they are confidential. */
 const KINDS =
   'etcdclusters,etcdbackups,etcdrestores,jobs,statefulsets,pods,persistentvolumeclaims,services,endpointslices,configmaps,poddisruptionbudgets,leases';
-/** For all of it, of one namespace. */
-const KEEP_MS_MAX = 120_000;
+/** The time limit for saving all artifacts. */
+const SAVE_MS_MAX = 120_000;
 
-/** Writes everything into the test's folder; what cannot be had is left out, and why is said in its place. */
-export async function keepArtefacts(ground: Ground): Promise<void> {
-  const { folder, operator } = ground;
-  const signal = AbortSignal.timeout(KEEP_MS_MAX);
+/** Writes the artifacts into the directory of the test. If an artifact is unavailable, its file contains the error. */
+export async function keepArtefacts(testbed: Ground): Promise<void> {
+  const { folder, operator } = testbed;
+  const signal = AbortSignal.timeout(SAVE_MS_MAX);
   const put = async (name: string, content: () => Promise<string>): Promise<void> => {
-    const text = await content().catch((error: unknown) => `not to be had: ${errorText(error)}\n`);
+    const text = await content().catch((error: unknown) => `unavailable: ${errorText(error)}\n`);
     writeFileSync(join(folder, name), text);
   };
-  for (const space of ground.spaces) {
-    await keepSpace(ground, space, put, signal);
+  for (const space of testbed.spaces) {
+    await saveNamespace(testbed, space, put, signal);
   }
   await put('operator.log', operator.log);
 }
 
 type Put = (name: string, content: () => Promise<string>) => Promise<void>;
 
-async function keepSpace({ facts }: Ground, space: Space, put: Put, signal: AbortSignal): Promise<void> {
+async function saveNamespace({ facts }: Ground, space: Space, put: Put, signal: AbortSignal): Promise<void> {
   const { namespace, view } = space;
   const kubectl = createKubectl(facts.kubectl, namespace, signal);
   const inSpace = (name: string): string => join(namespace, name);
@@ -38,7 +38,7 @@ async function keepSpace({ facts }: Ground, space: Space, put: Put, signal: Abor
   await put(inSpace('history.jsonl'), async () => historyLines(space));
 }
 
-/** Everything the test saw, in its order, without what only servers read. */
+/** Returns every observed change except Events, in order and without `managedFields`. */
 function historyLines({ view }: Space): string {
   return view.history
     .filter(({ kind }) => kind !== 'Event')

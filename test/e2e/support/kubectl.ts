@@ -10,22 +10,24 @@ export type KubectlOptions = {
   readonly timeoutMs?: number;
 };
 
-/** What people and scripts do to a cluster goes through the same program as theirs. */
+/** Tests change the cluster with the real kubectl, as users and scripts do. */
 export type Kubectl = {
-  /** Runs it to its end, whatever that is. */
+  /** Runs kubectl and returns its outcome, whatever the exit code. */
   readonly run: (args: readonly string[], options?: KubectlOptions) => Promise<KubectlOutcome>;
-  /** Its output. @throws Error that says what it said when it fails */
+  /** Runs kubectl and returns its output. @throws Error with the error output if kubectl fails */
   readonly must: (args: readonly string[], options?: KubectlOptions) => Promise<string>;
 };
 
-/** Far more than any command takes that does not wait for something by itself. */
+/** Much longer than any command takes, except commands that wait. */
 const KUBECTL_MS_MAX = 60_000;
 
-/** `kubectl` with KUBECONFIG as it is, in `namespace` unless that is undefined; all of it ends with `signal`. */
+/** Returns a kubectl that uses the current KUBECONFIG and `namespace`, if given. `signal` aborts all its commands. */
 export function createKubectl(program: string, namespace: string | undefined, signal: AbortSignal): Kubectl {
-  const place = namespace === undefined ? [] : ['--namespace', namespace];
+  const namespaceFlags = namespace === undefined ? [] : ['--namespace', namespace];
   const run: Kubectl['run'] = async (args, { input = '', timeoutMs = KUBECTL_MS_MAX } = {}) => {
-    const child = spawn(program, [...place, ...args], { signal: signalWithTimeout(signal, timeoutMs) });
+    const child = spawn(program, [...namespaceFlags, ...args], {
+      signal: signalWithTimeout(signal, timeoutMs),
+    });
     const ended = Promise.withResolvers<number>();
     child.once('error', ended.reject);
     child.once('close', (code) => ended.resolve(code ?? 1));
@@ -39,7 +41,7 @@ export function createKubectl(program: string, namespace: string | undefined, si
     must: async (args, options) => {
       const { code, stdout, stderr } = await run(args, options);
       if (code !== 0) {
-        throw new Error(`kubectl ${args.join(' ')} ended with ${code}: ${stderr.trim()}`);
+        throw new Error(`kubectl ${args.join(' ')} exited with code ${code}: ${stderr.trim()}`);
       }
       return stdout;
     },

@@ -1,22 +1,22 @@
 /**
- * What a writer knows of its writes: which were acknowledged, and how long nothing was. It also runs in a Pod, so
- * it imports nothing.
+ * Records which writes were acknowledged, and the gaps between them. This file also runs in a Pod, so it has no
+ * imports.
  */
 
-/** A time without an acknowledgement. */
+/** A period without an acknowledged write. */
 export type Gap = {
   readonly ms: number;
-  /** RFC 3339: when the last write before it was acknowledged. */
+  /** The time of the last acknowledged write before the gap, in RFC 3339 format. */
   readonly since: string;
-  /** What was said instead, and how often. */
+  /** The errors during the gap, with their counts. */
   readonly failures: Readonly<Record<string, number>>;
 };
 
-/** A stretch of a test with a name, such as `1 to 3`. */
+/** A named part of a test, such as `1 to 3`. */
 export type Section = {
   readonly name: string;
   readonly acknowledged: number;
-  /** The longest that ended in it. */
+  /** The longest gap that ended in this section. */
   readonly longestGap: Gap;
 };
 
@@ -34,7 +34,7 @@ export class Ledger {
     this.#section = { name: section, acknowledged: 0, longestGap: NO_GAP };
   }
 
-  /** Numbers of the writes that were acknowledged, in their order. */
+  /** The numbers of the acknowledged writes, in order. */
   get acknowledged(): readonly number[] {
     return this.#acknowledged;
   }
@@ -57,19 +57,19 @@ export class Ledger {
     this.#failures[why] = (this.#failures[why] ?? 0) + 1;
   }
 
-  /** Ends the section that is open, and opens another. A gap belongs to the section in which it ends. */
+  /** Closes the current section and opens a new one. A gap belongs to the section in which it ends. */
   openSection(name: string): void {
     this.#closed.push(this.#section);
     this.#section = { name, acknowledged: 0, longestGap: NO_GAP };
   }
 
-  /** All sections so far, the open one last. */
+  /** Returns all sections so far, with the current section last. */
   sections(): readonly Section[] {
     return [...this.#closed, this.#section];
   }
 }
 
-/** The name of a write's key. */
+/** Returns the key of a write. */
 export function keyOf(number: number): string {
   return `${PREFIX}${String(number).padStart(KEY_DIGITS, '0')}`;
 }
@@ -78,11 +78,13 @@ export function writtenAt(key: string): string {
   return `value of ${key}`;
 }
 
-/** Before every key. */
+/** The prefix of every key. */
 export const PREFIX = 'e2e/';
 const KEY_DIGITS = 8;
 
-/** Keys that `found` lacks, and keys whose value is another than was written. */
+/**
+ * Returns the acknowledged keys that are missing from `found`, and the keys whose value differs from the written value.
+ */
 export function judge(
   acknowledged: readonly number[],
   found: ReadonlyMap<string, string>,

@@ -1,6 +1,9 @@
 import type { TestCluster } from './a-cluster.ts';
 
-/** What is given is looked at once a minute, and whenever the object changes while something is amiss. */
+/**
+ * Triggers a reconcile by annotating the cluster. The operator checks user-provided Secrets once a minute and, while
+ * there is a problem, whenever the object changes.
+ */
 export async function lookAgain(cluster: TestCluster, why: string): Promise<void> {
   const flags = ['--overwrite', `quorate.test/look=${why.replaceAll(/[^a-z]+/gi, '-')}`];
   await cluster.space.kubectl.must(['annotate', 'etcdcluster', cluster.name, ...flags]);

@@ -1,6 +1,7 @@
 /**
- * A client certificate without a name. With etcd's authentication its JSON gateway takes no other: it would drop the name
- * and be somebody else (`CommonName of client sending a request against gateway`, CVE-2018-16886; 3.5–3.7).
+ * Issues a client certificate without a common name. If authentication is enabled, etcd's JSON gateway accepts no other
+ * certificate, because it would replace the client's name with its own (`CommonName of client sending a request against
+ * gateway`, CVE-2018-16886; 3.5–3.7).
  */
 import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { Space } from './ground.ts';
@@ -10,8 +11,8 @@ import { giveSecret } from './some-certificates.ts';
 const DAY_MS = 86_400_000;
 
 /**
- * The Secret of which a program takes its certificate: that of everybody, or, where etcd is to ask for a user, one that is
- * issued here with the key of the cluster's CA.
+ * Returns the name of the Secret with the client certificate for a test program. This is the cluster's client Secret
+ * or, if the cluster requires authentication, a new Secret that is signed with the cluster's CA key.
  */
 export async function clientSecretFor(space: Space, cluster: string): Promise<string> {
   const { kubectl } = space;

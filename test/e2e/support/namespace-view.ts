@@ -1,4 +1,4 @@
-/** Everything of one namespace as the API server tells it, and a way to wait for what it has not told yet. */
+/** Watches the objects of one namespace, and lets tests wait for a state. */
 
 import { createReflector, type Reflector } from '../../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
@@ -18,10 +18,10 @@ import { type PodView, podView } from './pod-view.ts';
 const EVENT: ResourceType = { apiVersion: 'v1', kind: 'Event', plural: 'events' };
 const FOLLOWED = [ETCD_CLUSTER, POD, CLAIM, CONFIG_MAP, STATEFUL_SET, EVENT] as const;
 
-/** Longest wait for anything unless a test says otherwise; it only turns a hang into a failure. */
+/** The default timeout of a wait. Its only purpose is to turn a hang into a failure. */
 export const PATIENCE_MS = 180_000;
 
-/** One thing that happened, as it was heard of. */
+/** One observed change. */
 export type Seen = {
   readonly atMs: number;
   readonly kind: string;
@@ -32,28 +32,28 @@ export type Seen = {
 
 export type NamespaceView = {
   readonly namespace: string;
-  /** Every change since the view was opened, oldest first; the test's own memory. */
+  /** Every change since the view was opened, oldest first. */
   readonly history: readonly Seen[];
   readonly cluster: (name: string) => EtcdCluster | undefined;
   readonly clusters: () => readonly EtcdCluster[];
-  /** Pods of the cluster, by name; all of the namespace's unless one is named. */
+  /** Returns the member Pods of `cluster`, or all Pods of the namespace if no cluster is given, sorted by name. */
   readonly pods: (cluster?: string) => readonly PodView[];
   readonly pod: (name: string) => PodView | undefined;
-  /** UIDs of the claims that exist, by name. */
+  /** Returns the UIDs of the existing PVCs, by name. */
   readonly claims: () => ReadonlyMap<string, string>;
-  /** Undefined: there is none, or it makes no sense. */
+  /** Returns the formation record, or undefined if it is missing or invalid. */
   readonly record: (cluster: string) => FormationRecord | undefined;
   readonly statefulSet: (name: string) => LiveObject | undefined;
   readonly events: () => readonly EventView[];
-  /** The first value but undefined and false that `look` gives; it is asked whenever something has changed. */
-  readonly until: <T>(what: string, look: () => T | undefined | false, patienceMs?: number) => Promise<T>;
-  /** Calls `listener` with each change from now on; returns how to stop that. */
+  /** Calls `evaluate` after every change, and resolves with its first result that is neither undefined nor false. */
+  readonly until: <T>(what: string, check: () => T | undefined | false, timeoutMs?: number) => Promise<T>;
+  /** Calls `listener` with each future change. Returns a function that unsubscribes. */
   readonly onSeen: (listener: (seen: Seen) => void) => () => void;
-  /** How things stand, for people. */
+  /** Describes the current state, for error messages. */
   readonly describe: () => string;
 };
 
-/** Follows a namespace until `signal` fires; resolves once everything in it is known. */
+/** Watches a namespace until `signal` aborts. Resolves once the initial lists are complete. */
 export async function openNamespaceView(
   reader: ObjectReader,
   namespace: string,
@@ -61,15 +61,17 @@ export async function openNamespaceView(
 ): Promise<NamespaceView> {
   const history: Seen[] = [];
   const listeners = new Set<(seen: Seen) => void>();
-  const note = (seen: Seen): void => {
+  const recordChange = (seen: Seen): void => {
     history.push(seen);
     for (const listener of [...listeners]) {
       listener(seen);
     }
   };
-  const reflectors = new Map(FOLLOWED.map((type) => [type, followType(reader, type, namespace, note)]));
+  const reflectors = new Map(
+    FOLLOWED.map((type) => [type, followType(reader, type, namespace, recordChange)]),
+  );
   const running = [...reflectors.values()].map((reflector) => reflector.run(signal));
-  // They never reject; they end with the signal.
+  // The reflectors never reject. They stop when the signal aborts.
   void Promise.all(running);
   await Promise.all([...reflectors.values()].map((reflector) => reflector.whenSynced(signal)));
   signal.throwIfAborted();
@@ -88,7 +90,7 @@ export async function openNamespaceView(
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    until: (what, look, patienceMs = PATIENCE_MS) => waitUntil(view, what, look, patienceMs, signal),
+    until: (what, check, timeoutMs = PATIENCE_MS) => waitUntil(view, what, check, timeoutMs, signal),
     describe: () => describeView(view),
   };
   return view;
@@ -117,7 +119,7 @@ function factsOf(
   };
 }
 
-/** Pods of its backups and restores are of the cluster, too. */
+/** Returns whether the labels are those of a member. Backup and restore Pods can also have the cluster label. */
 function isMemberOf(cluster: string, labels: LiveObject['metadata']['labels']): boolean {
   return labels?.[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/component'] === 'database';
 }
@@ -128,7 +130,7 @@ function followType(
   reader: ObjectReader,
   type: ResourceType,
   namespace: string,
-  note: (seen: Seen) => void,
+  recordChange: (seen: Seen) => void,
 ): Reflector<LiveObject> {
   return createReflector<LiveObject>({
     reader,
@@ -138,7 +140,7 @@ function followType(
     onChange: (change) => {
       const { value: object } = change.kind === 'removed' ? change.old : change.now;
       const { name } = object.metadata;
-      note({ atMs: Date.now(), kind: type.kind, name, change: change.kind, object });
+      recordChange({ atMs: Date.now(), kind: type.kind, name, change: change.kind, object });
     },
     clock: systemClock,
     random: seededRandom,
@@ -148,17 +150,17 @@ function followType(
 async function waitUntil<T>(
   view: NamespaceView,
   what: string,
-  look: () => T | undefined | false,
-  patienceMs: number,
+  check: () => T | undefined | false,
+  timeoutMs: number,
   signal: AbortSignal,
 ): Promise<T> {
   const { promise, resolve, reject } = Promise.withResolvers<T>();
   const fail = (why: string): void => reject(new Error(`${why}: ${what}\n${view.describe()}`));
-  const tooLong = setTimeout(() => fail(`not within ${patienceMs / 1000} s`), patienceMs);
-  const onAbort = (): void => fail('the test ran out of time while it waited for');
-  const check = (): void => {
+  const tooLong = setTimeout(() => fail(`timed out after ${timeoutMs / 1000} s`), timeoutMs);
+  const onAbort = (): void => fail('the test timed out during a wait');
+  const evaluate = (): void => {
     try {
-      const value = look();
+      const value = check();
       if (value !== undefined && value !== false) {
         resolve(value);
       }
@@ -166,12 +168,12 @@ async function waitUntil<T>(
       reject(error);
     }
   };
-  const stop = view.onSeen(check);
+  const stop = view.onSeen(evaluate);
   signal.addEventListener('abort', onAbort, { once: true });
   if (signal.aborted) {
     onAbort();
   }
-  check();
+  evaluate();
   return promise.finally(() => {
     clearTimeout(tooLong);
     stop();

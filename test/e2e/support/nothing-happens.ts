@@ -3,8 +3,8 @@ import type { Ground, Space } from './ground.ts';
 import type { Seen } from './namespace-view.ts';
 
 /**
- * Watches for `ms` and fails if anything has happened meanwhile that `matters`. There is no event for nothing, so
- * this is the one wait that always takes its time.
+ * Watches the namespace for `ms`, and fails if a change occurs for which `matters` returns true. This is the only wait
+ * that always takes its full time, because the absence of changes has no event.
  */
 export async function assertNothingHappens(
   { signal }: Ground,
@@ -12,11 +12,11 @@ export async function assertNothingHappens(
   ms: number,
   matters: (seen: Seen) => boolean,
 ): Promise<void> {
-  const news: string[] = [];
+  const changes: string[] = [];
   const stop = view.onSeen((seen) => {
     if (matters(seen)) {
       const { atMs, kind, name, change } = seen;
-      news.push(`${new Date(atMs).toISOString()} ${kind} ${name} ${change}`);
+      changes.push(`${new Date(atMs).toISOString()} ${kind} ${name} ${change}`);
     }
   });
   const over = Promise.withResolvers<void>();
@@ -28,5 +28,5 @@ export async function assertNothingHappens(
     signal.removeEventListener('abort', onAbort);
     stop();
   });
-  assert.deepEqual(news, [], `what happened within ${ms / 1000} s in which nothing may`);
+  assert.deepEqual(changes, [], `unexpected changes within ${ms / 1000} s`);
 }

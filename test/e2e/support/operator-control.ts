@@ -1,16 +1,16 @@
-/** The operator of one test: a process of this machine, or the one in the cluster. */
+/** Controls the operator of a test, which is either a local process or the Deployment in the cluster. */
 
 export type OperatorControl = {
-  /** Starts one, unless one runs, with these flags after those it always has. */
+  /** Starts the operator unless it is running. `flags` are appended to the default flags. */
   readonly start: (flags?: readonly string[]) => Promise<void>;
-  /** Tells it to stop; resolves once none runs. */
+  /** Stops the operator gracefully, and resolves once it has exited. */
   readonly stop: () => Promise<void>;
-  /** Ends it without a word; resolves once none runs. Its Lease is held on until it has run out. */
+  /** Kills the operator, and resolves once it has exited. Its Lease stays held until it expires. */
   readonly kill: () => Promise<void>;
-  /** Has it run on any node but these, which may be pulled away. */
+  /** Moves the operator away from these nodes, so that a test can stop them. */
   readonly keepOff: (...nodes: readonly string[]) => Promise<void>;
-  /** What it has logged so far, as JSON lines, all lives of it. */
+  /** Returns the log of all operator instances so far, as JSON lines. */
   readonly log: () => Promise<string>;
-  /** In a clause, what became of one that ended unasked; undefined: none did. */
+  /** Describes an unexpected exit of the operator, or returns undefined if there was none. */
   readonly accident: () => Promise<string | undefined>;
 };

@@ -1,16 +1,15 @@
 /**
- * What must hold at the end of every test with a formed cluster:
- *
- *  1. status, Pods and members are as wanted, conditions say that all is well, about the object as it is;
- *  2. every acknowledged write is there, and no value has changed;
- *  3. each member, asked itself, has the same list: the status's and the Pods', without a learner;
- *  4. all members name one leader, and it is the status's;
- *  5. there is one cluster ID: of all members, of the status, and of the formation record;
- *  6. all members have the same hash at one revision;
- *  7. no container was restarted but those the test has struck, and etcds with a known excuse, which is told;
- *  8. there is no unexpected Warning from quorate, and no Kubernetes Warning that shows a fault in quorate;
- *  9. nothing lies in quarantine that the test does not expect;
- * 10. no agent and no operator logged an error or was refused anything, and the operator has not ended by itself.
+ * The invariants that must hold at the end of every test with a formed cluster:
+ *  1. The status, Pods and members match the desired state, and the conditions are healthy and current.
+ *  2. Every acknowledged write is present, and no value has changed.
+ *  3. Each member has the same member list, which matches the status and the Pods and has no learner.
+ *  4. All members and the status agree on the leader.
+ *  5. All members, the status and the formation record agree on the cluster ID.
+ *  6. All members have the same hash at the same revision.
+ *  7. No container has restarted, unless the test killed it or the restart of etcd has a known cause.
+ *  8. There is no unexpected Warning from quorate, and no Kubernetes Warning that shows a fault in quorate.
+ *  9. No volume has unexpected data in quarantine.
+ * 10. No agent or operator logged an error or a denied request, and the operator has not crashed.
  */
 import assert from 'node:assert/strict';
 import { pause } from '../../../src/runtime/abort.ts';
@@ -26,17 +25,17 @@ import type { Wanted } from './settled.ts';
 export type Expected = Wanted & {
   readonly writer?: Writer;
   readonly warnings?: readonly WarningPattern[];
-  /** Restarts of containers, such as `demo-0/etcd`; none of those not named. */
+  /** The expected restart counts, by a key such as `demo-0/etcd`. Other containers must not restart. */
   readonly restarts?: Readonly<Record<string, number>>;
-  /** Nodes whose containers may have been restarted, however often. */
+  /** Nodes whose containers may have restarted any number of times. */
   readonly restartedNodes?: readonly string[];
-  /** Pods whose volume may hold data that was set aside. */
+  /** Pods whose volume may have data in quarantine. */
   readonly quarantined?: readonly string[];
-  /** What an operator may have logged as an error. */
+  /** Matches the errors that the operator may log. */
   readonly operatorErrors?: RegExp;
 };
 
-/** Waits until `cluster` is settled, stops the writer, and checks everything. */
+/** Waits until `cluster` is settled, stops the writer, and checks all invariants. */
 export async function assertSound(cluster: TestCluster, expected: Expected): Promise<void> {
   await cluster.untilSettled(expected);
   await expected.writer?.finish();
@@ -49,7 +48,7 @@ export async function assertSound(cluster: TestCluster, expected: Expected): Pro
   await assertOperator(cluster, expected);
 }
 
-/** Whether each member, asked itself, has the list, the leader and the cluster ID that status has. */
+/** Asserts that each member reports the same member list, leader and cluster ID as the status. */
 export async function assertMembers(cluster: TestCluster): Promise<void> {
   const { space, name } = cluster;
   const gateway = gatewayOf(cluster);
@@ -59,52 +58,55 @@ export async function assertMembers(cluster: TestCluster): Promise<void> {
   assert.ok(clusterID !== undefined);
   const record = space.view.record(name);
   assert.equal(record?.phase, 'Formed');
-  assert.equal(record.clusterId, clusterID, 'the cluster ID of the record and of the status');
+  assert.equal(record.clusterId, clusterID, 'the cluster IDs in the formation record and in the status');
   for (const pod of cluster.pods().map((each) => each.name)) {
     const list = await gateway.listMembers(pod);
     const listed = list.members.map((member) => `${member.name} ${member.id}`).toSorted();
-    assert.deepEqual(listed, inStatus, `the member list that ${pod} has, and the status`);
+    assert.deepEqual(listed, inStatus, `the member lists of ${pod} and of the status`);
     assert.deepEqual(
       list.members.filter(({ isLearner }) => isLearner),
       [],
       `learners that ${pod} lists`,
     );
     const status = await gateway.status(pod);
-    assert.deepEqual(status.errors, [], `alarms that ${pod} tells of`);
+    assert.deepEqual(status.errors, [], `alarms that ${pod} reports`);
     assert.equal(list.clusterId, clusterID, `the cluster ID of ${pod}`);
-    assert.ok(listed.includes(`${pod} ${status.memberId}`), `${pod} is itself in the list`);
+    assert.ok(listed.includes(`${pod} ${status.memberId}`), `${pod} is in its own member list`);
   }
 }
 
-/** A minute and more: agents report at least every 20 s. */
+/** The attempts take at least a minute. Agents report at least every 20 s. */
 const LEADER_TRIES_MAX = 240;
 const LEADER_AGAIN_MS = 250;
 
-/** Either may hear of a leader last: the operator on a busy machine, or a member whose node is just back. */
+/**
+ * Waits until the members and the status agree on the leader. The operator can lag on a busy machine, and a member can
+ * lag if its node has just returned.
+ */
 async function untilOneLeader(cluster: TestCluster): Promise<void> {
   const gateway = gatewayOf(cluster);
   for (let attempt = 1; ; attempt++) {
-    const named: string[] = [];
+    const leaders: string[] = [];
     for (const { name } of cluster.pods()) {
-      named.push((await gateway.status(name)).leaderId);
+      leaders.push((await gateway.status(name)).leaderId);
     }
     const { leaderID } = cluster.status();
-    if (leaderID !== undefined && named.every((each) => each === leaderID)) {
+    if (leaderID !== undefined && leaders.every((each) => each === leaderID)) {
       return;
     }
     assert.ok(
       attempt < LEADER_TRIES_MAX,
-      `the status names leader ${leaderID}, the members ${JSON.stringify(named)}`,
+      `the status reports the leader ${leaderID}, but the members report ${JSON.stringify(leaders)}`,
     );
     await pause(LEADER_AGAIN_MS, cluster.ground.signal);
   }
 }
 
-/** Only the agents' own reads are under way by now, and they write nothing. */
+/** Few attempts are needed, because only the agents send requests now, and they only read. */
 const HASH_TRIES_MAX = 20;
 const HASH_AGAIN_MS = 250;
 
-/** Whether all members of `cluster` hold the same data. */
+/** Asserts that all members of `cluster` have the same data. */
 export async function assertEqualHashes(cluster: TestCluster): Promise<void> {
   const gateway = gatewayOf(cluster);
   for (let attempt = 1; ; attempt++) {
@@ -123,7 +125,7 @@ export async function assertEqualHashes(cluster: TestCluster): Promise<void> {
 }
 
 function assertRestarts(cluster: TestCluster, { restarts = {}, restartedNodes = [] }: Expected): void {
-  const { ground, space } = cluster;
+  const { ground: testbed, space } = cluster;
   const [etcdLines, agentLines] = [space.logs.lines('etcd'), space.logs.lines('agent')];
   const found = cluster
     .pods()
@@ -138,7 +140,7 @@ function assertRestarts(cluster: TestCluster, { restarts = {}, restartedNodes = 
           if (surplus <= 0 || excuse === undefined || surplus > excuse.most) {
             return [key, count];
           }
-          ground.note(`etcd of ${name} was restarted ${surplus} times: ${excuse.why}`);
+          testbed.note(`etcd of ${name} was restarted ${surplus} times: ${excuse.why}`);
           return [key, count - surplus];
         })
         .filter(([, count]) => count > 0),
@@ -146,25 +148,25 @@ function assertRestarts(cluster: TestCluster, { restarts = {}, restartedNodes = 
   assert.deepEqual(Object.fromEntries(found), restarts, 'restarts of containers');
 }
 
-function assertWarnings({ ground, space }: TestCluster, { warnings = [] }: Expected): void {
+function assertWarnings({ ground: testbed, space }: TestCluster, { warnings = [] }: Expected): void {
   const events = space.view.events();
   const excused = excusedWarnings(space.logs.lines('etcd'));
   const { failing, other } = sortWarnings(events, [...excused, ...warnings]);
   assert.deepEqual(eventLines(failing).split('\n').slice(0, -1), [], 'unexpected Warning Events');
   for (const [reason, [first, ...more]] of Map.groupBy(other, (event) => event.reason)) {
     const times = more.length === 0 ? '' : ` (and ${more.length} more)`;
-    ground.note(`Kubernetes Warning ${reason}${times}: ${first?.about}: ${first?.message}`);
+    testbed.note(`Kubernetes Warning ${reason}${times}: ${first?.about}: ${first?.message}`);
   }
 }
 
-/** Asks the agent's container, which has Node and the volume. */
+/** Lists the quarantine directory from the agent container, which has Node.js and mounts the volume. */
 async function assertQuarantine(cluster: TestCluster, { quarantined = [] }: Expected): Promise<void> {
   const script =
     "const f=require('node:fs');const d='/var/lib/etcd/quarantine';console.log(f.existsSync(d)?f.readdirSync(d).join(' '):'')";
   for (const { name } of cluster.pods()) {
     const command = ['exec', name, '-c', 'agent', '--', '/usr/local/bin/node', '--eval', script];
     const found = (await cluster.space.kubectl.must(command)).trim();
-    assert.ok(found === '' || quarantined.includes(name), `${name} has set data aside: ${found}`);
+    assert.ok(found === '' || quarantined.includes(name), `${name} has data in quarantine: ${found}`);
   }
 }
 
@@ -175,25 +177,25 @@ function assertAgentLogs({ space }: TestCluster): void {
   assert.deepEqual(errors, [], 'agents logged errors');
 }
 
-const REFUSED = /forbidden|\b403\b/i;
+const DENIED = /forbidden|\b403\b/i;
 
-async function assertOperator({ ground }: TestCluster, { operatorErrors }: Expected): Promise<void> {
-  assert.equal(await ground.operator.accident(), undefined, 'the operator');
-  const own = ground.spaces.map(({ namespace }) => `"cluster":"${namespace}/`);
-  // An operator of all tests tells of other clusters, too.
+async function assertOperator({ ground: testbed }: TestCluster, { operatorErrors }: Expected): Promise<void> {
+  assert.equal(await testbed.operator.accident(), undefined, 'the operator crashed');
+  const own = testbed.spaces.map(({ namespace }) => `"cluster":"${namespace}/`);
+  // A shared operator also logs about the clusters of other tests.
   const isOurs = (line: string): boolean =>
     line !== '' && (!line.includes('"cluster":"') || own.some((each) => line.includes(each)));
-  const lines = (await ground.operator.log()).split('\n').filter(isOurs);
-  const odd = lines.filter((line) => isError(line) && operatorErrors?.test(line) !== true);
-  assert.deepEqual(odd, [], 'the operator logged errors');
+  const lines = (await testbed.operator.log()).split('\n').filter(isOurs);
+  const errorLines = lines.filter((line) => isError(line) && operatorErrors?.test(line) !== true);
+  assert.deepEqual(errorLines, [], 'the operator logged errors');
   const warned = lines.filter((line) => line.includes('"level":40')).length;
   if (warned > 0) {
-    ground.note(`the operator logged ${warned} warnings`);
+    testbed.note(`the operator logged ${warned} warnings`);
   }
 }
 
-/** A line that is no JSON is a crash's. */
+/** Returns whether a log line shows an error or a denied request. A line that is not JSON comes from a crash. */
 function isError(line: string): boolean {
   const level = /"level":([0-9]+)/.exec(line)?.[1];
-  return level === undefined || Number(level) >= PINO_ERROR || REFUSED.test(line);
+  return level === undefined || Number(level) >= PINO_ERROR || DENIED.test(line);
 }

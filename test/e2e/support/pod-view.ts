@@ -5,19 +5,19 @@ export type ContainerView = {
   readonly name: string;
   /** Whether it is an init container, as native sidecars are. */
   readonly init: boolean;
-  /** Without the runtime's scheme; empty before it was started. */
+  /** The container ID without the runtime's scheme. Empty if the container has not started. */
   readonly id: string;
   readonly image: string;
   readonly restarts: number;
   readonly ready: boolean;
   readonly state: 'running' | 'waiting' | 'terminated' | 'none';
-  /** Of a wait or an end, such as `ErrImagePull`. */
+  /** The reason of the waiting or terminated state, such as `ErrImagePull`. */
   readonly reason: string;
-  /** What it wrote as its last word, if it has ended. */
+  /** The termination message, if the container has terminated. */
   readonly lastWord: string;
 };
 
-/** What tests look at in a Pod. */
+/** The fields of a Pod that the tests use. */
 export type PodView = {
   readonly name: string;
   readonly uid: string;
@@ -25,25 +25,25 @@ export type PodView = {
   readonly phase: string;
   readonly ready: boolean;
   readonly deleting: boolean;
-  /** Which template it was made of. */
+  /** The revision of the Pod template. */
   readonly revision: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly createdAt: string;
   readonly containers: readonly ContainerView[];
 };
 
-const word = v.optional(v.nullable(v.string()), '');
+const optionalText = v.optional(v.nullable(v.string()), '');
 const containerSchema = v.object({
   name: v.string(),
-  containerID: word,
-  image: word,
+  containerID: optionalText,
+  image: optionalText,
   restartCount: v.optional(v.number(), 0),
   ready: v.optional(v.boolean(), false),
   state: v.optional(
     v.object({
       running: v.optional(v.looseObject({})),
-      waiting: v.optional(v.object({ reason: word })),
-      terminated: v.optional(v.object({ reason: word, message: word })),
+      waiting: v.optional(v.object({ reason: optionalText })),
+      terminated: v.optional(v.object({ reason: optionalText, message: optionalText })),
     }),
     {},
   ),
@@ -52,14 +52,14 @@ const podSchema = v.object({
   metadata: v.object({
     name: v.string(),
     uid: v.string(),
-    creationTimestamp: word,
+    creationTimestamp: optionalText,
     deletionTimestamp: v.optional(v.string()),
     labels: v.optional(v.record(v.string(), v.string()), {}),
   }),
-  spec: v.optional(v.object({ nodeName: word }), {}),
+  spec: v.optional(v.object({ nodeName: optionalText }), {}),
   status: v.optional(
     v.object({
-      phase: word,
+      phase: optionalText,
       conditions: v.optional(v.array(v.object({ type: v.string(), status: v.string() })), []),
       initContainerStatuses: v.optional(v.array(containerSchema), []),
       containerStatuses: v.optional(v.array(containerSchema), []),
@@ -70,7 +70,7 @@ const podSchema = v.object({
 
 const REVISION = 'controller-revision-hash';
 
-/** A Pod as the API server has it. @throws ValiError for something that is none */
+/** Converts a Pod object. @throws ValiError if the object is not a Pod */
 export function podView(object: unknown): PodView {
   const { metadata, spec, status } = v.parse(podSchema, object);
   const { conditions = [], initContainerStatuses = [], containerStatuses = [] } = status;

@@ -1,30 +1,30 @@
-/** A Pod that runs a program of these tests as a client of a cluster. */
+/** Runs a test program in a Pod, as a client of a cluster. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestCluster } from './a-cluster.ts';
+import type { ClusterRef, TestCluster } from './a-cluster.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
 import { clientSecretFor } from './nameless-client.ts';
 import { ETCD_USER, userSecretOf } from './security-mode.ts';
 
 export type ProgramPod = {
   readonly pod: string;
-  /** The program and what it imports, beside this file; the program comes first. */
+  /** The program, followed by its imports. All files are in this directory. */
   readonly files: readonly [string, ...string[]];
   readonly environment?: Readonly<Record<string, string>>;
-  /** Is answered once the program runs. */
+  /** The path of the readiness probe. */
   readonly probePath: string;
-  /** Nodes that it must not be on. */
+  /** Nodes on which the Pod must not run. */
   readonly notOn?: readonly string[];
 };
 
-/** Where such programs listen. */
+/** The port on which the programs listen. */
 export const PROGRAM_PORT = 8080;
 const FOLDER = '/work';
 const TLS_FOLDER = '/tls';
 
-/** Starts the Pod; resolves once it answers. */
+/** Starts the Pod and waits until it is ready. */
 export async function startProgram(
-  { ground, space, name }: Pick<TestCluster, 'ground' | 'space' | 'name'>,
+  { ground: testbed, space, name }: ClusterRef,
   program: ProgramPod,
 ): Promise<void> {
   const { pod, files } = program;
@@ -37,19 +37,19 @@ export async function startProgram(
     ),
   };
   const tlsSecret = await clientSecretFor(space, name);
-  const items = [scripts, podOf(program, ground.facts.image, name, tlsSecret)];
+  const items = [scripts, podOf(program, testbed.facts.image, name, tlsSecret)];
   await space.kubectl.must(['create', '-f', '-'], {
     input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
   });
   await space.view.until(`Pod ${pod} runs`, () => space.view.pod(pod)?.ready);
 }
 
-/** For a cluster that was made anew: its certificates are of another CA, and its programs get theirs at once. */
+/** Gives the test programs new certificates immediately. A re-created cluster has a new CA. */
 export async function renewCertificates({ space, name }: Pick<TestCluster, 'space' | 'name'>): Promise<void> {
   await clientSecretFor(space, name);
-  // A kubelet takes up Secrets with whatever it learns of a Pod, and else after a minute or two.
-  const word = `quorate.test/renewed=${Date.now()}`;
-  await space.kubectl.must(['annotate', 'pods', '--selector=quorate.test/helper', '--overwrite', word]);
+  // A kubelet refreshes Secret volumes whenever the Pod changes, and otherwise only after a minute or two.
+  const annotation = `quorate.test/renewed=${Date.now()}`;
+  await space.kubectl.must(['annotate', 'pods', '--selector=quorate.test/helper', '--overwrite', annotation]);
 }
 
 function podOf(
@@ -79,7 +79,7 @@ function podOf(
     ],
     volumes: [
       { name: 'scripts', configMap: { name: pod } },
-      // There is none without TLS, and one that comes later shows up.
+      // The Secret does not exist without TLS. If it is created later, the kubelet mounts it.
       { name: 'tls', secret: { secretName: tlsSecret, optional: true } },
     ],
     ...(notOn.length === 0 ? {} : { affinity: awayFrom(notOn) }),

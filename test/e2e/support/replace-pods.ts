@@ -1,21 +1,21 @@
 import type { TestCluster } from './a-cluster.ts';
 
 /**
- * Deletes Pods by one command, with their claims if `claims` says so; resolves once others have their names. A claim
- * goes when its Pod has gone.
+ * Deletes Pods with one command, and waits until they are re-created. If `claims` is true, also deletes their PVCs.
+ * Kubernetes removes a PVC only after its Pod is gone.
  */
 export async function replacePods(
   { space, name: cluster }: TestCluster,
   names: readonly string[],
-  how: { readonly claims?: boolean } = {},
+  options: { readonly claims?: boolean } = {},
 ): Promise<void> {
   const { view, kubectl } = space;
   const before = new Map(view.pods().map(({ name, uid }) => [name, uid]));
-  if (how.claims === true) {
+  if (options.claims === true) {
     await kubectl.must(['delete', 'pvc', '--wait=false', ...names.map((name) => `data-${name}`)]);
   }
   await kubectl.must(['delete', 'pod', '--wait=false', ...names]);
-  await view.until(`other Pods of ${cluster} are called ${names.join(', ')}`, () =>
+  await view.until(`${names.join(', ')} of ${cluster} are re-created`, () =>
     names.every((name) => {
       const pod = view.pod(name);
       return pod !== undefined && pod.uid !== before.get(name);

@@ -18,11 +18,13 @@ const factsSchema = v.object({
   artefacts: v.string(),
 });
 
-/** What this run was told. @throws Error outside of a run */
+/** Returns the settings of this end-to-end run. @throws Error outside of a run */
 export function readRunFacts(): E2eRunInfo {
   const file = process.env['QUORATE_E2E_RUN'];
   if (file === undefined) {
-    throw new Error('end-to-end tests need a set-up: run them by `make test-e2e` (scripts/e2e/run-e2e.ts)');
+    throw new Error(
+      'end-to-end tests need their setup: run them with `make test-e2e` (scripts/e2e/run-e2e.ts)',
+    );
   }
   return v.parse(factsSchema, JSON.parse(readFileSync(file, 'utf8')));
 }

@@ -1,4 +1,4 @@
-/** Seconds with two digits, for notes. */
+/** Formats milliseconds as seconds with two decimals. */
 export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }

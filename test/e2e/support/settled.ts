@@ -4,11 +4,11 @@ import type { PodView } from './pod-view.ts';
 
 export type Wanted = {
   readonly size: number;
-  /** Such as `v3.6.16`; any unless given. */
+  /** A version such as `v3.6.16`. If omitted, any version matches. */
   readonly version?: string | undefined;
 };
 
-/** Conditions of a cluster that runs as it should, and of one that hibernates. */
+/** The conditions of a healthy cluster that is running or hibernated. */
 const RUNNING = {
   Available: 'True',
   Ready: 'True',
@@ -21,8 +21,8 @@ const RUNNING = {
 const STOPPED = { ...RUNNING, Available: 'False' } as const;
 
 /**
- * In a clause, what keeps a cluster from being settled as wanted: status is about the object as it is, says that
- * all is well, and names exactly the members whose Pods there are. Undefined: nothing does.
+ * Returns why the cluster is not settled, or undefined if it is settled. In a settled cluster, the status is current,
+ * reports no problem, and lists exactly the members that have Pods.
  */
 export function whyNotSettled(
   cluster: EtcdCluster | undefined,
@@ -65,7 +65,7 @@ function whyPodsDiffer(cluster: string, pods: readonly PodView[], size: number):
     : `Pod ${late.name} is ${late.deleting ? 'being deleted' : 'not ready'}`;
 }
 
-/** Hibernation keeps the members, none of which is ready. */
+/** Returns why the members do not match the Pods. A hibernated cluster keeps its members, so it always matches. */
 function whyMembersDiffer(
   members: readonly MemberStatus[],
   pods: readonly PodView[],
@@ -78,12 +78,12 @@ function whyMembersDiffer(
   if (named.join() !== pods.map(({ name }) => name).join()) {
     return `the members are ${named.join(', ') || 'none'}`;
   }
-  const odd = members.find(
+  const unhealthy = members.find(
     ({ id, role, ready }) => id === undefined || ready !== true || (role !== 'Leader' && role !== 'Voter'),
   );
-  if (odd !== undefined) {
-    return `member ${odd.name} is ${odd.role ?? 'unknown'}${odd.ready === true ? '' : ', not ready'}`;
+  if (unhealthy !== undefined) {
+    return `member ${unhealthy.name} is ${unhealthy.role ?? 'unknown'}${unhealthy.ready === true ? '' : ', not ready'}`;
   }
   const leaders = members.filter(({ role }) => role === 'Leader').length;
-  return leaders === 1 ? undefined : `${leaders} members lead`;
+  return leaders === 1 ? undefined : `${leaders} members are leaders`;
 }

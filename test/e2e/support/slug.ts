@@ -1,4 +1,4 @@
-/** A title as part of a namespace's name: its first words in small letters and digits, with hyphens. */
+/** Converts the first words of a title into a part of a namespace name: lowercase letters, digits and hyphens. */
 export function slugOf(title: string): string {
   const words = title.toLowerCase().match(/[a-z0-9]+/g) ?? [];
   let slug = '';
@@ -12,5 +12,5 @@ export function slugOf(title: string): string {
   return slug === '' ? 'test' : slug.slice(0, CHARS_MAX);
 }
 
-/** A namespace has at most 63 characters; peers' names hold it, too, and etcd's names are long enough. */
+/** A namespace name has at most 63 characters. It is also part of the peer host names, which are already long. */
 const CHARS_MAX = 24;

@@ -1,4 +1,4 @@
-/** Certificates as people give them to a cluster: issued elsewhere, put into Secrets by hand. */
+/** Issues user-provided certificates and stores them in Secrets. */
 
 import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
@@ -9,7 +9,7 @@ const DAY_MS = 86_400_000;
 export const LEAF_SECRET = 'own-tls';
 export const CA_SECRET = 'own-ca';
 
-/** What a spec says of the two Secrets. */
+/** The security settings that refer to the two Secrets. */
 export const GIVEN: SecuritySpec = {
   tls: { enabled: true, certificateSecret: LEAF_SECRET, caSecret: CA_SECRET },
 };
@@ -18,7 +18,7 @@ export function newCa(name: string): Promise<KeyPair> {
   return issueCa(name, Date.now(), 365 * DAY_MS);
 }
 
-/** A certificate for all members of the cluster `demo` in `space`, and its Services. */
+/** Issues one certificate for all members and Services of the cluster `demo`. */
 export function membersLeaf(
   { namespace }: Space,
   ca: KeyPair,
@@ -40,13 +40,13 @@ export function membersLeaf(
   return issueLeaf(ca, request, Date.now());
 }
 
-/** Puts a certificate and its CA where `GIVEN` says. */
+/** Stores a certificate and its CA in the Secrets that `USER_PROVIDED_TLS` refers to. */
 export async function giveCertificates(space: Space, pair: KeyPair, ca: string): Promise<void> {
   await giveSecret(space, LEAF_SECRET, { 'tls.crt': pair.certificate, 'tls.key': pair.key });
   await giveSecret(space, CA_SECRET, { 'ca.crt': ca });
 }
 
-/** Makes a Secret, or gives it another content. */
+/** Creates or updates a Secret. */
 export async function giveSecret(
   { kubectl }: Space,
   name: string,

@@ -1,14 +1,14 @@
-/** Users of etcd as specs declare them. */
+/** The etcd users that the tests declare. */
 import type { SecuritySpec } from '../../../src/api/types/security-spec.ts';
 import { ETCD_USER, TLS, userSecretOf } from './security-mode.ts';
 
-/** Reads the shop, and shows a password. */
+/** Can read `shop/`, and authenticates with a password. */
 export const READER = 'reader';
 export const READER_SECRET = 'reader-password';
-/** Reads it as well, and has no password. */
+/** Can read `shop/`, and has no password. */
 export const SHELF = 'shelf';
 
-/** With these, and the one that the tests' own programs are, on a cluster called `demo`. */
+/** Declares these users and the user of the test programs, for a cluster named `demo`. */
 export const WITH_USERS: SecuritySpec = {
   ...TLS,
   auth: {

@@ -1,6 +1,6 @@
 /**
- * Runs in a privileged Pod with the node's processes in sight: sends a signal to the first process of a container,
- * found by the container's ID in its cgroup. Node's own modules are all it has.
+ * Runs in a privileged Pod in the node's PID namespace. Sends a signal to the main process of a container, which it
+ * finds by the container ID in the cgroup. The program can import only Node.js modules.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
@@ -10,20 +10,20 @@ const signal = process.env['SIGNAL'] ?? 'SIGKILL';
 const pids = readdirSync('/proc').filter((name) => /^[0-9]+$/.test(name) && isFirstOfContainer(name));
 const [pid] = pids;
 if (container === '' || pid === undefined || pids.length > 1) {
-  end(`found ${pids.length} processes that are the first of container "${container}"`, 1);
+  finish(`found ${pids.length} main processes of container "${container}"`, 1);
 } else {
   process.kill(Number(pid), signal);
-  end(JSON.stringify({ pid: Number(pid), at: new Date().toISOString() }), 0);
+  finish(JSON.stringify({ pid: Number(pid), at: new Date().toISOString() }), 0);
 }
 
-/** Its cgroup names the container, and in its innermost PID namespace it is number 1. */
+/** Returns whether the process is in the container's cgroup and has PID 1 in its innermost PID namespace. */
 function isFirstOfContainer(pid: string): boolean {
   const cgroup = read(`/proc/${pid}/cgroup`);
   const ids = /^NSpid:\s+(.*)$/m.exec(read(`/proc/${pid}/status`))?.[1]?.split(/\s+/) ?? [];
   return cgroup.includes(container) && ids.at(-1) === '1';
 }
 
-/** Processes come and go while one looks. */
+/** Returns an empty string if the file cannot be read, because a process can exit at any time. */
 function read(path: string): string {
   try {
     return readFileSync(path, 'utf8');
@@ -32,8 +32,8 @@ function read(path: string): string {
   }
 }
 
-/** The kubelet shows this in the Pod's status. */
-function end(word: string, code: number): void {
-  writeFileSync('/dev/termination-log', word);
+/** Writes the termination message, which the kubelet copies into the Pod status. */
+function finish(message: string, code: number): void {
+  writeFileSync('/dev/termination-log', message);
   process.exitCode = code;
 }

@@ -1,7 +1,7 @@
-/** `kill` of a container's process on its node, by a privileged Pod there: nothing of the container sees it come. */
+/** Sends a signal to a container's process from a privileged Pod on its node, so that the container gets no warning. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+
 import * as v from 'valibot';
 import type { TestCluster } from './a-cluster.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
@@ -9,31 +9,31 @@ import { openNamespaceView } from './namespace-view.ts';
 import type { ContainerView } from './pod-view.ts';
 
 export type Strike = {
-  /** RFC 3339: when the signal was sent. */
+  /** The time at which the signal was sent, in RFC 3339 format. */
   readonly at: string;
 };
 
-const wordSchema = v.object({ pid: v.number(), at: v.string() });
+const reportSchema = v.object({ pid: v.number(), at: v.string() });
 
-/** Sends `signal` to the first process of `container` in Pod `pod`; resolves once it was sent. */
+/** Sends `signal` to the main process of `container` in `pod`. Resolves once the signal was sent. */
 export async function strike(
-  { ground, space }: TestCluster,
+  { ground: testbed, space }: TestCluster,
   pod: string,
   container: string,
   signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' = 'SIGKILL',
 ): Promise<Strike> {
   const target = space.view.pod(pod);
   const { id } = containerOf(target?.containers ?? [], pod, container);
-  const program = readFileSync(join(import.meta.dirname, 'strike-program.ts'), 'utf8');
-  const name = `strike-${randomBytes(3).toString('hex')}`;
-  const striker = barePod(name, {
+  const program = readFileSync(new URL('./strike-program.ts', import.meta.url), 'utf8');
+  const name = `signal-${randomBytes(3).toString('hex')}`;
+  const sender = barePod(name, {
     nodeName: target?.node,
     hostPID: true,
     tolerations: [{ operator: 'Exists' }],
     securityContext: { runAsUser: 0 },
     containers: [
       {
-        ...bareContainer('strike', ground.facts.image, [
+        ...bareContainer('signal', testbed.facts.image, [
           '/usr/local/bin/node',
           '--input-type=module-typescript',
           '--eval',
@@ -48,16 +48,16 @@ export async function strike(
     ],
   });
   const closing = new AbortController();
-  const following = AbortSignal.any([closing.signal, ground.signal]);
+  const following = AbortSignal.any([closing.signal, testbed.signal]);
   try {
-    const view = await openNamespaceView(ground.access.reader, ground.backstage, following);
-    await ground.kubectl.must(['create', '-n', ground.backstage, '-f', '-'], {
-      input: JSON.stringify(striker),
+    const view = await openNamespaceView(testbed.access.reader, testbed.backstage, following);
+    await testbed.kubectl.must(['create', '-n', testbed.backstage, '-f', '-'], {
+      input: JSON.stringify(sender),
     });
     const ended = await view.until(`${signal} was sent to ${container} of ${pod}`, () =>
       view.pod(name)?.containers.find(({ state }) => state === 'terminated'),
     );
-    return v.parse(wordSchema, JSON.parse(ended.lastWord));
+    return v.parse(reportSchema, JSON.parse(ended.lastWord));
   } finally {
     closing.abort();
   }
@@ -66,9 +66,7 @@ export async function strike(
 function containerOf(containers: readonly ContainerView[], pod: string, name: string): ContainerView {
   const found = containers.find((container) => container.name === name);
   if (found === undefined || found.state !== 'running') {
-    throw new Error(
-      `container ${name} of ${pod} is ${found?.state ?? 'unknown'}, so there is nothing to strike`,
-    );
+    throw new Error(`cannot signal container ${name} of ${pod}: its state is ${found?.state ?? 'unknown'}`);
   }
   return found;
 }

@@ -1,16 +1,22 @@
-/** Where somebody who is on call types: `kubectl` and `kubectl etcd` of this checkout, for the cluster of this run. */
+/** Runs commands as a user would type them, with the `kubectl etcd` plugin of this checkout. */
+
 import assert from 'node:assert/strict';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Explanation } from '../../../src/plugin/diagnose/explanation.ts';
+import type { Cause } from '../../../src/resources/diagnosis/diagnosis-table.ts';
 import type { Ground } from './ground.ts';
 import { createKubectl } from './kubectl.ts';
 
-/** Bundled with the image. */
+/** The plugin is bundled together with the image. */
 const PLUGIN = join(import.meta.dirname, '..', '..', '..', 'dist', 'bin', 'kubectl-etcd.cjs');
-/** A recovery is followed to its end. */
+/** Long enough for a command that waits for a recovery to finish. */
 const COMMAND_MS_MAX = 5 * 60_000;
 
-/** kubectl finds a plugin only where no flag stands before its name, and ours may be called with some. */
+/**
+ * A wrapper for kubectl. kubectl finds a plugin only if no flag precedes its name, and the kubectl of the run may add
+ * flags.
+ */
 const KUBECTL = `#!/bin/sh
 if [ "$1" = etcd ]; then
   shift
@@ -18,14 +24,24 @@ if [ "$1" = etcd ]; then
 fi
 `;
 
+export type FirstProblem = {
+  /** The first line of the text output. */
+  readonly line: string;
+  /** The `diagnosis` of the first problem in the JSON output, or undefined if there is no problem. */
+  readonly diagnosis: Cause | undefined;
+};
+
 export type Terminal = {
-  /** The first line that `kubectl etcd why` prints. */
-  readonly why: (namespace: string, cluster: string) => Promise<string>;
-  /** Runs a command as typed; `answer` is for what it asks. Gives what it showed. @throws Error when it fails */
+  /** Runs `kubectl etcd why`, and returns its first line and the diagnosis of that problem. */
+  readonly why: (namespace: string, cluster: string) => Promise<FirstProblem>;
+  /**
+   * Runs a command as written and returns its output. `answer` is the input for its prompt.
+   * @throws Error if the exit code is not 0
+   */
   readonly type: (command: string, answer?: string) => Promise<string>;
 };
 
-/** `folder`: gets the program that is called `kubectl` there. */
+/** Returns a terminal. The `kubectl` wrapper is written to `folder`. */
 export function openTerminal({ facts, signal }: Ground, folder: string): Terminal {
   const program = join(folder, 'kubectl');
   writeFileSync(program, `${KUBECTL}exec ${facts.kubectl} "$@"\n`);
@@ -34,13 +50,17 @@ export function openTerminal({ facts, signal }: Ground, folder: string): Termina
   const shell = createKubectl('/bin/sh', undefined, signal);
   return {
     why: async (namespace, cluster) => {
-      const { stdout, stderr } = await kubectl.run(['etcd', '-n', namespace, 'why', cluster]);
-      const [first = ''] = stdout.split('\n');
-      assert.notEqual(first, '', stderr);
-      return first;
+      const args = ['etcd', '-n', namespace, 'why', cluster];
+      // Both commands run at the same time, so that they see the same state.
+      const [text, json] = await Promise.all([kubectl.run(args), kubectl.run([...args, '-o', 'json'])]);
+      const [line = ''] = text.stdout.split('\n');
+      assert.notEqual(line, '', text.stderr);
+      assert.notEqual(json.stdout, '', json.stderr);
+      const { troubles }: Explanation = JSON.parse(json.stdout);
+      return { line, diagnosis: troubles[0]?.diagnosis };
     },
     type: async (command, answer = '') => {
-      // `script` gives it a terminal, without which nobody is asked.
+      // `script` provides a TTY, without which the plugin does not prompt.
       const words = ['-c', 'PATH="$1:$PATH" exec script -qec "$2" /dev/null', 'sh', folder, command];
       const { code, stdout } = await shell.run(words, { input: `${answer}\n`, timeoutMs: COMMAND_MS_MAX });
       assert.equal(code, 0, `${command}: ${stdout}`);

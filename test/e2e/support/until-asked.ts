@@ -2,11 +2,14 @@ import { pause } from '../../../src/runtime/abort.ts';
 import type { TestCluster } from './a-cluster.ts';
 import { gatewayOf } from './etcd-ask.ts';
 
-/** A kubelet brings new files of a Secret within two minutes. */
+/** A kubelet updates the files of a Secret within two minutes. */
 const ANSWERS_MS_MAX = 180_000;
-const AGAIN_MS = 1_000;
+const RETRY_MS = 1_000;
 
-/** Resolves once every member of `cluster` answers a client, which nothing but asking tells; in ms it took. */
+/**
+ * Polls until every member of `cluster` responds to a client, which no status field shows. Returns the elapsed
+ * milliseconds.
+ */
 export async function untilEveryMemberAnswers(cluster: TestCluster): Promise<number> {
   const startedMs = performance.now();
   const gateway = gatewayOf(cluster);
@@ -17,19 +20,19 @@ export async function untilEveryMemberAnswers(cluster: TestCluster): Promise<num
 }
 
 export async function untilAnswers(
-  ask: () => Promise<unknown>,
+  attempt: () => Promise<unknown>,
   signal: AbortSignal,
-  givenUpMs: number,
+  deadlineMs: number,
 ): Promise<void> {
   for (;;) {
     try {
-      await ask();
+      await attempt();
       return;
     } catch (error) {
-      if (performance.now() > givenUpMs) {
+      if (performance.now() > deadlineMs) {
         throw error;
       }
-      await pause(AGAIN_MS, signal);
+      await pause(RETRY_MS, signal);
     }
   }
 }

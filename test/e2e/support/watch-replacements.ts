@@ -1,17 +1,17 @@
 import type { TestCluster } from './a-cluster.ts';
 import { podView } from './pod-view.ts';
 
-/** How things stood when a Pod began to be deleted. */
+/** The state of the cluster when the deletion of a Pod began. */
 export type Replacement = {
   readonly pod: string;
   readonly uid: string;
-  /** By the status of that moment. */
+  /** The leader according to the status at that time. */
   readonly leader: string | undefined;
-  /** Other Pods that were not ready, or being deleted. */
+  /** The other Pods that were not ready or were being deleted. */
   readonly others: readonly string[];
 };
 
-/** Notes each Pod of `cluster` whose deletion begins from now on; `stop` gives them in their order. */
+/** Records each Pod of `cluster` whose deletion begins from now on. `stop` returns the records in order. */
 export function watchReplacements({ space, name }: TestCluster): {
   readonly stop: () => readonly Replacement[];
 } {

@@ -1,10 +1,9 @@
 /**
- * Runs in a Pod: writes numbered keys through the client Service all the time, one after another, and on demand
- * reads all of them back. Node's own modules and the files beside it are all it has.
- *
- * - `GET /progress?more=N&wait=SECONDS`: how many were acknowledged, once `N` more were, or the time is up.
- * - `POST /section?name=…`: what is written from now on belongs to that stretch.
- * - `POST /finish`: no more is written; reads all back, linearizably, and reports.
+ * Runs in a Pod. Continuously writes numbered keys through the client Service, one at a time, and reads them all back
+ * on request. The program can import only Node.js modules and the files that are mounted with it.
+ * - `GET /progress?more=N&wait=SECONDS` returns the number of acknowledged writes, after `N` more or a timeout.
+ * - `POST /section?name=…` starts a new section.
+ * - `POST /finish` stops writing, reads all keys linearizably, and returns a report.
  */
 import { createServer, type ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,9 +17,9 @@ const {
   ETCD_PASSWORD: password,
 } = process.env;
 const port = Number(process.env['PORT']);
-/** A write that is not acknowledged within this is given up, and the next one takes another connection. */
+/** A write that is not acknowledged within this time is abandoned, and the next write uses a new connection. */
 const WRITE_MS_MAX = 1_000;
-/** A hundred writes a second see every gap that matters and leave the machine to the cluster. */
+/** A hundred writes per second detect every relevant gap and leave enough CPU for the cluster. */
 const PACE_MS = 10;
 const PAGE_KEYS = 1_000;
 const READ_MS_MAX = 10_000;
@@ -41,8 +40,8 @@ const stopped = write();
 
 createServer((incoming, response) => {
   incoming.resume();
-  // The API server's proxy would use a connection again that ends just then (Node closes it after five idle
-  // seconds), and repeats no POST.
+  // Node.js closes a connection after five idle seconds. The API server proxy could reuse the connection at that
+  // moment, and it does not retry a POST.
   response.shouldKeepAlive = false;
   const url = new URL(incoming.url ?? '/', 'http://writer');
   handle(url, response).catch((error: unknown) => {
@@ -72,10 +71,10 @@ function answer(response: ServerResponse, value: unknown): void {
 }
 
 async function untilMore(more: number, waitSeconds: number): Promise<void> {
-  const wanted = ledger.acknowledged.length + more;
+  const target = ledger.acknowledged.length + more;
   const { promise, resolve } = Promise.withResolvers<void>();
   const check = (): void => {
-    if (ledger.acknowledged.length >= wanted) {
+    if (ledger.acknowledged.length >= target) {
       resolve();
     }
   };
@@ -87,7 +86,7 @@ async function untilMore(more: number, waitSeconds: number): Promise<void> {
   waiting.delete(check);
 }
 
-/** No key is written twice, so that no answer is ambiguous. */
+/** Writes until the test finishes. No key is written twice, so that the outcome of each write is unambiguous. */
 async function write(): Promise<void> {
   for (let number = 0; !isFinishing; number++) {
     const key = keyOf(number);
@@ -112,7 +111,7 @@ async function report(): Promise<unknown> {
   return { acknowledged, lost, changed, sections: ledger.sections(), readMs: Date.now() - startedMs };
 }
 
-/** Page by page from the last key on; what is written by nobody any more does not move. */
+/** Reads all keys page by page. The pages are consistent, because the writes have stopped. */
 async function readAll(): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   const end = base64(`${PREFIX.slice(0, -1)}0`);

@@ -4,22 +4,22 @@ import { startAlertmanager } from '../on-call/alertmanager.ts';
 
 const DOWN = { alertname: 'EtcdClusterDown', namespace: 'a' };
 
-it('what Prometheus tells ends the waits for that alert, and for its end', async (t) => {
+it('alerts from Prometheus resolve the waits for firing and for resolution', async (t) => {
   const manager = await startAlertmanager(t);
-  const tell = (labels: object, endsInMs: number): Promise<Response> =>
+  const sendAlert = (labels: object, endsInMs: number): Promise<Response> =>
     fetch(`http://${manager.address}/api/v2/alerts`, {
       method: 'POST',
       body: JSON.stringify([{ labels, endsAt: new Date(Date.now() + endsInMs).toISOString() }]),
     });
   const fires = manager.until(DOWN, true, 10_000);
-  await tell({ ...DOWN, namespace: 'b' }, 60_000);
+  await sendAlert({ ...DOWN, namespace: 'b' }, 60_000);
   await assert.rejects(manager.until(DOWN, true, 1), /"namespace":"a".* does not fire/);
-  await tell({ ...DOWN, severity: 'critical' }, 60_000);
+  await sendAlert({ ...DOWN, severity: 'critical' }, 60_000);
   await fires;
   const isOver = manager.until(DOWN, false, 10_000);
-  await tell({ ...DOWN, severity: 'critical' }, -1);
+  await sendAlert({ ...DOWN, severity: 'critical' }, -1);
   await isOver;
   const never = manager.until(DOWN, true, 10_000);
-  manager.giveUp('Prometheus has ended');
-  await assert.rejects(never, /Prometheus has ended/);
+  manager.giveUp('Prometheus has exited');
+  await assert.rejects(never, /Prometheus has exited/);
 });

@@ -12,7 +12,7 @@ const fatal = (file: string, ts: string, error: string): LogLine => ({
 const UNEQUAL = 'error validating peerURLs {…}: member count is unequal';
 
 describe('restarts of etcd', () => {
-  it('are excused as often as a first start met somebody who registers, however often that is logged', () => {
+  it('are excused once for each first start that saw a different member list, even if it is logged twice', () => {
     const lines = [
       fatal('demo-1.etcd.1.log', 't1', UNEQUAL),
       fatal('demo-1.etcd.2-previous.log', 't1', UNEQUAL),
@@ -21,7 +21,7 @@ describe('restarts of etcd', () => {
     assert.equal(excuseFor('demo-1', lines, [])?.most, 1);
   });
 
-  it('are excused where the agent found that the data was a removed member’s', () => {
+  it('are excused if the agent found the data of a removed member', () => {
     const line = { decision: 'set-data-aside', reason: 'RemovedData' };
     const excuse = excuseFor('demo-1', [], [{ file: 'demo-1.agent.1.log', line }]);
     assert.match(excuse?.why ?? '', /removed/);
@@ -34,8 +34,8 @@ describe('restarts of etcd', () => {
   });
 });
 
-describe('that a member gives up its identity', () => {
-  const givenUp = (pod: string) =>
+describe('a MemberGivesUp Warning for a lost identity', () => {
+  const lostIdentity = (pod: string) =>
     ({
       type: 'Warning',
       about: 'EtcdCluster/demo',
@@ -43,12 +43,12 @@ describe('that a member gives up its identity', () => {
       message: `${pod}: LostIdentity: The volume is empty.`,
     }) as EventView;
 
-  it('is excused only of the one whose first start met another list', () => {
+  it('is excused only for the member whose first start saw a different member list', () => {
     const excused = excusedWarnings([
       fatal('demo-1.etcd.2-previous.log', 't1', UNEQUAL),
       fatal('demo-2.etcd.1.log', 't1', 'listener failed'),
     ]);
-    const events = ['demo-1', 'demo-2', 'demo-10'].map(givenUp);
+    const events = ['demo-1', 'demo-2', 'demo-10'].map(lostIdentity);
     assert.deepEqual(unexpectedWarnings(events, excused), events.slice(1));
   });
 });

@@ -6,7 +6,7 @@ const CASES = [
   ['failing', 'quorate-operator', 'EtcdCluster/demo', 'QuorumLost', 'no quorum'],
   ['failing', 'quorate-operator', 'Pod/demo-0', 'ANewReason', ''],
   ['failing', '', 'EtcdRestore/undo', 'ANewReason', ''],
-  ['failing', 'kubelet', 'Pod/demo-0', 'BackOff', 'Back-off restarting failed container etcd'],
+  ['failing', 'kubelet', 'Pod/demo-0', 'BackOff', 'Back-off restarting failed container etcd'], // prose-check: allow
   ['failing', 'kubelet', 'Pod/demo-0', 'FailedPreStopHook', 'PreStopHook failed'],
   ['failing', 'kubelet', 'Pod/demo-0', 'FailedMount', 'secret "demo-peer" not found'],
   ['failing', 'kubelet', 'Pod/demo-0', 'Evicted', 'Usage of EmptyDir volume exceeds the limit'],

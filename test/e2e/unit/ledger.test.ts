@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { judge, keyOf, Ledger, writtenAt } from '../support/ledger.ts';
 
 describe('a ledger', () => {
-  it('tells the longest time between two acknowledgements, when it began, and what was said meanwhile', () => {
+  it('reports the longest gap between two acknowledgments, with its start time and its errors', () => {
     const ledger = new Ledger(1_000, 'start');
     ledger.noteAcknowledged(0, 1_010);
     ledger.noteFailed('no leader');
@@ -20,7 +20,7 @@ describe('a ledger', () => {
     assert.deepEqual(ledger.acknowledged, [0, 4, 5]);
   });
 
-  it('gives a gap to the section in which it ends', () => {
+  it('assigns a gap to the section in which it ends', () => {
     const ledger = new Ledger(0, 'before');
     ledger.noteAcknowledged(0, 10);
     ledger.openSection('after');
@@ -31,7 +31,7 @@ describe('a ledger', () => {
     assert.equal(after?.longestGap.ms, 500);
   });
 
-  it('has a section of no writes without a gap', () => {
+  it('reports no gap for a section without writes', () => {
     assert.deepEqual(new Ledger(5, 'start').sections(), [
       { name: 'start', acknowledged: 0, longestGap: { ms: 0, since: '', failures: {} } },
     ]);
@@ -42,11 +42,11 @@ describe('judge', () => {
   const found = (...numbers: readonly number[]): Map<string, string> =>
     new Map(numbers.map((number) => [keyOf(number), writtenAt(keyOf(number))]));
 
-  it('finds writes that were acknowledged and are gone', () => {
+  it('finds acknowledged writes that are missing', () => {
     assert.deepEqual(judge([0, 1, 2], found(0, 2)), { lost: [keyOf(1)], changed: [] });
   });
 
-  it('holds nothing against a write that took effect without an answer', () => {
+  it('accepts a write that was applied but not acknowledged', () => {
     assert.deepEqual(judge([0], found(0, 1)), { lost: [], changed: [] });
   });
 

@@ -10,8 +10,8 @@ import { findRunningOperators } from '../../../scripts/e2e/running-operators.ts'
 import { folderHash } from '../../../scripts/tools/folder-hash.ts';
 
 describe('folderHash', () => {
-  it('is the same for the same content, and another for another name, mode, content or link', (t) => {
-    const [one, same] = [aFolder(t), aFolder(t)];
+  it('is equal for equal content, and changes with a name, mode, content or symlink', (t) => {
+    const [one, same] = [createFolder(t), createFolder(t)];
     assert.equal(folderHash(one), folderHash(same));
     assert.match(folderHash(one), /^[0-9a-f]{12}$/);
     const hashes = new Set([folderHash(one)]);
@@ -33,16 +33,16 @@ describe('isOnEveryNode', () => {
   const nodes = (...images: readonly (readonly string[] | null)[]): string =>
     JSON.stringify({ items: images.map((names) => ({ status: { images: [{ names: null }, { names }] } })) });
 
-  it('knows an image by its name, whatever registry the node puts before it', () => {
+  it('finds an image by its name, with or without a registry prefix', () => {
     assert.equal(isOnEveryNode(nodes(['docker.io/library/quorate:1'], ['quorate:1']), 'quorate:1'), true);
   });
 
-  it('takes an image that one node lacks for missing', () => {
+  it('is false if one node lacks the image', () => {
     assert.equal(isOnEveryNode(nodes(['quorate:1'], ['quorate:10']), 'quorate:1'), false);
     assert.equal(isOnEveryNode(nodes(['quorate:1'], null), 'quorate:1'), false);
   });
 
-  it('believes in nothing where there are no nodes', () => {
+  it('is false if there are no nodes', () => {
     assert.equal(isOnEveryNode('{"items":[]}', 'quorate:1'), false);
   });
 });
@@ -71,7 +71,7 @@ describe('withImage', () => {
   const yaml = (...objects: readonly unknown[]): string =>
     objects.map((each) => JSON.stringify(each)).join('\n---\n');
 
-  it('gives the operator and its agents the image, and leaves the rest as it is', () => {
+  it('sets the image of the operator and the agents, and changes nothing else', () => {
     const service = { kind: 'Service', metadata: { name: 's' } };
     const { manifest, deployment: place } = withImage(
       yaml({ kind: 'CustomResourceDefinition' }, service, deployment),
@@ -88,7 +88,7 @@ describe('withImage', () => {
     );
   });
 
-  it('refuses a manifest without an operator, or with two', () => {
+  it('rejects a manifest with no operator or with two', () => {
     assert.throws(() => withImage(yaml({ kind: 'Service' }), 'b:2'), /has 0 Deployments/);
     assert.throws(() => withImage(yaml(deployment, deployment), 'b:2'), /has 2 Deployments/);
   });
@@ -103,11 +103,11 @@ describe('operatorsAtWork', () => {
   const found = (...items: readonly unknown[]): readonly string[] =>
     findRunningOperators(JSON.stringify({ items }), at);
 
-  it('names who holds a Lease that was renewed of late', () => {
+  it('returns the holder of a recently renewed Lease', () => {
     assert.deepEqual(found(lease('quorate-operator', 'me', '2026-01-01T00:00:10Z')), ['n (me)']);
   });
 
-  it('overlooks Leases that ran out, were given back, or are somebody else’s', () => {
+  it('ignores Leases that have expired, were released or have another name', () => {
     assert.deepEqual(
       found(
         lease('quorate-operator', 'me', '2025-12-31T23:59:00Z'),
@@ -121,7 +121,7 @@ describe('operatorsAtWork', () => {
   });
 });
 
-function aFolder(t: TestContext): string {
+function createFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-hash-'));
   t.after(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'bin'));

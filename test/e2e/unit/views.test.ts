@@ -29,7 +29,7 @@ const POD = {
 };
 
 describe('podView', () => {
-  it('has all containers, by the runtime’s own IDs', () => {
+  it('lists all containers with their runtime IDs', () => {
     const pod = podView(POD);
     assert.deepEqual(
       [pod.name, pod.node, pod.ready, pod.deleting, pod.revision],
@@ -40,7 +40,7 @@ describe('podView', () => {
     assert.deepEqual([etcd?.id, etcd?.state, etcd?.reason], ['', 'waiting', 'ErrImagePull']);
   });
 
-  it('takes a Pod that nobody has started yet', () => {
+  it('accepts a Pod that has not started yet', () => {
     const pod = podView({ metadata: { name: 'a', uid: 'u', deletionTimestamp: 't' } });
     assert.deepEqual([pod.phase, pod.ready, pod.deleting, pod.containers], ['', false, true, []]);
   });
@@ -61,24 +61,27 @@ describe('events', () => {
     involvedObject: { kind: 'EtcdCluster', name: 'demo' },
     type: 'Warning',
     reason: 'QuorumLost',
-    message: 'nobody answers',
+    message: 'no member responds',
     lastTimestamp: null,
   });
 
-  it('are told in the order in which they last happened', () => {
+  it('are ordered by their last occurrence', () => {
     assert.equal(
       eventLines([old, young]),
-      '2026-01-01T00:00:01Z Warning EtcdCluster/demo QuorumLost: nobody answers\n2026-01-01T00:00:02Z Warning Pod/a BackOff (3 times): again\n',
+      '2026-01-01T00:00:01Z Warning EtcdCluster/demo QuorumLost: no member responds\n2026-01-01T00:00:02Z Warning Pod/a BackOff (3 times): again\n',
     );
   });
 
-  it('are unexpected unless about, reason and message are as somebody said', () => {
+  it('are unexpected unless a pattern matches their object, reason and message', () => {
     const reasons = (...patterns: Parameters<typeof unexpectedWarnings>[1]): readonly string[] =>
       unexpectedWarnings([old, young], patterns).map(({ reason }) => reason);
     assert.deepEqual(reasons(), ['BackOff', 'QuorumLost']);
     assert.deepEqual(reasons({ reason: 'BackOff' }, { about: 'EtcdCluster', reason: 'QuorumLost' }), []);
     assert.deepEqual(reasons({ about: 'Pod/b', reason: 'BackOff' }), ['BackOff', 'QuorumLost']);
-    assert.deepEqual(reasons({ reason: 'QuorumLost', message: /somebody/ }), ['BackOff', 'QuorumLost']);
+    assert.deepEqual(reasons({ reason: 'QuorumLost', message: /another message/ }), [
+      'BackOff',
+      'QuorumLost',
+    ]);
   });
 });
 
@@ -114,15 +117,15 @@ describe('whyNotSettled', () => {
     status: { ...cluster.status, ...status },
   });
 
-  it('has nothing against a cluster that is as wanted', () => {
+  it('returns undefined for a cluster in the desired state', () => {
     assert.equal(whyNotSettled(cluster, [pod], { size: 1, version: 'v3.6.16' }), undefined);
   });
 
   for (const [what, status, why] of [
     ['another phase', { phase: 'Scaling' }, 'phase is Scaling, not Running'],
-    ['a status of an older object', { observedGeneration: 1 }, 'observedGeneration is 1, not 2'],
+    ['a status of an older generation', { observedGeneration: 1 }, 'observedGeneration is 1, not 2'],
     [
-      'a member too many',
+      'an extra member',
       { members: [{ name: 'demo-0' }, { name: 'demo-1' }] },
       'the members are demo-0, demo-1',
     ],
@@ -132,18 +135,18 @@ describe('whyNotSettled', () => {
       'member demo-0 is Learner',
     ],
     [
-      'nobody who leads',
+      'a missing leader',
       { members: [{ name: 'demo-0', id: '1', role: 'Voter', ready: true }] },
-      '0 members lead',
+      '0 members are leaders',
     ],
     ['another version', { version: 'v3.5.35' }, 'version is v3.5.35, not v3.6.16'],
   ] as const) {
-    it(`names ${what}`, () => {
+    it(`reports ${what}`, () => {
       assert.equal(whyNotSettled(withStatus(status), [pod], { size: 1, version: 'v3.6.16' }), why);
     });
   }
 
-  it('names a Pod that is missing or going', () => {
+  it('reports a Pod that is missing or being deleted', () => {
     assert.equal(whyNotSettled(cluster, [], { size: 1 }), 'the Pods are none');
     assert.equal(
       whyNotSettled(cluster, [{ ...pod, deleting: true }], { size: 1 }),
@@ -151,11 +154,11 @@ describe('whyNotSettled', () => {
     );
   });
 
-  it('says so where there is no status', () => {
+  it('reports a missing status', () => {
     assert.equal(whyNotSettled(undefined, [], { size: 1 }), 'there is no status yet');
   });
 
-  it('is part of what a failed wait shows: phase, conditions, members, Pods', () => {
+  it('is complemented by describeView, which shows the phase, conditions, members and Pods', () => {
     const text = describeView({
       namespace: 'n',
       clusters: () => [cluster],
@@ -173,7 +176,7 @@ describe('whyNotSettled', () => {
 });
 
 describe('slugOf', () => {
-  it('makes a short part of a namespace’s name of a title', () => {
+  it('converts a title into a short part of a namespace name', () => {
     assert.equal(slugOf('the leader’s Pod is deleted: another leads'), 'the-leader-s-pod-is');
     assert.equal(slugOf('—'), 'test');
     assert.equal(slugOf('x'.repeat(100)), 'test');

@@ -45,14 +45,14 @@ async function startTokenEndpoint(cluster: TestCluster): Promise<object> {
 e2eTest(
   'backups, the archive, restore tests and restores use one workload identity',
   { minutes: 12 },
-  async (ground) => {
-    // No Pod of this cluster may ask a cloud's metadata address, whatever else goes wrong.
+  async (testbed) => {
+    // No Pod of this cluster may contact a cloud metadata address, even if the test fails.
     const env = [{ name: 'AWS_EC2_METADATA_DISABLED', value: 'true' }];
     const jobPodTemplate = { spec: { containers: [{ name: 'job', env }] } };
-    const cluster = await applyCluster(ground, { spec: { size: 1, jobPodTemplate } });
+    const cluster = await applyCluster(testbed, { spec: { size: 1, jobPodTemplate } });
     const { space } = cluster;
     const { kubectl } = space;
-    const s3 = { ...(await startS3Store(ground)), credentialsSecret: undefined };
+    const s3 = { ...(await startS3Store(testbed)), credentialsSecret: undefined };
     await cluster.untilSettled({ size: 1 });
     await applyBackup(cluster, 'nightly', {
       ...{ storageType: 'S3', local: undefined, s3, serviceAccountName: 'cloud' },
@@ -89,14 +89,14 @@ e2eTest(
 e2eTest(
   'Jobs finish next to a sidecar that never exits, and their work volumes are removed',
   { minutes: 10 },
-  async (ground) => {
-    const sidecar = bareContainer('proxy', ground.facts.image, [
+  async (testbed) => {
+    const sidecar = bareContainer('proxy', testbed.facts.image, [
       '/usr/local/bin/node',
       '-e',
       "process.on('SIGTERM', process.exit); setInterval(() => {}, 1e6)",
     ]);
     const jobPodTemplate = { metadata: { labels: { egress: 'store' } }, spec: { containers: [sidecar] } };
-    const cluster = await applyCluster(ground, { spec: { size: 1, jobPodTemplate } });
+    const cluster = await applyCluster(testbed, { spec: { size: 1, jobPodTemplate } });
     const { space } = cluster;
     const { kubectl } = space;
     const namesOf = async (kind: string, ...flags: readonly string[]) =>

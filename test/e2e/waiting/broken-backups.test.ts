@@ -1,4 +1,4 @@
-/** However backups break, the cluster's condition, the alert and the plugin all say so. */
+/** For each way in which backups can break, the cluster's condition, the alert and the plugin report the cause. */
 
 import assert from 'node:assert/strict';
 import { renderRuleFile } from '../../../scripts/monitoring/rule-file.ts';
@@ -21,6 +21,9 @@ type Breakage = {
   readonly title: string;
   /** Added to the spec of the working schedule. */
   readonly spec?: object;
+  /** The reason of the Warning Event about the EtcdBackup. */
+  readonly reason: string;
+  /** The facts that every report of the problem must contain. */
   readonly cause: RegExp;
   readonly breakIt: (cluster: TestCluster) => Promise<unknown>;
 };
@@ -50,47 +53,56 @@ const BREAKAGES: readonly Breakage[] = [
   {
     title: 'the Secret is deleted',
     breakIt: ({ space }) => space.kubectl.must(['delete', 'secret', 's3-credentials']),
-    cause: /the Secret s3-credentials does not exist/,
+    reason: 'SecretMissing',
+    cause: /Secret s3-credentials/,
   },
   {
     title: 'the secret key is wrong',
     breakIt: patch('secret', 's3-credentials', { stringData: { secretKey: 'expired' } }),
-    cause: /the secret key does not match the access key/,
+    reason: 'StoreForbidden',
+    cause: /s3\.credentialsSecret/,
   },
   {
     title: 'the bucket does not exist',
     breakIt: edit({ s3: { bucket: 'gone' } }),
-    cause: /the bucket does not exist/,
+    reason: 'StorePlaceMissing',
+    cause: /s3\.bucket/,
   },
   {
     title: 'the store is unreachable',
     breakIt: edit({ s3: { endpoint: 'http://127.0.0.1:9' } }),
-    cause: /http:\/\/127\.0\.0\.1:9 cannot be reached/,
+    reason: 'StoreUnreachable',
+    cause: /http:\/\/127\.0\.0\.1:9 .*s3\.endpoint/,
   },
   {
     title: 'the encryption key is a password',
     breakIt: patch('secret', 'backup-key', { stringData: { key: 'password' } }),
-    cause: /not 32 bytes in base64/,
+    reason: 'BackupKeyUnusable',
+    cause: /encryption\.keySecret/,
   },
   {
     title: 'no node fits the Pod',
     breakIt: edit({ podTemplate: { nodeSelector: { pool: 'none' } } }),
-    cause: /cannot start: .*node affinity\/selector/,
+    reason: 'PodWaits',
+    cause: /node affinity\/selector/,
   },
   {
     title: 'the ServiceAccount does not exist',
     breakIt: edit({ serviceAccountName: 'missing' }),
-    cause: /cannot start: .*serviceaccount "missing" not found/,
+    reason: 'PodWaits',
+    cause: /serviceaccount "missing" not found/,
   },
   {
     title: 'Kubernetes rejects the CronJob',
     breakIt: edit({ podTemplate: { spec: { dnsPolicy: 'Sometimes' } } }),
+    reason: 'ObjectRefused',
     cause: /CronJob.*dnsPolicy/,
   },
   {
     title: 'a quota forbids Jobs',
     breakIt: (cluster) => forbid(cluster, 'count/jobs.batch'),
-    cause: /is missing: .*exceeded quota/,
+    reason: 'BackupOverdue',
+    cause: /backup.*exceeded quota/,
   },
   {
     title: 'a quota forbids the Pod of the archive',
@@ -99,27 +111,29 @@ const BREAKAGES: readonly Breakage[] = [
       await forbid(cluster, 'pods');
       await cluster.space.kubectl.must(['delete', 'pod', archivePodOf(cluster)]);
     },
-    cause: /The archive cannot start: .*exceeded quota/,
+    reason: 'PodWaits',
+    cause: /archive.*exceeded quota/,
   },
   {
     title: 'the archive hangs',
     spec: ARCHIVE,
     breakIt: (cluster) => strike(cluster, archivePodOf(cluster), 'archive', 'SIGSTOP'),
-    cause: /The archive has not reported/,
+    reason: 'ArchiveSilent',
+    cause: /archive.*not reported/,
   },
 ];
 
-/** Evaluates the shipped rules in promtool on what the operator exports now, as if that lasted for ten minutes. */
-async function assertAlert({ ground, space }: TestCluster, isFiring: boolean): Promise<void> {
-  const { namespace, name } = ground.facts.deployment ?? assert.fail('no operator in the cluster');
+/** Evaluates the shipped alert rules with promtool, as if the operator's current metrics lasted for ten minutes. */
+async function assertAlert({ ground: testbed, space }: TestCluster, isFiring: boolean): Promise<void> {
+  const { namespace, name } = testbed.facts.deployment ?? assert.fail('no operator in the cluster');
   const selector = ['-l', 'app.kubernetes.io/component=operator', '-o', 'jsonpath={.items[0].metadata.name}'];
-  const pod = await ground.kubectl.must(['get', 'pods', '-n', namespace, ...selector]);
-  const page = await ground.kubectl.must([
+  const pod = await testbed.kubectl.must(['get', 'pods', '-n', namespace, ...selector]);
+  const metrics = await testbed.kubectl.must([
     'get',
     '--raw',
     `/api/v1/namespaces/${namespace}/pods/${pod}:8080/proxy/metrics`,
   ]);
-  const input_series = [...page.matchAll(/^((?:etcd|quorate)_.*) (\S+)$/gm)].map(([, series, value]) => ({
+  const input_series = [...metrics.matchAll(/^((?:etcd|quorate)_.*) (\S+)$/gm)].map(([, series, value]) => ({
     series,
     values: `${value}x10`,
   }));
@@ -132,18 +146,18 @@ async function assertAlert({ ground, space }: TestCluster, isFiring: boolean): P
   await promtool(
     ['test', 'rules'],
     { 'alerts.yaml': renderRuleFile(), 'test.yaml': JSON.stringify(file) },
-    ground.signal,
+    testbed.signal,
   );
 }
 
-async function goThrough(
+async function runBreakage(
   cluster: TestCluster,
   s3: object,
   terminal: Terminal,
   breakage: Breakage,
 ): Promise<void> {
-  const { ground, space } = cluster;
-  const { title, spec, breakIt, cause } = breakage;
+  const { ground: testbed, space } = cluster;
+  const { title, spec, breakIt, reason, cause } = breakage;
   const condition = () => cluster.status().conditions?.find(({ type }) => type === 'BackupReady');
   await giveS3Credentials(space);
   const store = { storageType: 'S3', local: undefined, s3: { ...s3, path: slugOf(title) } };
@@ -157,19 +171,21 @@ async function goThrough(
     `${title}: BackupReady is False with ${cause}`,
     () => condition()?.status === 'False' && cause.test(condition()?.message ?? ''),
   );
-  ground.note(`${title}: reported after ${seconds(performance.now() - brokenMs)}`);
-  assert.match(await terminal.why(space.namespace, 'demo'), cause);
+  testbed.note(`${title}: reported after ${seconds(performance.now() - brokenMs)}`);
+  const { line, diagnosis } = await terminal.why(space.namespace, 'demo');
+  assert.equal(diagnosis, 'BackupFailing', line);
+  assert.match(line, cause);
   // Like Prometheus, scrape again: an operator exports no metrics of clusters while it acquires its Lease.
-  await untilAnswers(() => assertAlert(cluster, true), ground.signal, performance.now() + SCRAPING_MS_MAX);
+  await untilAnswers(() => assertAlert(cluster, true), testbed.signal, performance.now() + SCRAPING_MS_MAX);
   const events = await space.kubectl.must([
     'get',
     'events',
-    '--field-selector=involvedObject.kind=EtcdBackup,type=Warning',
+    `--field-selector=involvedObject.kind=EtcdBackup,type=Warning,reason=${reason}`,
     '-o',
     'jsonpath={.items[*].message}',
   ]);
   assert.match(events, cause);
-  assert.match(await ground.operator.log(), new RegExp(cause.source.replaceAll('"', '\\\\"')));
+  assert.match(await testbed.operator.log(), new RegExp(cause.source.replaceAll('"', '\\\\"')));
 
   await space.kubectl.must(['delete', 'quota', '--all']);
   await space.kubectl.must(['delete', 'etcdbackup', '--all', '--cascade=foreground', '--timeout=120s'], {
@@ -179,21 +195,23 @@ async function goThrough(
 }
 
 const skip =
-  readRunFacts().deployment === undefined ? 'it reads the metrics of an operator in the cluster' : undefined;
+  readRunFacts().deployment === undefined
+    ? 'the test reads the metrics of an operator that runs in the cluster'
+    : undefined;
 
 e2eTest(
   'each way to break backups reaches BackupReady, the alert and kubectl etcd why',
   { minutes: 25, namespaces: 3, skip },
-  async (ground) => {
-    const s3 = await startS3Store(ground);
-    const terminal = openTerminal(ground, ground.folder);
+  async (testbed) => {
+    const s3 = await startS3Store(testbed);
+    const terminal = openTerminal(testbed, testbed.folder);
     const remaining = [...BREAKAGES];
     const lanes = await Promise.allSettled(
-      ground.spaces.map(async (space) => {
-        const cluster = await applyCluster(ground, { space, spec: { size: 1 } });
+      testbed.spaces.map(async (space) => {
+        const cluster = await applyCluster(testbed, { space, spec: { size: 1 } });
         await cluster.untilSettled({ size: 1 });
         for (let next = remaining.shift(); next !== undefined; next = remaining.shift()) {
-          await goThrough(cluster, s3, terminal, next);
+          await runBreakage(cluster, s3, terminal, next);
         }
       }),
     );

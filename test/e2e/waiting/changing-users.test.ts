@@ -1,4 +1,4 @@
-/** Users and roles stay as the spec declares them; who may do what is looked at once a minute. */
+/** The operator keeps etcd users and roles equal to the spec. It checks them once a minute. */
 import assert from 'node:assert/strict';
 import { applyCluster, giveUserPassword, type TestCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
@@ -11,17 +11,17 @@ import { ETCD_USER, userSecretOf, withAuth } from '../support/security-mode.ts';
 import { giveSecret } from '../support/some-certificates.ts';
 import { READER, READER_SECRET, SHELF, WITH_USERS } from '../support/some-users.ts';
 
-/** A minute until the next look, and that look, in which a busy etcd checks each password. */
+/** Covers the minute until the next check, and the check itself, in which a busy etcd verifies each password. */
 const DRIFT_MS_MAX = 180_000;
 
 e2eTest(
-  'what was changed by hand is changed back, and what is changed in the spec or in a Secret is done',
+  'manual changes to users are reverted, and changes in the spec or a password Secret are applied',
   { minutes: 12 },
-  async (ground) => {
-    const { space } = ground;
+  async (testbed) => {
+    const { space } = testbed;
     await giveUserPassword(space, 'demo');
     await giveSecret(space, READER_SECRET, { password: 'first' });
-    const cluster = await applyCluster(ground, { spec: { size: 1, security: WITH_USERS } });
+    const cluster = await applyCluster(testbed, { spec: { size: 1, security: WITH_USERS } });
     await cluster.untilSettled({ size: 1 });
     await untilReason(cluster, 'AuthReady', 'AuthEnabled');
     const password = await passwordOf(cluster, userSecretOf('demo'));
@@ -29,19 +29,22 @@ e2eTest(
     const users = async () => (await etcdctl(cluster, root, ['user', 'list'])).split('\n').toSorted();
     assert.deepEqual(await users(), [ETCD_USER, READER, 'root', SHELF]);
 
-    // The operator may look between the two changes, so neither builds on the other.
-    const told = [oneMoreTold(cluster, /removed: intruder/), oneMoreTold(cluster, /changed: reader/)];
+    // The operator may check between the two changes, so neither change depends on the other.
+    const waits = [
+      expectAuthEvent(cluster, /removed: intruder/),
+      expectAuthEvent(cluster, /changed: reader/),
+    ];
     await etcdctl(cluster, root, ['user', 'add', 'intruder', '--no-password']);
     await etcdctl(cluster, root, ['user', 'revoke-role', READER, 'read-shop']);
     const changedMs = performance.now();
-    await Promise.all(told.map((until) => until()));
-    ground.note(`changed back after ${seconds(performance.now() - changedMs)}`);
+    await Promise.all(waits.map((until) => until()));
+    testbed.note(`reverted after ${seconds(performance.now() - changedMs)}`);
     assert.deepEqual(await users(), [ETCD_USER, READER, 'root', SHELF]);
     await etcdctl(cluster, `${READER}:first`, ['get', 'shop/item']);
 
-    const readerTold = oneMoreTold(cluster, /reader/);
+    const untilReaderChanged = expectAuthEvent(cluster, /reader/);
     await giveSecret(space, READER_SECRET, { password: 'second' });
-    await readerTold();
+    await untilReaderChanged();
     await etcdctl(cluster, `${READER}:second`, ['get', 'shop/item']);
     await assertRefused(cluster, `${READER}:first`, ['get', 'shop/item']);
 
@@ -54,7 +57,7 @@ e2eTest(
     await writer.untilMore(20);
     await cluster.edit({ security: withAuth('demo') });
     await untilReason(cluster, 'AuthReady', 'AuthEnabled', DRIFT_MS_MAX);
-    assert.deepEqual(await users(), [ETCD_USER, 'root'], 'who is declared no more is gone');
+    assert.deepEqual(await users(), [ETCD_USER, 'root'], 'undeclared users are removed');
     await cluster.edit({ security: { auth: { enabled: false } } });
     await untilReason(cluster, 'AuthReady', 'AuthDisabled', DRIFT_MS_MAX);
     await etcdctl(cluster, undefined, ['get', 'shop/item']);
@@ -75,14 +78,14 @@ async function passwordOf({ space }: TestCluster, secret: string): Promise<strin
   return Buffer.from(text, 'base64').toString('utf8');
 }
 
-/** To be called before what it waits for: resolves once one more Event tells of users or roles that are called so. */
-function oneMoreTold(cluster: TestCluster, what: RegExp): () => Promise<unknown> {
+/** Returns a function that waits for one more AuthChanged Event that matches `what`. Call this before the change. */
+function expectAuthEvent(cluster: TestCluster, what: RegExp): () => Promise<unknown> {
   const { view } = cluster.space;
-  const told = (): number =>
+  const countEvents = (): number =>
     view
       .events()
       .filter(({ reason, message }) => reason === 'AuthChanged' && what.test(message))
       .reduce((sum, { count }) => sum + count, 0);
-  const before = told();
-  return () => view.until(`an Event tells of ${what}`, () => told() > before, DRIFT_MS_MAX);
+  const before = countEvents();
+  return () => view.until(`an AuthChanged Event matches ${what}`, () => countEvents() > before, DRIFT_MS_MAX);
 }

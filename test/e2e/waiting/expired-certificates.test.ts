@@ -1,4 +1,4 @@
-/** Certificates expire while the cluster serves. */
+/** The certificates expire while the cluster is serving. */
 import assert from 'node:assert/strict';
 import { applyCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
@@ -11,14 +11,14 @@ import { GIVEN, giveCertificates, membersLeaf, newCa } from '../support/some-cer
 import { untilEveryMemberAnswers } from '../support/until-asked.ts';
 
 e2eTest(
-  'certificates that have all expired are replaced by a file swap: nobody is restarted',
+  'expired certificates are replaced by reloading the files, and no member restarts',
   { minutes: 12 },
-  async (ground) => {
-    const { space } = ground;
+  async (testbed) => {
+    const { space } = testbed;
     const ca = await newCa('given');
     const short = await membersLeaf(space, ca, { lifeMs: 120_000 });
     await giveCertificates(space, short, ca.certificate);
-    const cluster = await applyCluster(ground, { spec: { size: 3, security: GIVEN } });
+    const cluster = await applyCluster(testbed, { spec: { size: 3, security: GIVEN } });
     await cluster.untilSettled({ size: 3 });
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
@@ -29,7 +29,7 @@ e2eTest(
     await lookAgain(cluster, 'renewed');
     await untilReason(cluster, 'TLSReady', 'Encrypted');
     const tookMs = await untilEveryMemberAnswers(cluster);
-    ground.note(`every member shows its new certificate after ${seconds(tookMs)}`);
+    testbed.note(`every member uses its new certificate after ${seconds(tookMs)}`);
     await writer.section('renewed');
     await writer.untilMore(20);
     await assertSound(cluster, {

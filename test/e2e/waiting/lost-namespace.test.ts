@@ -1,4 +1,4 @@
-/** Everything but the store is gone, and the page that people read then is all that is needed. */
+/** Disaster recovery: only the object store is left, and the documented procedure is enough to restore the cluster. */
 import assert from 'node:assert/strict';
 import { applyBackup, KEY, keysOf, put, restore, untilComplete } from '../support/a-backup.ts';
 import { applyCluster, clusterOf, templateOf } from '../support/a-cluster.ts';
@@ -7,30 +7,30 @@ import { e2eTest } from '../support/e2e-test.ts';
 import { assertSound } from '../support/oracle.ts';
 
 e2eTest(
-  'a namespace is deleted with all that was in it, and its cluster comes back from the bucket alone',
+  'a namespace is deleted with all its objects, and its cluster is restored from the bucket alone',
   { minutes: 12, namespaces: 2 },
-  async (ground) => {
-    const [lost, space] = ground.spaces;
+  async (testbed) => {
+    const [lost, space] = testbed.spaces;
     assert.ok(lost !== undefined && space !== undefined);
-    const s3 = await startS3Store(ground);
+    const s3 = await startS3Store(testbed);
     const store = { storageType: 'S3', s3 } as const;
     await giveS3Credentials(lost);
-    const cluster = await applyCluster(ground, { space: lost, spec: { size: 1 } });
+    const cluster = await applyCluster(testbed, { space: lost, spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });
     await put(cluster, 'shop/kept', 'yes');
     await applyBackup(cluster, 'last', { ...store, local: undefined });
     await untilComplete(lost, 'etcdbackup', 'last');
 
-    await ground.kubectl.must(['delete', 'namespace', lost.namespace, '--timeout=240s'], {
+    await testbed.kubectl.must(['delete', 'namespace', lost.namespace, '--timeout=240s'], {
       timeoutMs: 250_000,
     });
     await giveS3Credentials(space);
     await space.kubectl.must(['apply', '-f', '-'], { input: JSON.stringify(KEY) });
     const source = { ...store, path: `${lost.namespace}/demo/`, encryption: { keySecret: KEY.metadata } };
-    const clusterTemplate = await templateOf(ground, space, 'demo', { size: 3 });
+    const clusterTemplate = await templateOf(testbed, space, 'demo', { size: 3 });
     const pointInTime = { time: '2099-01-01T00:00:00Z' };
     await restore(space, 'from-the-bucket', { clusterName: 'demo', source, pointInTime, clusterTemplate });
-    const back = clusterOf(ground, space, 'demo');
+    const back = clusterOf(testbed, space, 'demo');
     await back.untilSettled({ size: 3 });
     assert.deepEqual(await keysOf(back, 'shop/'), { 'shop/kept': 'yes' });
     await assertSound(back, { size: 3 });

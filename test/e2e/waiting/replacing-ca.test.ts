@@ -1,4 +1,4 @@
-/** Another CA signs, while clients write. */
+/** Rotates the CA while clients write. */
 import assert from 'node:assert/strict';
 import { applyCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
@@ -8,14 +8,14 @@ import { untilReason } from '../support/said.ts';
 import { seconds } from '../support/seconds.ts';
 import { TLS } from '../support/security-mode.ts';
 
-/** Two roll-outs, and three minutes for clients after each of the first two phases. */
+/** Covers two rollouts, and three minutes for clients after each of the first two phases. */
 const ROTATION_MS_MAX = 800_000;
 
 e2eTest(
-  'a CA is replaced on request, in three phases, while clients write',
+  'the CA is rotated on request, in three phases, while clients write',
   { minutes: 18 },
-  async (ground) => {
-    const cluster = await applyCluster(ground, { spec: { size: 3, security: TLS } });
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 3, security: TLS } });
     await cluster.untilSettled({ size: 3 });
     const writer = await startWriter(cluster);
     await writer.untilMore(50);
@@ -27,7 +27,7 @@ e2eTest(
     await untilReason(cluster, 'TLSReady', 'ReplacingAuthority');
     await untilReason(cluster, 'TLSReady', 'Encrypted', ROTATION_MS_MAX);
     await cluster.untilSettled({ size: 3 });
-    ground.note(`another CA after ${seconds(performance.now() - startedMs)}`);
+    testbed.note(`CA rotated after ${seconds(performance.now() - startedMs)}`);
     assert.notEqual(await ca(), before);
     await writer.untilMore(50);
     await assertSound(cluster, { size: 3, writer });

@@ -1,4 +1,4 @@
-/** A schedule with everything: backups by the minute, every change in between, a drill, and a last one at the end. */
+/** Tests a schedule with all features: backups every minute, continuous backup, a restore test, and a final backup. */
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
 import { applyBackup, keysOf, put, restore } from '../support/a-backup.ts';
@@ -11,11 +11,11 @@ import { seconds } from '../support/seconds.ts';
 const EVERY_MINUTE = '* * * * *';
 
 e2eTest(
-  'a schedule keeps every moment of a cluster, proves its backups, and outlives the cluster',
+  'a schedule supports point-in-time recovery, verifies its backups, and takes a final backup of a deleted cluster',
   { minutes: 15 },
-  async (ground) => {
+  async (testbed) => {
     const spec = { size: 1, backupBeforeDelete: { backupName: 'nightly' } } as const;
-    const cluster = await applyCluster(ground, { spec });
+    const cluster = await applyCluster(testbed, { spec });
     await cluster.untilSettled({ size: 1 });
     const { space } = cluster;
     const { kubectl } = space;
@@ -24,22 +24,22 @@ e2eTest(
       continuous: { maxLag: '1s' },
       drill: { schedule: EVERY_MINUTE },
     });
-    const tells = (what: string): Promise<string> =>
+    const untilStatus = (what: string): Promise<string> =>
       kubectl.must(['wait', 'etcdbackup/nightly', `--for=jsonpath={.status.${what}`, '--timeout=240s'], {
         timeoutMs: 250_000,
       });
-    await tells('lastSuccessfulTime}');
+    await untilStatus('lastSuccessfulTime}');
 
     await put(cluster, 'shop/kept', 'yes');
     const { revision } = await gatewayOf(cluster).hashKv('demo-0');
     await put(cluster, 'shop/kept', 'changed');
     await put(cluster, 'shop/later', 'lost');
     const storedMs = performance.now();
-    await tells(`archive.newestRevision}=${Number(revision) + 2}`);
-    ground.note(`a change was stored after ${seconds(performance.now() - storedMs)}`);
-    await tells('lastVerifiedTime}');
+    await untilStatus(`archive.newestRevision}=${Number(revision) + 2}`);
+    testbed.note(`a change was stored after ${seconds(performance.now() - storedMs)}`);
+    await untilStatus('lastVerifiedTime}');
 
-    const clusterTemplate = await templateOf(ground, space, 'copy', { size: 1 });
+    const clusterTemplate = await templateOf(testbed, space, 'copy', { size: 1 });
     const pointInTime = { revision: Number(revision) };
     await restore(space, 'then', {
       backupName: 'nightly',
@@ -47,7 +47,7 @@ e2eTest(
       pointInTime,
       clusterTemplate,
     });
-    const copy = clusterOf(ground, space, 'copy');
+    const copy = clusterOf(testbed, space, 'copy');
     await copy.untilSettled({ size: 1 });
     assert.deepEqual(await keysOf(copy, 'shop/'), { 'shop/kept': 'yes' });
     await assertSound(copy, { size: 1 });
@@ -56,7 +56,7 @@ e2eTest(
     const objects = JSON.parse(await kubectl.must(['get', 'etcdbackups', '-o', 'json']));
     const { items } = v.parse(backupsSchema, objects);
     const last = items.find(({ metadata }) => metadata.name.startsWith('demo-end-'));
-    assert.equal(last?.status?.phase, 'Completed', 'the cluster is gone only after its last backup');
+    assert.equal(last?.status?.phase, 'Completed', 'the cluster is deleted only after its final backup');
   },
 );
 

@@ -1,4 +1,4 @@
-/** Encryption is turned on and off; clients are waited for in between. */
+/** Enables and disables TLS. The operator gives clients time to switch. */
 import assert from 'node:assert/strict';
 import { applyCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
@@ -8,11 +8,11 @@ import { untilReason } from '../support/said.ts';
 import { seconds } from '../support/seconds.ts';
 import { TLS } from '../support/security-mode.ts';
 
-/** Two roll-outs of three Pods each, and three minutes for clients between them. */
-const WAY_MS_MAX = 480_000;
+/** Covers two rollouts of three Pods each, and three minutes for clients between them. */
+const SWITCH_MS_MAX = 480_000;
 
-e2eTest('TLS is turned on and off again while clients write', { minutes: 20 }, async (ground) => {
-  const cluster = await applyCluster(ground, { spec: { size: 3, security: {} } });
+e2eTest('TLS is enabled and disabled again while clients write', { minutes: 20 }, async (testbed) => {
+  const cluster = await applyCluster(testbed, { spec: { size: 3, security: {} } });
   await cluster.untilSettled({ size: 3 });
   const writer = await startWriter(cluster);
   await writer.untilMore(50);
@@ -24,9 +24,9 @@ e2eTest('TLS is turned on and off again while clients write', { minutes: 20 }, a
     const startedMs = performance.now();
     await cluster.edit({ security: null });
     await cluster.edit({ security });
-    await untilReason(cluster, 'TLSReady', reason, WAY_MS_MAX);
+    await untilReason(cluster, 'TLSReady', reason, SWITCH_MS_MAX);
     await cluster.untilSettled({ size: 3 });
-    ground.note(`${reason} after ${seconds(performance.now() - startedMs)}`);
+    testbed.note(`${reason} after ${seconds(performance.now() - startedMs)}`);
     const scheme = reason === 'Encrypted' ? 'https' : 'http';
     for (const { peerURL = '', clientURL = '' } of cluster.status().members ?? []) {
       assert.ok(peerURL.startsWith(`${scheme}://`) && clientURL.startsWith(`${scheme}://`), peerURL);

@@ -1,4 +1,4 @@
-/** Certificates that cannot be used; the cluster serves all the time. */
+/** Provides certificates that cannot be used. The cluster must keep serving. */
 import assert from 'node:assert/strict';
 import { applyCluster } from '../support/a-cluster.ts';
 import { startWriter } from '../support/a-writer.ts';
@@ -17,34 +17,34 @@ import {
 } from '../support/some-certificates.ts';
 
 e2eTest(
-  'certificates that members could not use are named, each with its fault, and harm no member that runs',
+  'each unusable certificate is reported with its fault, and does not affect the running members',
   { minutes: 14 },
-  async (ground) => {
-    const { space } = ground;
+  async (testbed) => {
+    const { space } = testbed;
     const ca = await newCa('given');
     const good = await membersLeaf(space, ca);
     await giveCertificates(space, good, ca.certificate);
-    const cluster = await applyCluster(ground, { spec: { size: 3, security: GIVEN } });
+    const cluster = await applyCluster(testbed, { spec: { size: 3, security: GIVEN } });
     await cluster.untilSettled({ size: 3 });
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
     const stranger = await newCa('stranger');
     const faults = [
-      ['wrong CA', /does not lead to a CA in/, good, stranger.certificate],
-      ['wrong names', /is not for/, await membersLeaf(space, ca, { dnsNames: ['demo'] })],
-      ['expired', /is valid only/, await membersLeaf(space, ca, { lifeMs: -60_000 })],
-      ['swapped key', /is not the key of/, { ...good, key: stranger.key }],
+      ['wrong CA', /does not chain/, good, stranger.certificate],
+      ['wrong names', /not valid for/, await membersLeaf(space, ca, { dnsNames: ['demo'] })],
+      ['expired', /valid only/, await membersLeaf(space, ca, { lifeMs: -60_000 })],
+      ['swapped key', /tls\.key .*does not match/, { ...good, key: stranger.key }],
     ] as const;
-    for (const [fault, words, pair, by = ca.certificate] of faults) {
+    for (const [fault, expected, pair, by = ca.certificate] of faults) {
       await writer.section(fault);
       await giveCertificates(space, pair, by);
       await lookAgain(cluster, fault);
       const { status, message } = await untilReason(cluster, 'TLSReady', 'CertificateUnusable');
       assert.equal(status, 'False');
-      assert.match(message, words);
-      assert.match(message, /Members keep the certificates that they have/);
+      assert.match(message, expected);
+      assert.match(message, /keep their current certificates/);
       await giveCertificates(space, good, ca.certificate);
-      await lookAgain(cluster, `${fault} mended`);
+      await lookAgain(cluster, `${fault} fixed`);
       await untilReason(cluster, 'TLSReady', 'Encrypted');
     }
     for (const name of [LEAF_SECRET, CA_SECRET]) {
@@ -54,15 +54,15 @@ e2eTest(
       const { message } = await untilReason(cluster, 'TLSReady', 'SecretMissing');
       assert.match(message, new RegExp(name));
       await giveCertificates(space, good, ca.certificate);
-      await lookAgain(cluster, `${name} is there`);
+      await lookAgain(cluster, `${name} exists`);
       await untilReason(cluster, 'TLSReady', 'Encrypted');
     }
-    const plain = await askInPlainText(ground.access, space.namespace, ground.signal)(
+    const plain = await askInPlainText(testbed.access, space.namespace, testbed.signal)(
       'demo-0',
       '/v3/maintenance/status',
       {},
     );
-    assert.ok(plain.kind === 'unknown' || plain.status >= 400, 'a client that speaks plain text is refused');
+    assert.ok(plain.kind === 'unknown' || plain.status >= 400, 'a plaintext client is rejected');
     await writer.untilMore(20);
     await assertSound(cluster, {
       size: 3,
