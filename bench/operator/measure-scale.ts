@@ -121,8 +121,8 @@ async function prepare(
   const client = cleanup.use(createRealApiClient(server));
   await installKinds(client, signal);
   const fakeErrors = new Map<string, unknown>();
-  const onTrouble = (key: string, error: unknown): void => void fakeErrors.set(key, error);
-  cleanup.use(await playKubernetes({ server, workers: FAKE_CONTROLLER_WORKERS, onTrouble }));
+  const onError = (key: string, error: unknown): void => void fakeErrors.set(key, error);
+  cleanup.use(await playKubernetes({ server, workers: FAKE_CONTROLLER_WORKERS, onError }));
   const addresses = cleanup.use(await claimLoopbackAddresses());
   const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-operator-'))).path;
   const metricsAddress = `${addresses.of(0)}:8080`;

@@ -116,7 +116,7 @@ describe('an agent that stalls after observing', () => {
     const { decided } = await untilItActs(t, agent);
     assert.deepEqual(decided, ['set-data-aside', 'set-data-aside']);
     assert.deepEqual(
-      agent.volume.story.filter((line) => line.startsWith('aside')),
+      agent.volume.operations.filter((line) => line.startsWith('aside')),
       [],
     );
   });

@@ -76,7 +76,7 @@ export async function startFaultyStage(t: TestContext): Promise<FaultyStage> {
       return {
         direct: { ...settings, path },
         faulty: { ...settings, path, endpoint: `http://${addresses.of(0)}:${target.port}` },
-        injectFaults: (faultOf) => proxy.meet(path, faultOf),
+        injectFaults: (faultOf) => proxy.injectFaults(path, faultOf),
         backUp: (store) => backUp(clients, etcd.clientUrl, store),
         restore: (store) => restore(store, tools, place),
         isDataThere: () => existsSync(join(place, 'data')),

@@ -112,7 +112,7 @@ describe('an Azure container', () => {
   it('sends the encryption scope', async (t) => {
     const { settings, proxy } = await behindProxy(t, await startAzureServer(t));
     const scopes = new Set<unknown>();
-    proxy.meet('', ({ headers }) => {
+    proxy.injectFaults('', ({ headers }) => {
       scopes.add(headers['x-ms-encryption-scope']);
       return { kind: 'none' };
     });
@@ -146,7 +146,7 @@ describe('an Azure container', () => {
       [403, 'AuthorizationFailure', () => store.read('a', NEVER), 'STORE_FORBIDDEN', /firewall/],
     ] as const;
     for (const [status, word, call, code, message] of cases) {
-      proxy.meet('', () => xmlError(status, word));
+      proxy.injectFaults('', () => xmlError(status, word));
       await assert.rejects(call, { code, message }, word);
     }
   });

@@ -49,7 +49,7 @@ describe('a transfer', { concurrency: true }, () => {
         it(`resumes a download: ${kind}`, async (t) => {
           const { proxy, store } = await open(t);
           let downloads = 0;
-          proxy.meet('', (seen) =>
+          proxy.injectFaults('', (seen) =>
             isDownload(seen) && ++downloads <= 2 ? { kind, afterBytes: 100_000 } : { kind: 'none' },
           );
           assert.ok(BYTES.equals(await allOf(await store.read('a.db', NEVER))));
@@ -59,7 +59,7 @@ describe('a transfer', { concurrency: true }, () => {
 
       it('fails with a code if every download is cut', async (t) => {
         const { proxy, store } = await open(t);
-        proxy.meet('', (seen) =>
+        proxy.injectFaults('', (seen) =>
           isDownload(seen) ? { kind: 'cut-answer', afterBytes: 1_000 } : { kind: 'none' },
         );
         await assert.rejects(async () => allOf(await store.read('a.db', NEVER)), {
@@ -69,7 +69,7 @@ describe('a transfer', { concurrency: true }, () => {
 
       it('fails with a code if the store never responds', async (t) => {
         const { proxy, store } = await open(t);
-        proxy.meet('', () => ({ kind: 'silence' }));
+        proxy.injectFaults('', () => ({ kind: 'silence' }));
         const calls = [
           store.write('b.db', inChunks(BYTES), NEVER),
           store.read('a.db', NEVER),

@@ -25,7 +25,7 @@ describe('a Google Cloud Storage bucket', () => {
   it('sends the token of the workload identity and the KMS key', async (t) => {
     const { settings, proxy } = await behindProxy(t, await startGcsServer(t));
     const seen: SeenRequest[] = [];
-    proxy.meet('', (request) => {
+    proxy.injectFaults('', (request) => {
       seen.push(request);
       return { kind: 'none' };
     });
@@ -42,7 +42,7 @@ describe('a Google Cloud Storage bucket', () => {
   it('retries a deletion after a 503', async (t) => {
     const { settings, proxy } = await behindProxy(t, await startGcsServer(t));
     let deletions = 0;
-    proxy.meet('', ({ method }) =>
+    proxy.injectFaults('', ({ method }) =>
       method === 'DELETE' && ++deletions === 1
         ? { kind: 'answer', status: 503, body: '{"error":{"code":503}}' }
         : { kind: 'none' },

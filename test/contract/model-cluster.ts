@@ -40,7 +40,7 @@ export function createModelCluster(version: EtcdVersion, seed: number): Contract
     trace: undefined,
     etcd: createEtcdModel(version, 1),
     addressOf: (_node, ordinal) => ordinal,
-    judge: () => {},
+    checkFact: () => {},
   };
   const slots = Array.from(
     { length: 4 },

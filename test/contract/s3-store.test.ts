@@ -57,7 +57,7 @@ describe('a bucket that rejects conditional writes, as Backblaze B2 does', () =>
   const notImplemented = xmlError(501, 'NotImplemented');
   itSatisfiesStoreContract(async (t) => {
     const { settings, proxy } = await behindProxy(t, await startS3Server(t));
-    proxy.meet('', ({ headers }) => ('if-none-match' in headers ? notImplemented : { kind: 'none' }));
+    proxy.injectFaults('', ({ headers }) => ('if-none-match' in headers ? notImplemented : { kind: 'none' }));
     return createS3Store(settings);
   });
 });
@@ -66,7 +66,7 @@ describe('a conflict reported by S3', () => {
   for (const word of ['ConditionalRequestConflict', 'OperationAborted']) {
     it(`is a reason to retry, and never means that the object exists: ${word}`, async (t) => {
       const { settings, proxy } = await behindProxy(t, await startS3Server(t));
-      proxy.meet('', () => xmlError(409, word));
+      proxy.injectFaults('', () => xmlError(409, word));
       const store = createS3Store(settings);
       t.after(() => store.close());
       await assert.rejects(store.write('a', inChunks(Buffer.of(1)), NEVER), {

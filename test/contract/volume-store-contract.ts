@@ -16,7 +16,7 @@ export type VolumeUnderContract = {
   /** Fills the volume, so that no marker can be written. */
   readonly fill: () => void;
   /** Makes the volume unreadable. */
-  readonly takeAway: () => void;
+  readonly makeUnreadable: () => void;
 };
 
 const { volumeId: _unused, ...FIELDS } = aMarker();
@@ -276,8 +276,8 @@ export function volumeStoreContract(
     });
 
     it('never reports an unreadable volume as empty', async (t) => {
-      const { store, takeAway } = await start(t);
-      takeAway();
+      const { store, makeUnreadable } = await start(t);
+      makeUnreadable();
       const volume = await store.read(t.signal);
       assert.ok(volume.kind === 'unreadable' && volume.why !== '');
       await assert.rejects(store.writeMarker(FIELDS), VolumeUnwritableError);

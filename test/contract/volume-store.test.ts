@@ -25,7 +25,7 @@ volumeStoreContract('a directory', async (t: TestContext): Promise<VolumeUnderCo
     putMarkerText: (text) => writeFileSync(join(root, 'quorate.json'), text),
     // Writes to this device fail with ENOSPC on any Linux, and need no privileges.
     fill: () => symlinkSync('/dev/full', join(root, 'quorate.json.tmp')),
-    takeAway: () => renameSync(root, `${root}-away`),
+    makeUnreadable: () => renameSync(root, `${root}-away`),
   };
 });
 

@@ -41,7 +41,7 @@ e2eTest(
     const gateway = createEtcdGateway(askInPlainText(testbed.access, space.namespace, testbed.signal));
     const before = await gateway.listMembers(`${NAME}-0`);
     const claims = [...space.view.claims()];
-    const writer = await startWriter({ ground: testbed, space, name: NAME });
+    const writer = await startWriter({ testbed, space, name: NAME });
     await writer.untilMore(50);
 
     await writer.section('an EtcdCluster with the same name is applied');

@@ -209,10 +209,7 @@ e2eTest(
  * Waits until `status.message` matches `pattern`, and returns the message. Prints the delay since the Pod status first
  * matched.
  */
-async function untilMessage(
-  { ground: testbed, space, status }: TestCluster,
-  pattern: RegExp,
-): Promise<string> {
+async function untilMessage({ testbed, space, status }: TestCluster, pattern: RegExp): Promise<string> {
   const from = space.view.history.length;
   const reported = await space.view.until(`status.message matches ${pattern}`, () => {
     const { message = '' } = status();

@@ -127,7 +127,7 @@ async function enlarge({ space }: TestCluster, claims: readonly string[]): Promi
  */
 async function untilAllRequest(cluster: TestCluster, count: number, size: string): Promise<void> {
   for (;;) {
-    cluster.ground.signal.throwIfAborted();
+    cluster.testbed.signal.throwIfAborted();
     const requested = await requestedSizesOf(cluster);
     if (requested.size === count && [...requested.values()].every((each) => each === size)) {
       return;

@@ -88,7 +88,7 @@ async function rollBack(cluster: TestCluster, pods: readonly string[]): Promise<
   await cluster.edit({ size: 0 });
   await view.until('the Pods are gone', () => cluster.pods().length === 0);
   for (const pod of pods) {
-    const container = bareContainer('put-back', cluster.ground.facts.image, [...NODE, PUT_BACK]);
+    const container = bareContainer('put-back', cluster.testbed.facts.image, [...NODE, PUT_BACK]);
     const restorer = barePod(`put-back-${pod}`, {
       containers: [{ ...container, volumeMounts: [{ name: 'data', mountPath: VOLUME }] }],
       volumes: [{ name: 'data', persistentVolumeClaim: { claimName: `data-${pod}` } }],

@@ -88,7 +88,7 @@ e2eTest(
 
 /** Applies a change that replaces every Pod, and checks the order of the replacements. */
 async function roll(cluster: TestCluster, spec: SpecPatch, version?: string): Promise<void> {
-  const { ground: testbed, space } = cluster;
+  const { testbed, space } = cluster;
   const before = new Map(cluster.pods().map(({ name, uid }) => [name, uid]));
   const watch = watchReplacements(cluster);
   const startedMs = performance.now();

@@ -28,7 +28,7 @@ e2eTest(
     const record = await kubectl.must(['get', 'statefulset', NAME, '-o', `go-template-file=${TEMPLATE}`]);
     await kubectl.must(['create', '-f', '-'], { input: record });
     await untilMembers(testbed, 3);
-    const writer = await startWriter({ ground: testbed, space: testbed.space, name: NAME });
+    const writer = await startWriter({ testbed, space: testbed.space, name: NAME });
     await writer.untilMore(50);
     for (const size of [5, 3, 1, 3]) {
       await writer.section(`to ${size}`);

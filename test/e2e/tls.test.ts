@@ -80,17 +80,17 @@ async function runLifecycle(cluster: TestCluster, writer: Writer): Promise<void>
   for (const size of [5, 3]) {
     await writer.section(`to ${size}`);
     await cluster.edit({ size });
-    cluster.ground.note(`at ${size} after ${seconds(await cluster.untilSettled({ size }))}`);
+    cluster.testbed.note(`at ${size} after ${seconds(await cluster.untilSettled({ size }))}`);
   }
   await writer.section('the leader’s Pod is deleted');
   await replacePods(cluster, [cluster.leader()]);
-  cluster.ground.note(`leader's Pod back after ${seconds(await cluster.untilSettled({ size: 3 }))}`);
+  cluster.testbed.note(`leader's Pod back after ${seconds(await cluster.untilSettled({ size: 3 }))}`);
   await writer.section('a volume is lost');
   await replacePods(cluster, ['demo-1'], { claims: true });
-  cluster.ground.note(`healed after ${seconds(await cluster.untilSettled({ size: 3 }))}`);
+  cluster.testbed.note(`healed after ${seconds(await cluster.untilSettled({ size: 3 }))}`);
   await writer.section('upgrade');
   await cluster.edit({ version: TO });
   const tookMs = await cluster.untilSettled({ size: 3, version: TO });
-  cluster.ground.note(`upgraded after ${seconds(tookMs)}`);
+  cluster.testbed.note(`upgraded after ${seconds(tookMs)}`);
   await writer.untilMore(20);
 }

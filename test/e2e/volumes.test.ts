@@ -184,7 +184,7 @@ e2eTest(
 
 /** Deletes a cluster, applies it again, and waits until the new cluster is blocked. */
 async function applyAgain(first: TestCluster): Promise<TestCluster> {
-  const { ground: testbed, space } = first;
+  const { testbed, space } = first;
   await space.kubectl.must(['delete', 'etcdcluster', 'demo', '--timeout=90s'], { timeoutMs: 120_000 });
   await space.view.until('the Pods are gone', () => space.view.pods('demo').length === 0);
   const second = await applyCluster(testbed, { spec: { size: 3 } });

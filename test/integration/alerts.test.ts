@@ -18,12 +18,12 @@ const healthy = anObservedCluster(3);
 const CLUSTER = { cluster: 'demo', namespace: 'default' };
 const member = (name: string) => ({ ...CLUSTER, member: name });
 const backup = { ...CLUSTER, backup: 'nightly' };
-const withFullDatabase = healthy.word(1, {
+const withFullDatabase = healthy.withAgentStatus(1, {
   etcd: { dbSizeBytes: 900, dbSizeInUseBytes: 100, quotaBytes: 1_000 },
 });
 const withOldEtcd = [0, 1, 2].reduce(
-  (cluster, ordinal) => cluster.word(ordinal, { etcd: { version: '3.6.3' } }),
-  healthy.wanting({ version: '3.6.3' }),
+  (cluster, ordinal) => cluster.withAgentStatus(ordinal, { etcd: { version: '3.6.3' } }),
+  healthy.withSpec({ version: '3.6.3' }),
 );
 const withLearner = healthy.learner(2).listing(aRow(0), aRow(1), aRow(2, 'Learner'));
 
@@ -53,7 +53,11 @@ const CASES: Readonly<Record<string, Case>> = {
   EtcdQuorumAtRisk: { state: { cluster: healthy.gated(2, 'EtcdStarting') }, labels: CLUSTER, after: 10 },
   EtcdMemberDown: { state: { cluster: healthy.withoutPod(2) }, labels: member('demo-2'), after: 10 },
   EtcdLearnerStuck: { state: { cluster: withLearner }, labels: member('demo-2'), after: 17 },
-  EtcdAgentSilent: { state: { cluster: healthy.silent(1) }, labels: member('demo-1'), after: 10 },
+  EtcdAgentSilent: {
+    state: { cluster: healthy.withUnreachableAgents(1) },
+    labels: member('demo-1'),
+    after: 10,
+  },
   EtcdNeedsHuman: { state: { cluster: healthy.gated(2, 'DataUnreadable') }, labels: CLUSTER, after: 10 },
   EtcdOperatorSilent: { state: { cluster: undefined }, labels: {}, after: 10 },
   EtcdStatusOutdated: { state: { cluster: healthy, isUnobserved: true }, labels: CLUSTER, after: 25 },
@@ -197,20 +201,20 @@ const NORMAL_OPERATIONS: Readonly<Record<string, readonly Span[]>> = {
   'a scale-down': [
     { cluster: anObservedCluster(5), minutes: 30 },
     {
-      cluster: anObservedCluster(5).wanting({ size: 3 }).pod(4, { deleting: true, ready: false }),
+      cluster: anObservedCluster(5).withSpec({ size: 3 }).pod(4, { deleting: true, ready: false }),
       minutes: 2,
     },
     { cluster: healthy, minutes: 60 },
   ],
   hibernation: [
     { cluster: healthy, minutes: 30 },
-    { cluster: healthy.written().wanting({ size: 0 }).withoutPods(), minutes: 180 },
+    { cluster: healthy.written().withSpec({ size: 0 }).withoutPods(), minutes: 180 },
     { cluster: healthy.written().starting(0, 1, 2), minutes: 2 },
     { cluster: healthy, minutes: 60 },
   ],
   'an upgrade': [
     { cluster: healthy, minutes: 30 },
-    ...rollingRestart(healthy.wanting({ version: '3.7.1' }).set({ updateRevision: 'r2' }), 5),
+    ...rollingRestart(healthy.withSpec({ version: '3.7.1' }).set({ updateRevision: 'r2' }), 5),
     { cluster: healthy, minutes: 60 },
   ],
   'an operator failover': [

@@ -11,7 +11,7 @@ const MERGE = { contentType: 'application/merge-patch+json' };
 /** Marks the node that has a member's volume as out of service, and waits until the operator deletes the PVC. */
 export async function loseNode(testbed: OperatorGround, namespace: string): Promise<void> {
   const cluster = await createCluster(testbed, namespace, 'far', { size: 3 });
-  await cluster.right();
+  await cluster.untilSettled();
   const client = testbed.client();
   const [claim, pod] = ['persistentvolumeclaims/data-far-2', 'pods/far-2'].map(
     (name) => `/api/v1/namespaces/${namespace}/${name}`,
@@ -32,7 +32,7 @@ export async function loseNode(testbed: OperatorGround, namespace: string): Prom
   await done(client.send('POST', `/api/v1/namespaces/${namespace}/pods`, successor));
   await done(client.send('PATCH', `${pod}/status`, { status: UNSCHEDULABLE }, MERGE));
   await untilDeleted(client, claim);
-  testbed.played().letGo(cluster.key, 'controller', cluster.name);
+  testbed.played().release(cluster.key, 'controller', cluster.name);
 }
 
 const UNSCHEDULABLE = {

@@ -21,7 +21,7 @@ const COMPLETED = { phase: 'Completed', completionTime: '2026-01-01T00:00:00Z' }
 export async function moveData(testbed: OperatorGround, namespace: string): Promise<void> {
   const driver = createDriver(testbed, namespace);
   const store = await createCluster(testbed, namespace, 'store', { size: 1 });
-  await store.right();
+  await store.untilSettled();
   await backUp(driver);
   await restoreIntoNewCluster(driver);
   await failNewRestore(driver);

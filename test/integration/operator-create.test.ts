@@ -43,7 +43,7 @@ describe('a cluster that is created', () => {
     const namespace = await testbed.namespace();
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     const objects = await objectsOf(testbed.client(), cluster);
     assert.deepEqual([...objects.keys()].toSorted(), OBJECTS);
     const uid = valueAt(live, 'metadata.uid');
@@ -69,14 +69,14 @@ describe('a cluster that is created', () => {
     });
     assert.equal(conditionOf(live, 'Available')?.status, 'True');
     assert.equal(conditionOf(live, 'Degraded')?.status, 'False');
-    assert.deepEqual(testbed.troubles, []);
+    assert.deepEqual(testbed.controllerErrors, []);
   });
 
   it('gets its formation record first, then its PVCs, and its StatefulSet last', async (t) => {
     const namespace = await testbed.namespace();
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     const writes = watched.calls.filter((call) => call.namespace === namespace && isWrite(call)).map(textOf);
     assert.deepEqual(writes.slice(0, 2), ['apply EtcdCluster demo', 'create ConfigMap demo-formation']);
     const first = writes.indexOf('apply StatefulSet demo');
@@ -91,7 +91,7 @@ describe('a cluster that is created', () => {
     const namespace = await testbed.namespace();
     const operator = startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     await untilObject(
       testbed.client(),
       `/api/v1/namespaces/${namespace}/events`,
@@ -121,7 +121,7 @@ describe('a cluster that is created', () => {
     const clusters = await Promise.all(
       namespaces.map((namespace) => createCluster(testbed, namespace, 'demo', { size: 1 })),
     );
-    const live = await Promise.all(clusters.map((cluster) => cluster.right()));
+    const live = await Promise.all(clusters.map((cluster) => cluster.untilSettled()));
     const [one, other] = live.map((each) => valueAt(each, 'status.clusterID'));
     assert.ok(typeof one === 'string' && typeof other === 'string' && one !== other);
   });
@@ -132,7 +132,7 @@ describe('a cluster that is deleted', () => {
     const namespace = await testbed.namespace();
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     const played = testbed.played();
     played.hold(cluster.key, 'end', 'demo-1');
     let goneAtLast: readonly string[] = [];
@@ -155,7 +155,7 @@ describe('a cluster that is deleted', () => {
     const set = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
     assert.ok(valueAt(set.body, 'metadata.deletionTimestamp') !== undefined);
 
-    played.letGo(cluster.key, 'end', 'demo-1');
+    played.release(cluster.key, 'end', 'demo-1');
     await cluster.gone();
     assert.deepEqual(goneAtLast.toSorted(), ['demo', ...PODS]);
     assert.equal(goneAtLast.at(-1), 'demo', 'the StatefulSet is deleted after its Pods');
@@ -173,7 +173,7 @@ describe('a cluster that is deleted', () => {
     const ids: unknown[] = [];
     for (let round = 0; round < 3; round++) {
       const cluster = await createCluster(testbed, namespace, 'demo', { size: 1, storage });
-      ids.push(valueAt(await cluster.right(), 'status.clusterID'));
+      ids.push(valueAt(await cluster.untilSettled(), 'status.clusterID'));
       await cluster.remove();
       await cluster.gone();
       await untilNoObjects(cluster);
@@ -186,15 +186,15 @@ describe('a cluster that is deleted', () => {
     const { watched } = startOperator(t, testbed);
     const storage = { medium: 'Ephemeral' } as const;
     const before = await createCluster(testbed, namespace, 'demo', { size: 1, storage });
-    const right = await before.right();
+    const right = await before.untilSettled();
     const clusterID = valueAt(right, 'status.clusterID');
     testbed.played().hold(before.key, 'garbage');
     await before.remove();
     await before.gone();
     const after = await createCluster(testbed, namespace, 'demo', { size: 1, storage });
     await after.until('reconciled', (each) => valueAt(each, 'status.observedGeneration') === 1);
-    testbed.played().letGo(before.key, 'garbage');
-    assert.notEqual(valueAt(await after.right(), 'status.clusterID'), clusterID);
+    testbed.played().release(before.key, 'garbage');
+    assert.notEqual(valueAt(await after.untilSettled(), 'status.clusterID'), clusterID);
     const isOfBefore = ({ sent }: ApiCall) =>
       (valueAt(sent, 'metadata.uid') ?? valueAt(sent, 'uid')) === valueAt(right, 'metadata.uid');
     const ofBefore = watched.calls.filter((call) => call.kind === 'EtcdCluster' && isOfBefore(call));
@@ -237,7 +237,7 @@ describe('the formation record of an earlier cluster with the same name', () => 
     );
     assert.equal(valueAt(reconciled, 'status.clusterID'), undefined);
     assert.equal((await testbed.client().send('DELETE', `${path}/demo-formation`)).status, 200);
-    assert.notEqual(valueAt(await after.right(), 'status.clusterID'), 'c0ffee');
+    assert.notEqual(valueAt(await after.untilSettled(), 'status.clusterID'), 'c0ffee');
   });
 });
 

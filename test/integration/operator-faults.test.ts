@@ -39,7 +39,7 @@ describe('an API server that is killed and comes back', () => {
     await testbed.server().stop('SIGKILL');
     await testbed.server().start(t.signal);
     for (const cluster of created) {
-      await cluster.right();
+      await cluster.untilSettled();
       assert.deepEqual(
         (await eventsOf(testbed.client(), cluster)).filter(({ count }) => count !== 1),
         [],
@@ -50,7 +50,7 @@ describe('an API server that is killed and comes back', () => {
   it('with a compacted history is listed again, so that a missing object is re-created', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     const etcd = await backingEtcdOf(testbed.server());
     await testbed.server().stop('SIGKILL');
     await etcd.removeKey(`/registry/services/specs/${cluster.namespace}/demo-client`);
@@ -62,7 +62,7 @@ describe('an API server that is killed and comes back', () => {
       'the re-created Service',
       (object) => valueAt(object, 'metadata.name') === 'demo-client',
     );
-    await cluster.right();
+    await cluster.untilSettled();
   });
 });
 
@@ -76,7 +76,7 @@ describe('a failed API call', () => {
       return fails ? (failures % 2 === 0 ? 'cut' : 'lose') : 'pass';
     };
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.equal(failures, 0);
     const messages = (await eventsOf(testbed.client(), cluster)).map(({ message }) => message);
     assert.equal(new Set(messages).size, messages.length);
@@ -87,16 +87,16 @@ describe('an agent that stops responding', () => {
   it('makes the cluster Degraded but still Available, until the agent responds again', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
-    const agent = testbed.played().voiceOf(cluster.key, 'demo-1');
-    await agent?.silence();
+    await cluster.untilSettled();
+    const agent = testbed.played().agentServerOf(cluster.key, 'demo-1');
+    await agent?.stopListening();
     const degraded = await cluster.until(
       'degraded',
       (each) => conditionOf(each, 'Degraded')?.reason === 'AgentsSilent',
     );
     assert.match(String(conditionOf(degraded, 'Degraded')?.message), /demo-1\b.*still serving/);
     assert.equal(conditionOf(degraded, 'Available')?.status, 'True');
-    await agent?.speak();
+    await agent?.listen();
     await cluster.until('well', (each) => conditionOf(each, 'Degraded')?.status === 'False');
   });
 
@@ -106,11 +106,11 @@ describe('an agent that stops responding', () => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     await cluster.until('with a Pod', (each) => valueAt(each, 'status.currentReplicas') === 1);
-    await testbed.played().voiceOf(cluster.key, 'demo-0')?.silence();
+    await testbed.played().agentServerOf(cluster.key, 'demo-0')?.stopListening();
     await cluster.until('waiting', (each) => /agent.*respond/i.test(String(valueAt(each, 'status.message'))));
-    await testbed.played().voiceOf(cluster.key, 'demo-0')?.speak();
-    testbed.played().letGo(cluster.key, 'agent', 'demo-0');
-    await cluster.right();
+    await testbed.played().agentServerOf(cluster.key, 'demo-0')?.listen();
+    testbed.played().release(cluster.key, 'agent', 'demo-0');
+    await cluster.untilSettled();
   });
 });
 
@@ -135,7 +135,7 @@ describe('a rejection by Kubernetes', () => {
     );
     await untilEvent(testbed, cluster, 'ObjectRefused');
     await testbed.client().send('DELETE', `${quota}/none`);
-    await cluster.right();
+    await cluster.untilSettled();
   });
 
   it('of a Pod is quoted from the Warning on the StatefulSet', async (t) => {
@@ -164,8 +164,8 @@ describe('a rejection by Kubernetes', () => {
       'the annotation that makes the StatefulSet controller retry',
       (each) => typeof triedAt(each) === 'string',
     );
-    testbed.played().letGo(key, 'controller', 'demo');
-    await cluster.right();
+    testbed.played().release(key, 'controller', 'demo');
+    await cluster.untilSettled();
     await untilObject(
       testbed.client(),
       sets,
@@ -197,14 +197,14 @@ describe('a spec whose certificates are unavailable', () => {
       const set = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
       assert.equal(set.status, 404);
       await cluster.edit({ spec: { security: null } });
-      await cluster.right();
+      await cluster.untilSettled();
     });
   }
 
   it('does not change a running cluster', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     const before = await generationOf(cluster);
     await cluster.edit({ spec: { size: 3, security: { tls: { caSecret: 'own-ca' } } } });
     const failed = await cluster.until(
@@ -214,7 +214,7 @@ describe('a spec whose certificates are unavailable', () => {
     assert.equal(conditionOf(failed, 'Available')?.status, 'True');
     assert.equal(await generationOf(cluster), before);
     await cluster.edit({ spec: { security: null } });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.equal((await podsOf(testbed.client(), cluster)).length, 3);
   });
 });

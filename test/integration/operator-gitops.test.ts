@@ -37,7 +37,7 @@ describe('Argo CD, tracking by label', () => {
     const namespace = await testbed.namespace();
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.deepEqual(await prunedIn(namespace), []);
     await cluster.remove();
     await cluster.gone();
@@ -56,7 +56,7 @@ describe('Argo CD, tracking by label', () => {
     const first = startOperator(t, testbed);
     const storage = { storageClassName: 'roomy', size: '1Gi' };
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1, storage });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit({ spec: { storage: { size: '2Gi' } } });
     const claims = resourcePath(CLAIM, { namespace });
     const isGrown = (claim: unknown): boolean => valueAt(claim, 'status.capacity.storage') === '2Gi';

@@ -45,7 +45,7 @@ export type OperatorGround = {
   readonly api: () => ObjectApi;
   readonly played: () => PlayedKubernetes;
   /** The errors in the fake controllers. */
-  readonly troubles: readonly string[];
+  readonly controllerErrors: readonly string[];
   /** Creates a namespace. */
   readonly namespace: () => Promise<string>;
 };
@@ -56,7 +56,7 @@ export function anOperatorGround(
   serverOptions: RealApiServerOptions = {},
 ): OperatorGround {
   const undo = new AsyncDisposableStack();
-  const troubles: string[] = [];
+  const controllerErrors: string[] = [];
   let started: Started | undefined;
   const testbed = (): Started => {
     assert.ok(started !== undefined);
@@ -69,10 +69,10 @@ export function anOperatorGround(
       );
       const client = undo.use(createRealApiClient(server));
       await installKinds(client);
-      const onTrouble = (cluster: string, error: unknown): void => {
-        troubles.push(`${cluster}: ${error instanceof Error ? error.message : String(error)}`);
+      const onError = (cluster: string, error: unknown): void => {
+        controllerErrors.push(`${cluster}: ${error instanceof Error ? error.message : String(error)}`);
       };
-      const played = undo.use(await playKubernetes({ server, onTrouble, ...options }));
+      const played = undo.use(await playKubernetes({ server, onError, ...options }));
       const transport = transportTo(server, {});
       undo.defer(() => transport.close());
       const api = createHttpObjectApi({ transport, fieldManager: 'test-admin' });
@@ -86,7 +86,7 @@ export function anOperatorGround(
     client: () => testbed().client,
     api: () => testbed().api,
     played: () => testbed().played,
-    troubles,
+    controllerErrors,
     namespace: async () => {
       const name = `test-${randomBytes(6).toString('hex')}`;
       const { status } = await testbed().client.send('POST', '/api/v1/namespaces', { metadata: { name } });
@@ -196,7 +196,7 @@ export type PlayedCluster = {
   /** Waits until the object matches. On a timeout, the error shows its last status. */
   readonly until: (what: string, matches: (cluster: unknown) => boolean) => Promise<unknown>;
   /** Waits until the status reports that the cluster matches its current spec. */
-  readonly right: () => Promise<unknown>;
+  readonly untilSettled: () => Promise<unknown>;
   /** Waits until the object is gone. */
   readonly gone: () => Promise<void>;
 };
@@ -243,7 +243,7 @@ export async function createCluster(
       assert.equal(removed.status, 200, JSON.stringify(removed.body));
     },
     until,
-    right: () => until('settled', isRight),
+    untilSettled: () => until('settled', isRight),
     gone: () => untilGone(testbed, { namespace }, String(uid)),
   };
 }

@@ -26,7 +26,7 @@ const testbed = anOperatorGround();
 /** Creates and deletes a cluster, which leaves its volumes and data behind. Returns its cluster ID. */
 async function leaveVolumes(namespace: string, size: number): Promise<unknown> {
   const cluster = await createCluster(testbed, namespace, 'demo', { size });
-  const clusterID = valueAt(await cluster.right(), 'status.clusterID');
+  const clusterID = valueAt(await cluster.untilSettled(), 'status.clusterID');
   await cluster.remove();
   await cluster.gone();
   for (const type of [CONFIG_MAP, STATEFUL_SET]) {
@@ -72,7 +72,7 @@ describe('a cluster with preexisting volumes', () => {
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
     await cluster.until('blocked', isBlocked);
     await cluster.edit(annotated('adopt', 'true'));
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     assert.equal(valueAt(live, 'status.clusterID'), clusterID);
     assert.deepEqual(membersIn(live), ['demo-0', 'demo-1', 'demo-2']);
   });
@@ -84,7 +84,7 @@ describe('a cluster with preexisting volumes', () => {
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
     await cluster.until('blocked', isBlocked);
     await cluster.edit(annotated('discard', 'true'));
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     assert.notEqual(valueAt(live, 'status.clusterID'), clusterID);
     const quarantined = testbed
       .played()
@@ -116,7 +116,7 @@ describe('a cluster with preexisting volumes', () => {
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     await cluster.until('blocked', isBlocked);
     await cluster.edit(annotated('adopt', 'true'));
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     assert.equal(valueAt(live, 'status.clusterID'), clusterID);
     assert.deepEqual(membersIn(live), ['demo-0']);
   });
@@ -145,9 +145,9 @@ describe('a cluster with preexisting volumes', () => {
       /demo-0 [^.]*member \w+/.test(String(valueAt(each, 'status.message'))),
     );
     await cluster.edit(annotated('adopt', etcd.clusterId));
-    assert.equal(valueAt(await cluster.right(), 'status.clusterID'), etcd.clusterId);
+    assert.equal(valueAt(await cluster.untilSettled(), 'status.clusterID'), etcd.clusterId);
     await cluster.edit({ spec: { size: 3 } });
-    assert.deepEqual(membersIn(await cluster.right()), ['demo-0', 'demo-1', 'demo-2']);
+    assert.deepEqual(membersIn(await cluster.untilSettled()), ['demo-0', 'demo-1', 'demo-2']);
     assert.deepEqual(await claimsOf(client, cluster), ['data-demo-0', 'data-demo-1', 'data-demo-2']);
   });
 });
@@ -180,16 +180,16 @@ describe('a missing formation record', () => {
     const written = await testbed.client().send('POST', path.slice(0, path.lastIndexOf('/')), again);
     assert.equal(written.status, 201, JSON.stringify(written.body));
     for (const ordinal of [0, 1, 2]) {
-      testbed.played().letGo(key, 'agent', `demo-${ordinal}`);
+      testbed.played().release(key, 'agent', `demo-${ordinal}`);
     }
-    await cluster.right();
+    await cluster.untilSettled();
   });
 
   it('is re-created as Formed if the status has the cluster ID, even by another operator instance', async (t) => {
     const namespace = await testbed.namespace();
     const first = startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    const clusterID = valueAt(await cluster.right(), 'status.clusterID');
+    const clusterID = valueAt(await cluster.untilSettled(), 'status.clusterID');
     await first.stop();
     const path = pathIn(cluster, CONFIG_MAP, 'demo-formation');
     await testbed.client().send('DELETE', path);
@@ -208,7 +208,7 @@ describe('a missing formation record', () => {
       maxLearners: 8,
       clusterId: clusterID,
     });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.ok(!watched.calls.some((call) => isWrite(call) && call.kind === 'Pod'));
   });
 
@@ -216,7 +216,7 @@ describe('a missing formation record', () => {
     const namespace = await testbed.namespace();
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     const path = pathIn(cluster, CONFIG_MAP, 'demo-formation');
     const contentType = 'application/merge-patch+json';
     const broken = await testbed.client().send('PATCH', path, { data: { record: 'oops' } }, { contentType });
@@ -238,7 +238,7 @@ describe('a volume', () => {
     const namespace = await testbed.namespace();
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    const before = await cluster.right();
+    const before = await cluster.untilSettled();
     await removeWithVolume(cluster, 'demo-1');
     const live = await cluster.until('healed', (each) => {
       const now = idOf(each, 'demo-1');
@@ -253,7 +253,7 @@ describe('a volume', () => {
     const namespace = await testbed.namespace();
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     const path = pathIn(cluster, CONFIG_MAP, 'demo-formation');
     const record = async () => valueAt((await testbed.client().send('GET', path)).body, 'data.record');
     const recorded = await record();

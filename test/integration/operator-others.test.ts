@@ -60,7 +60,7 @@ describe('an object of another owner', () => {
       await untilEvent(testbed, cluster, 'NameTaken');
       assert.deepEqual((await testbed.client().send('GET', path)).body, made.body);
       await testbed.client().send('DELETE', path);
-      await cluster.right();
+      await cluster.untilSettled();
     });
   }
 });
@@ -78,9 +78,9 @@ describe('a NetworkPolicy that a user has written for a cluster', () => {
       assert.equal(made.status, 201, JSON.stringify(made.body));
       startOperator(t, testbed);
       const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
-      await cluster.right();
+      await cluster.untilSettled();
       await cluster.edit({ spec: { size: 3 } });
-      await cluster.right();
+      await cluster.untilSettled();
       assert.deepEqual((await testbed.client().send('GET', path)).body, made.body);
     });
   }
@@ -112,7 +112,7 @@ describe('a cluster that is deleted with --cascade=orphan', () => {
     it(`keeps all its objects and Pods if they are orphaned ${when}`, async (t) => {
       const operator = startOperator(t, testbed);
       const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-      const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
+      const { clusterID } = Object(valueAt(await cluster.untilSettled(), 'status'));
       const [pods, before] = [await podUidsOf(cluster), await objectsOf(testbed.client(), cluster)];
       if (when === 'before the operator sees it') {
         await operator.stop();
@@ -128,7 +128,7 @@ describe('a cluster that is deleted with --cascade=orphan', () => {
       assert.deepEqual(await podUidsOf(cluster), pods);
       const recreated = await createCluster(testbed, cluster.namespace, 'demo', { size: 3 });
       assert.equal(
-        valueAt(await recreated.right(), 'status.clusterID'),
+        valueAt(await recreated.untilSettled(), 'status.clusterID'),
         clusterID,
         'the orphaned objects are adopted',
       );
@@ -157,7 +157,7 @@ describe('an object that a user edits', () => {
     it(`is reverted: ${path} of ${kind} ${name}`, async (t) => {
       startOperator(t, testbed);
       const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-      await cluster.right();
+      await cluster.untilSettled();
       const objectPath = pathIn(cluster, typeOf(kind), name);
       const before = valueAt((await testbed.client().send('GET', objectPath)).body, path);
       const edited = await testbed.client().send('PATCH', objectPath, change, MERGE);
@@ -171,7 +171,7 @@ describe('an object that a user edits', () => {
           valueAt(object, 'metadata.name') === name &&
           JSON.stringify(valueAt(object, path)) === JSON.stringify(before),
       );
-      const live = await cluster.right();
+      const live = await cluster.untilSettled();
       assert.deepEqual(membersIn(live), ['demo-0', 'demo-1', 'demo-2']);
     });
   }
@@ -182,7 +182,7 @@ describe('an object that a user deletes', () => {
     const namespace = await testbed.namespace();
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-    const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
+    const { clusterID } = Object(valueAt(await cluster.untilSettled(), 'status'));
     const before = await objectsOf(testbed.client(), cluster);
     const pods = await podUidsOf(cluster);
     for (const [key, object] of before) {
@@ -191,14 +191,14 @@ describe('an object that a user deletes', () => {
         await deleteAndAwait(cluster, typeOf(kind), name, valueAt(object, 'metadata.uid'));
       }
     }
-    assert.equal(valueAt(await cluster.right(), 'status.clusterID'), clusterID);
+    assert.equal(valueAt(await cluster.untilSettled(), 'status.clusterID'), clusterID);
     assert.deepEqual(await podUidsOf(cluster), pods);
   });
 
   it('can be the StatefulSet: all Pods are re-created, and their members resume', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
+    const { clusterID } = Object(valueAt(await cluster.untilSettled(), 'status'));
     const path = pathIn(cluster, STATEFUL_SET, 'demo');
     const uid = valueAt((await testbed.client().send('GET', path)).body, 'metadata.uid');
     const pods = await podUidsOf(cluster);
@@ -208,7 +208,7 @@ describe('an object that a user deletes', () => {
         .played()
         .facts.filter(({ cluster: key, what }) => key === cluster.key && what === 'member resumed').length;
     await testbed.played().until(() => resumed() === 3, AbortSignal.timeout(60_000));
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     assert.equal(valueAt(live, 'status.clusterID'), clusterID);
     assert.ok((await podUidsOf(cluster)).every((each) => !pods.includes(each)));
   });
@@ -216,7 +216,7 @@ describe('an object that a user deletes', () => {
   it('can be the formation record: it is re-created as Formed, because the cluster ID is known', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    const { clusterID } = Object(valueAt(await cluster.right(), 'status'));
+    const { clusterID } = Object(valueAt(await cluster.untilSettled(), 'status'));
     const path = pathIn(cluster, CONFIG_MAP, 'demo-formation');
     const { body } = await testbed.client().send('GET', path);
     await deleteAndAwait(cluster, CONFIG_MAP, 'demo-formation', valueAt(body, 'metadata.uid'));

@@ -27,13 +27,13 @@ const callsFor = ({ calls }: WatchedApi, { namespace }: PlayedCluster): readonly
  */
 async function runRound(cluster: PlayedCluster, name: string): Promise<void> {
   const played = testbed.played();
-  const agents = ['demo-0', 'demo-1', 'demo-2'].map((pod) => played.voiceOf(cluster.key, pod));
-  const received = Promise.all(agents.map((agent) => agent?.nextQuestion()));
+  const agents = ['demo-0', 'demo-1', 'demo-2'].map((pod) => played.agentServerOf(cluster.key, pod));
+  const received = Promise.all(agents.map((agent) => agent?.nextRequest()));
   played.confirm(cluster.key);
   // The next request from the operator shows that it has received the previous response.
   await received;
   const elsewhere = await createCluster(testbed, await testbed.namespace(), name, { size: 1 });
-  await elsewhere.right();
+  await elsewhere.untilSettled();
 }
 
 async function untilQuiet(watched: WatchedApi, cluster: PlayedCluster): Promise<void> {
@@ -52,7 +52,7 @@ describe('an idle cluster', () => {
   it('causes no API call, however often its agents repeat their reports', async (t) => {
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     await untilQuiet(watched, cluster);
     const before = callsFor(watched, cluster).length;
     for (let round = 0; round < 3; round++) {
@@ -64,7 +64,7 @@ describe('an idle cluster', () => {
   it('causes no API call after an operator restart, except in the first reconcile', async (t) => {
     const first = startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    const version = valueAt(await cluster.right(), 'metadata.resourceVersion');
+    const version = valueAt(await cluster.untilSettled(), 'metadata.resourceVersion');
     await untilQuiet(first.watched, cluster);
     const settled = valueAt(await cluster.read(), 'metadata.resourceVersion');
     await first.stop();
@@ -92,11 +92,11 @@ describe('an exception in the reconcile of one cluster', () => {
     const others = await Promise.all(
       ['a', 'b', 'c'].map((name) => createCluster(testbed, namespace, name, { size: 1 })),
     );
-    await Promise.all(others.map((cluster) => cluster.right()));
+    await Promise.all(others.map((cluster) => cluster.untilSettled()));
     await untilThrown(testbed, namespace, () => thrown >= 3);
     assert.ok(log.lines.some(({ msg }) => /an exception at/.test(String(msg))));
     isBroken = false;
-    await cursed.right();
+    await cursed.untilSettled();
   });
 
   it('or a reconcile that hangs leaves enough workers for the other clusters', async (t) => {
@@ -112,10 +112,10 @@ describe('an exception in the reconcile of one cluster', () => {
     };
     const cursed = await createCluster(testbed, namespace, 'cursed', { size: 1 });
     for (const name of ['a', 'b', 'c']) {
-      await (await createCluster(testbed, namespace, name, { size: 1 })).right();
+      await (await createCluster(testbed, namespace, name, { size: 1 })).untilSettled();
     }
     released.resolve();
-    await cursed.right();
+    await cursed.untilSettled();
   });
 });
 
@@ -126,7 +126,7 @@ async function untilThrown(
   holds: () => boolean,
 ): Promise<void> {
   for (let round = 0; !holds() && round < ROUNDS_MAX; round++) {
-    await (await createCluster(environment, namespace, `meanwhile-${round}`, { size: 1 })).right();
+    await (await createCluster(environment, namespace, `meanwhile-${round}`, { size: 1 })).untilSettled();
   }
   assert.ok(holds());
 }

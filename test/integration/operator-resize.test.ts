@@ -37,10 +37,10 @@ describe('a cluster whose size is edited', () => {
   it('scales up and down, and its members match its Pods at each stage', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     for (const size of [3, 5, 3, 1]) {
       await cluster.edit(resized(size));
-      const live = await cluster.right();
+      const live = await cluster.untilSettled();
       const expected = Array.from({ length: size }, (_, ordinal) => `demo-${ordinal}`);
       assert.deepEqual(membersIn(live), expected);
       assert.deepEqual(await podsOf(testbed.client(), cluster), expected);
@@ -60,7 +60,7 @@ describe('a cluster whose size is edited', () => {
     for (const size of [1, 5, 7, 1, 3]) {
       await cluster.edit(resized(size));
     }
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     assert.deepEqual(membersIn(live), ['demo-0', 'demo-1', 'demo-2']);
     assert.equal(await replicasOf(cluster), 3);
   });
@@ -68,7 +68,7 @@ describe('a cluster whose size is edited', () => {
   it('hibernates at size 0 without removing a member, and resumes with all members', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit(resized(0));
     const hibernated = await cluster.until('asleep', (each) => valueAt(each, 'status.phase') === 'Stopped');
     assert.deepEqual(await podsOf(testbed.client(), cluster), []);
@@ -78,7 +78,7 @@ describe('a cluster whose size is edited', () => {
       'the status still lists the members',
     );
     await cluster.edit(resized(3));
-    await cluster.right();
+    await cluster.untilSettled();
     const changes = memberChangesOf(cluster);
     assert.deepEqual(
       changes.slice(-3).toSorted(),
@@ -90,11 +90,11 @@ describe('a cluster whose size is edited', () => {
   it('resumes from size 0 with all its members before it scales down to a smaller size', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit(resized(0));
     await cluster.until('asleep', (each) => valueAt(each, 'status.phase') === 'Stopped');
     await cluster.edit(resized(1));
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     assert.deepEqual(membersIn(live), ['demo-0']);
     const changes = memberChangesOf(cluster);
     assert.ok(
@@ -106,10 +106,10 @@ describe('a cluster whose size is edited', () => {
   it('reports ScaleInUnsafe while the agent of a remaining member is not responding, and scales down afterwards', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 5 });
-    await cluster.right();
-    const agent = testbed.played().voiceOf(cluster.key, 'demo-1');
+    await cluster.untilSettled();
+    const agent = testbed.played().agentServerOf(cluster.key, 'demo-1');
     assert.ok(agent !== undefined);
-    await agent.silence();
+    await agent.stopListening();
     await cluster.until(
       'reporting the unresponsive agent',
       (each) => conditionOf(each, 'Degraded')?.reason === 'AgentsSilent',
@@ -121,8 +121,8 @@ describe('a cluster whose size is edited', () => {
     );
     assert.match(String(conditionOf(held, 'Progressing')?.message), /demo-1/);
     assert.equal(await replicasOf(cluster), 5);
-    await agent.speak();
-    assert.deepEqual(membersIn(await cluster.right()), ['demo-0', 'demo-1', 'demo-2']);
+    await agent.listen();
+    assert.deepEqual(membersIn(await cluster.untilSettled()), ['demo-0', 'demo-1', 'demo-2']);
     const events = await eventsOf(testbed.client(), cluster);
     assert.equal(events.filter(({ reason }) => reason === 'ScalingHeld').length, 1);
   });
@@ -130,12 +130,12 @@ describe('a cluster whose size is edited', () => {
   it('is scaled through its scale subresource, as kubectl scale does', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     const path = `/apis/etcd.etcd.io/v1alpha1/namespaces/${cluster.namespace}/etcdclusters/demo/scale`;
     const contentType = 'application/merge-patch+json';
     const scaled = await testbed.client().send('PATCH', path, { spec: { replicas: 3 } }, { contentType });
     assert.equal(scaled.status, 200);
-    assert.deepEqual(membersIn(await cluster.right()), ['demo-0', 'demo-1', 'demo-2']);
+    assert.deepEqual(membersIn(await cluster.untilSettled()), ['demo-0', 'demo-1', 'demo-2']);
     const scale = await testbed.client().send('GET', path);
     assert.equal(valueAt(scale.body, 'status.replicas'), 3);
     assert.match(String(valueAt(scale.body, 'status.selector')), /etcd\.etcd\.io\/cluster=demo/);

@@ -30,7 +30,7 @@ type Scenario = {
   /** Makes the change that the operator must apply. */
   readonly change: (cluster: PlayedCluster) => Promise<unknown>;
   readonly done: (cluster: PlayedCluster) => Promise<unknown>;
-  readonly judge: (cluster: PlayedCluster) => Promise<void>;
+  readonly verify: (cluster: PlayedCluster) => Promise<void>;
 };
 
 /**
@@ -59,7 +59,7 @@ async function run(t: TestContext, scenario: Scenario, killAt: number): Promise<
   await first.kill();
   const second = startOperator(t, testbed, { namespaces: [namespace] });
   await ended;
-  await scenario.judge(cluster);
+  await scenario.verify(cluster);
   await assertUniqueEvents(cluster);
   await second.stop();
   return writes;
@@ -94,7 +94,7 @@ async function killEverywhere(t: TestContext, scenario: Scenario): Promise<void>
 async function createSettledCluster(t: TestContext, namespace: string, size: number): Promise<PlayedCluster> {
   const cluster = await createCluster(testbed, namespace, 'demo', { size });
   const operator = startOperator(t, testbed, { namespaces: [namespace] });
-  await cluster.right();
+  await cluster.untilSettled();
   await operator.stop();
   return cluster;
 }
@@ -112,8 +112,8 @@ describe('an operator that is killed at each of its writes and restarted', () =>
     await killEverywhere(t, {
       prepare: (namespace) => createCluster(testbed, namespace, 'demo', { size: 3 }),
       change: async () => undefined,
-      done: (cluster) => cluster.right(),
-      judge: async (cluster) => {
+      done: (cluster) => cluster.untilSettled(),
+      verify: async (cluster) => {
         assert.deepEqual(membersIn(await cluster.read()), ['demo-0', 'demo-1', 'demo-2']);
         assert.equal(await generationOfSet(cluster), 1, 'the StatefulSet was never changed');
         assert.deepEqual(terminationsOf(cluster), []);
@@ -125,8 +125,8 @@ describe('an operator that is killed at each of its writes and restarted', () =>
     await killEverywhere(t, {
       prepare: (namespace) => createSettledCluster(t, namespace, 3),
       change: (cluster) => cluster.edit({ spec: { size: 1 } }),
-      done: (cluster) => cluster.right(),
-      judge: async (cluster) => {
+      done: (cluster) => cluster.untilSettled(),
+      verify: async (cluster) => {
         assert.deepEqual(membersIn(await cluster.read()), ['demo-0']);
         assert.equal(await generationOfSet(cluster), 3, 'from 3 to 2 to 1');
         assert.deepEqual(
@@ -144,9 +144,9 @@ describe('an operator that is killed at each of its writes and restarted', () =>
         cluster.edit({ spec: { podTemplate: { metadata: { annotations: { revision: '2' } } } } }),
       done: async (cluster) => {
         await testbed.played().until(() => terminationsOf(cluster).length >= 3, AbortSignal.timeout(120_000));
-        return cluster.right();
+        return cluster.untilSettled();
       },
-      judge: async (cluster) => {
+      verify: async (cluster) => {
         assert.equal(await generationOfSet(cluster), 2);
         assert.deepEqual(
           terminationsOf(cluster).map(({ down }) => down),
@@ -161,7 +161,7 @@ describe('an operator that is killed at each of its writes and restarted', () =>
       prepare: (namespace) => createSettledCluster(t, namespace, 1),
       change: (cluster) => cluster.remove(),
       done: (cluster) => cluster.gone(),
-      judge: async (cluster) => {
+      verify: async (cluster) => {
         assert.deepEqual(await podsOf(testbed.client(), cluster), []);
       },
     });

@@ -180,8 +180,8 @@ async function growAndShrink(namespace: string): Promise<void> {
   const generation = await cluster.edit({ spec: { clientService: { annotations: { a: 'b' } } } });
   // For a StatefulSet without Pods, a reconcile lists Events before it writes the status.
   await cluster.until('reconciled', (each) => valueAt(each, 'status.observedGeneration') === generation);
-  testbed.played().letGo(key, 'controller', 'demo');
-  await cluster.right();
+  testbed.played().release(key, 'controller', 'demo');
+  await cluster.untilSettled();
   const rolling = { podTemplate: { metadata: { annotations: { a: 'b' } } } };
   for (const spec of [
     { size: 3, security: { networkPolicy: true }, ...rolling },
@@ -189,10 +189,10 @@ async function growAndShrink(namespace: string): Promise<void> {
     { size: 3 },
   ]) {
     await cluster.edit({ spec });
-    await cluster.right();
+    await cluster.untilSettled();
   }
   await cluster.edit({ spec: { size: 1, storage: { retentionPolicy: { whenScaled: 'Delete' } } } });
-  await cluster.right();
+  await cluster.untilSettled();
   await untilDeleted(testbed.client(), `/api/v1/namespaces/${namespace}/persistentvolumeclaims/data-demo-2`);
   await cluster.edit({ spec: { recovery: { generation: 2, from: 'Survivor' } } });
   const restores = `${API}/namespaces/${namespace}/etcdrestores`;
@@ -224,7 +224,7 @@ async function findOldVolume(namespace: string): Promise<void> {
   assert.equal(made.status, 201, messageOf(made));
   await untilNextSecond(testbed, namespace);
   const cluster = await createCluster(testbed, namespace, 'old', { size: 1 });
-  await cluster.right();
+  await cluster.untilSettled();
 }
 
 /** Makes the operator report a backup and a restore that refer to missing objects. */

@@ -15,7 +15,7 @@ import {
   untilEvent,
 } from './operator-kit.ts';
 
-const testbed = anOperatorGround({ isThere: (image) => !image.includes('nowhere') });
+const testbed = anOperatorGround({ canPullImage: (image) => !image.includes('nowhere') });
 
 /** Returns a patch that changes only the Pod template. */
 const revised = (revision: string): object => ({
@@ -51,10 +51,10 @@ describe('a change of the template', () => {
   it('replaces one Pod at a time, only while all others serve, and the leader last', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     await makeLeader(cluster, 'demo-1');
     await cluster.edit(revised('2'));
-    await cluster.right();
+    await cluster.untilSettled();
     const terminations = terminationsOf(cluster);
     assert.deepEqual(namesOf(terminations), ['demo-2', 'demo-0', 'demo-1']);
     assert.deepEqual(
@@ -72,18 +72,18 @@ describe('a change of the template', () => {
   it('is not caused by a change of the size or of a Service', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit({ spec: { size: 5, clientService: { type: 'NodePort' } } });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.deepEqual(terminationsOf(cluster), []);
   });
 
   it('waits while a member is unhealthy, and continues when it recovers', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
-    const agent = testbed.played().voiceOf(cluster.key, 'demo-2');
-    await agent?.silence();
+    await cluster.untilSettled();
+    const agent = testbed.played().agentServerOf(cluster.key, 'demo-2');
+    await agent?.stopListening();
     await cluster.until('Degraded', (each) => conditionOf(each, 'Degraded')?.status === 'True');
     await cluster.edit(revised('2'));
     await cluster.until(
@@ -93,8 +93,8 @@ describe('a change of the template', () => {
         /waiting for demo-2\b/i.test(String(conditionOf(each, 'Progressing')?.message)),
     );
     assert.deepEqual(terminationsOf(cluster), []);
-    await agent?.speak();
-    await cluster.right();
+    await agent?.listen();
+    await cluster.untilSettled();
     assert.deepEqual(
       terminationsOf(cluster).map(({ down }) => down),
       [[], [], []],
@@ -104,7 +104,7 @@ describe('a change of the template', () => {
   it('is on hold while the cluster is paused', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     const paused = await cluster.edit({
       spec: { pause: true, size: 5, ...Object(valueAt(revised('2'), 'spec')) },
     });
@@ -117,7 +117,7 @@ describe('a change of the template', () => {
     assert.deepEqual(await revisionsOf(cluster), [undefined, undefined, undefined]);
     assert.deepEqual(terminationsOf(cluster), []);
     await cluster.edit({ spec: { pause: false } });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.deepEqual(await revisionsOf(cluster), ['2', '2', '2', '2', '2']);
   });
 
@@ -127,14 +127,14 @@ describe('a change of the template', () => {
       size: 3,
       version: 'v3.6.16',
     });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit({ spec: { version: 'v3.7.3' } });
     const live = await cluster.until(
       'running the new version',
       (each) => valueAt(each, 'status.version') === 'v3.7.3',
     );
     assert.equal(valueAt(live, 'status.targetVersion'), 'v3.7.3');
-    await cluster.right();
+    await cluster.untilSettled();
     assert.deepEqual(
       terminationsOf(cluster).map(({ down }) => down),
       [[], [], []],
@@ -147,7 +147,7 @@ describe('a change of the template', () => {
   it('with a missing image affects only one Pod, which recovers after the correction', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit({ spec: { repository: 'nowhere.example/etcd' } });
     const stuck = await cluster.until('stuck', (each) =>
       /ImagePullBackOff/.test(String(valueAt(each, 'status.message'))),
@@ -156,7 +156,7 @@ describe('a change of the template', () => {
     await triggerReconcile(cluster, 'again');
     assert.deepEqual(namesOf(terminationsOf(cluster)), ['demo-2']);
     await cluster.edit({ spec: { repository: 'quay.io/coreos/etcd' } });
-    await cluster.right();
+    await cluster.untilSettled();
     const terminations = terminationsOf(cluster);
     assert.equal(terminations[1]?.who, 'demo-2', 'the stuck Pod is replaced first');
     assert.ok(terminations.slice(2).every(({ down }) => down.length === 0));
@@ -167,7 +167,7 @@ describe('a change that arrives during a reconcile', () => {
   it('is not reported as observed before it is applied', async (t) => {
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     const [busy, released, seen] = [1, 2, 3].map(() => Promise.withResolvers<void>());
     assert.ok(busy !== undefined && released !== undefined && seen !== undefined);
     const { apply } = watched.api;
@@ -189,7 +189,7 @@ describe('a change that arrives during a reconcile', () => {
     await seen.promise;
     released.resolve();
     await testbed.played().until(() => terminationsOf(cluster).length > 0, AbortSignal.timeout(30_000));
-    await cluster.right();
+    await cluster.untilSettled();
     const isOfSecond = ({ sent }: ApiCall): boolean =>
       valueAt(sent, 'status.observedGeneration') === 2 ||
       JSON.stringify(valueAt(sent, 'spec.template.metadata.annotations'))?.includes('revision') === true;
@@ -205,7 +205,7 @@ describe('a stale view', () => {
   it('of the Pods never causes a second Pod deletion while the first Pod is being replaced', async (t) => {
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     const removals = (): readonly string[] =>
       watched.calls.flatMap((call) => (call.verb === 'remove' && call.kind === 'Pod' ? [call.name] : []));
     // The agent keeps reporting a healthy member, and the operator's cache does not show the deletion.
@@ -219,8 +219,8 @@ describe('a stale view', () => {
     }
     assert.deepEqual(removals(), ['demo-2']);
     watched.catchUp('Pod');
-    testbed.played().letGo(cluster.key, 'end', 'demo-2');
-    await cluster.right();
+    testbed.played().release(cluster.key, 'end', 'demo-2');
+    await cluster.untilSettled();
     assert.deepEqual(removals(), ['demo-2', 'demo-1', 'demo-0']);
     assert.ok(terminationsOf(cluster).every(({ down }) => down.length === 0));
   });
@@ -228,38 +228,38 @@ describe('a stale view', () => {
   it('of the StatefulSet does not make a current Pod look outdated', async (t) => {
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     watched.lag('StatefulSet');
     await cluster.edit(revised('2'));
     await triggerReconcile(cluster, 'one');
     await triggerReconcile(cluster, 'two');
     assert.deepEqual(terminationsOf(cluster), [], 'the operator does not know yet which Pods are outdated');
     watched.catchUp('StatefulSet');
-    await cluster.right();
+    await cluster.untilSettled();
     assert.equal(terminationsOf(cluster).length, 3);
   });
 
   it('in the StatefulSet controller does not make a current Pod look outdated', async (t) => {
     startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 3 });
-    await cluster.right();
+    await cluster.untilSettled();
     testbed.played().hold(cluster.key, 'controller', 'demo');
     await cluster.edit(revised('2'));
     await triggerReconcile(cluster, 'one');
     assert.deepEqual(terminationsOf(cluster), []);
-    testbed.played().letGo(cluster.key, 'controller', 'demo');
-    await cluster.right();
+    testbed.played().release(cluster.key, 'controller', 'demo');
+    await cluster.untilSettled();
     assert.equal(terminationsOf(cluster).length, 3);
   });
 
   it('of the EtcdCluster does not duplicate an Event', async (t) => {
     const { watched } = startOperator(t, testbed);
     const cluster = await createCluster(testbed, await testbed.namespace(), 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit({ spec: { size: 3 } });
     await testbed.played().until(() => hasJoinedMember(cluster), AbortSignal.timeout(30_000));
     watched.lag('EtcdCluster');
-    await cluster.right();
+    await cluster.untilSettled();
     for (let round = 0; round < 3; round++) {
       testbed.played().confirm(cluster.key);
     }

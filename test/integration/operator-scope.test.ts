@@ -65,7 +65,7 @@ describe('an operator with the RBAC rules of its chart', () => {
     const conflicting = await createCluster(testbed, namespace, 'quarrel', { size: 1 });
     await conflicting.until('hindered', (each) => conditionOf(each, 'Progressing')?.reason === 'NameTaken');
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit({
       spec: {
         size: 3,
@@ -73,9 +73,9 @@ describe('an operator with the RBAC rules of its chart', () => {
         podTemplate: { metadata: { annotations: { a: 'b' } } },
       },
     });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.edit({ spec: { security: { networkPolicy: false } } });
-    await cluster.right();
+    await cluster.untilSettled();
     await cluster.remove();
     await cluster.gone();
     assert.deepEqual(watched.forbidden, []);
@@ -91,7 +91,7 @@ describe('an operator of two namespaces', () => {
     const theirs = await createCluster(testbed, elsewhere, 'demo', { size: 1 });
     for (const namespace of namespaces) {
       const cluster = await createCluster(testbed, namespace, 'demo', { size: 3 });
-      assert.equal(membersIn(await cluster.right()).length, 3);
+      assert.equal(membersIn(await cluster.untilSettled()).length, 3);
     }
     assert.equal(valueAt(await theirs.read(), 'status'), undefined);
     assert.deepEqual(
@@ -130,7 +130,7 @@ describe('a backup and a restore that refer to a missing object', () => {
       );
       assert.partialDeepStrictEqual(conditionOf(pending, 'Ready'), { status: 'False', reason });
       // Create a cluster, by which time a second status write would have happened.
-      await (await createCluster(testbed, namespace, 'meanwhile', { size: 1 })).right();
+      await (await createCluster(testbed, namespace, 'meanwhile', { size: 1 })).untilSettled();
       const answers = watched.calls.filter((call) => call.kind === kind && call.verb === 'applyStatus');
       assert.equal(answers.length, 1);
     });
@@ -163,7 +163,7 @@ describe('an operator with a Lease', () => {
     };
     const ended = runOperator(config, stop.signal);
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
-    await cluster.right();
+    await cluster.untilSettled();
     const gauge = `etcd_cluster_health{namespace="${namespace}",cluster="demo"}`;
     assert.ok((await fetchMetrics(t.signal)).includes(`${gauge} 1\n`));
     const leases = `/apis/coordination.k8s.io/v1/namespaces/${namespace}/leases/quorate-operator`;
@@ -180,12 +180,12 @@ describe('an operator with a Lease', () => {
     const other = startOperator(t, testbed, { namespaces: [namespace] });
     await other.ready;
     const generation = await cluster.edit({ spec: { size: 3 } });
-    const live = await cluster.right();
+    const live = await cluster.untilSettled();
     assert.equal(valueAt(live, 'status.observedGeneration'), generation);
     await other.stop();
     const later = await cluster.edit({ spec: { size: 1 } });
     await untilLeading(1, t.signal);
-    assert.equal(valueAt(await cluster.right(), 'status.observedGeneration'), later);
+    assert.equal(valueAt(await cluster.untilSettled(), 'status.observedGeneration'), later);
     const { body } = await testbed.client().send('GET', leases);
     assert.notEqual(
       valueAt(body, 'spec.holderIdentity'),
@@ -202,11 +202,11 @@ describe('an operator with a Lease', () => {
     const [first, second] = [new AbortController(), new AbortController()];
     t.after(() => second.abort());
     const firstEnded = runOperator(configWith(kubeconfig, namespace), first.signal);
-    await (await createCluster(testbed, namespace, 'one', { size: 1 })).right();
+    await (await createCluster(testbed, namespace, 'one', { size: 1 })).untilSettled();
     const secondEnded = runOperator(configWith(kubeconfig, namespace), second.signal);
     first.abort();
     assert.equal(await firstEnded, 'stopped');
-    await (await createCluster(testbed, namespace, 'two', { size: 1 })).right();
+    await (await createCluster(testbed, namespace, 'two', { size: 1 })).untilSettled();
     second.abort();
     assert.equal(await secondEnded, 'stopped');
   });

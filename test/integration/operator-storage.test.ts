@@ -19,7 +19,7 @@ import {
 
 const testbed = anOperatorGround({
   hasClass: (name) => name === 'standard',
-  isThere: (image) => !image.includes('nowhere'),
+  canPullImage: (image) => !image.includes('nowhere'),
 });
 
 const ofClass = (storageClassName: string, size = '1Gi') => ({
@@ -73,7 +73,7 @@ describe('a StorageClass that does not exist', () => {
     const stuck = await cluster.until('reporting the missing class', reportsMissingClass);
     assert.match(String(valueAt(stuck, 'status.message')), /spec\.storage\.storageClassName/);
     await cluster.edit({ spec: ofClass('standard') });
-    assert.deepEqual(membersIn(await cluster.right()), ['demo-0', 'demo-1', 'demo-2']);
+    assert.deepEqual(membersIn(await cluster.untilSettled()), ['demo-0', 'demo-1', 'demo-2']);
     assert.deepEqual(await classesOf(cluster), ['standard', 'standard', 'standard']);
     const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, 'demo'));
     const template = valueAt(body, 'spec.volumeClaimTemplates.0.spec');
@@ -91,7 +91,7 @@ describe('a StorageClass that does not exist', () => {
     await warnAboutPvcs(cluster, 'storageclass.storage.k8s.io "standrad" not found');
     await cluster.until('reporting the missing class', reportsMissingClass);
     await cluster.edit({ spec: { storage: { storageClassName: null } } });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.deepEqual(await classesOf(cluster), [undefined, undefined, undefined]);
   });
 
@@ -104,7 +104,7 @@ describe('a StorageClass that does not exist', () => {
     const cluster = await createCluster(testbed, namespace, 'demo', ofClass('standard'), {
       'etcd.etcd.io/discard': 'true',
     });
-    await cluster.right();
+    await cluster.untilSettled();
     assert.deepEqual(await classesOf(cluster), ['standard', 'standard', 'standard']);
   });
 });
@@ -121,6 +121,6 @@ describe('volumes on which etcd never ran', () => {
     await removeAll(before);
     await untilNextSecond(testbed, namespace);
     const cluster = await createCluster(testbed, namespace, 'demo', spec);
-    await cluster.right();
+    await cluster.untilSettled();
   });
 });

@@ -100,7 +100,7 @@ it('every command in the runbooks and alerts works as written', async (t) => {
   const created = await client.send('POST', backups, schedule);
   assert.equal(created.status, 201, JSON.stringify(created.body));
   await client.send('POST', '/api/v1/nodes', { metadata: { name: 'node-9' } });
-  await cluster.right();
+  await cluster.untilSettled();
   const cronJobs = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;
   await untilObject(client, cronJobs, 'a CronJob', (each) => each !== undefined);
   const env = prepareShell(await kubeconfigFor(t, testbed.server()));

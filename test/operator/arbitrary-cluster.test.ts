@@ -63,7 +63,7 @@ const anyAtAll = anObject(
 const WORLDS: Readonly<Record<string, ObservedCluster>> = {
   'a new cluster': aNewCluster().observed,
   'a running cluster': anObservedCluster(3).observed,
-  'a cluster whose agents do not respond': anObservedCluster(3).silent(0, 1, 2).observed,
+  'a cluster whose agents do not respond': anObservedCluster(3).withUnreachableAgents(0, 1, 2).observed,
 };
 
 /** Returns everything that a reconcile computes from an object, including the objects that it would apply. */

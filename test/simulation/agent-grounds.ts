@@ -19,7 +19,7 @@ export function notedRules(world: World, agent: Agent): Rules {
       agent.decision = decision;
       agent.observations += 1;
       agent.grounds = groundsOf(world, agent, view.askedAtMs, decision.reason);
-      world.judge({ kind: 'decided', agent, view, decision });
+      world.checkFact({ kind: 'decided', agent, view, decision });
       return decision;
     },
     decideLeave: (view) => {
@@ -85,7 +85,7 @@ export function actOf(world: World, agent: Agent): Grounds {
   const isHook = agent.loop?.hook.isRunning() === true;
   const grounds = isHook ? agent.groundsOfHook : agent.grounds;
   world.actions += 1;
-  world.judge({ kind: 'acted', agent, grounds, isHook });
+  world.checkFact({ kind: 'acted', agent, grounds, isHook });
   // An agent that was paused must not rely on what was true before the pause.
   return world.nowMs - grounds.askedAtMs > VIEW_AGE_MS_MAX
     ? { ...grounds, sinceMs: world.nowMs - VIEW_AGE_MS_MAX }

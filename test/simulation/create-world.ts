@@ -79,7 +79,7 @@ export function createWorld(options: WorldOptions): World {
     wrapAdapters: options.wrapAdapters,
     version,
     canStopEtcd: options.canStopEtcd === true,
-    judge: (fact) => {
+    checkFact: (fact) => {
       options.onFact?.(fact);
       checkAndStoreViolation(world, fact, options.checkedInvariants);
     },

@@ -177,7 +177,7 @@ function lead(world: EtcdWorld, proc: EtcdProc): void {
   proc.match.clear();
   proc.pendingChange = proc.dir.log.length;
   proc.termStart = proc.dir.log.length + 1;
-  world.judge({ kind: 'elected', proc });
+  world.checkFact({ kind: 'elected', proc });
   appendEmpty(world, proc);
   disturb(world);
 }

@@ -205,7 +205,7 @@ export function applyUpTo(world: EtcdWorld, proc: EtcdProc, commit: number): voi
       truth.committed.push(entry);
       truth.quorumSeenMs = world.nowMs;
     } else if (known !== entry) {
-      world.judge({ kind: 'applied-elsewhere', proc, position: dir.commit });
+      world.checkFact({ kind: 'applied-elsewhere', proc, position: dir.commit });
     }
     isRemoved = applyEntry(world, proc, entry, known === undefined) || isRemoved;
   }
@@ -255,7 +255,7 @@ function publishTruth(
   if (change !== null && change.kind !== 'publish') {
     note(world, () => `    membership ${describe(before)} -> ${describe(after)}`);
     disturb(world);
-    world.judge({ kind: 'changed', cluster, change, before, after, evidence, leader });
+    world.checkFact({ kind: 'changed', cluster, change, before, after, evidence, leader });
   }
 }
 

@@ -100,7 +100,7 @@ export type EtcdWorld = BaseWorld & {
   readonly etcd: EtcdModel;
   /** Returns the address that the peer and client URLs of `ordinal` resolve to on `node`. */
   readonly addressOf: (node: number, ordinal: number) => number | undefined;
-  readonly judge: (fact: EtcdFact) => void;
+  readonly checkFact: (fact: EtcdFact) => void;
 };
 
 export function createEtcdModel({ minor, patch }: EtcdVersion, writeWeight: number): EtcdModel {

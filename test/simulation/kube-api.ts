@@ -61,7 +61,7 @@ export function swapRecord(
   }
   kube.writes += 1;
   changeApi(world, { record, recordVersion: kube.api.recordVersion + 1 });
-  world.judge({ kind: 'record', before, after: record, evidence });
+  world.checkFact({ kind: 'record', before, after: record, evidence });
   return { kind: 'written' };
 }
 

@@ -35,7 +35,7 @@ function openGate(world: World, { pod, view }: Agent, config: EtcdConfig, eviden
   const start = startOf(config);
   if (view !== undefined) {
     const token = start.kind === 'seed' ? start.token : '';
-    world.judge({ kind: 'started', pod, how: start.kind, token, evidence, view });
+    world.checkFact({ kind: 'started', pod, how: start.kind, token, evidence, view });
   }
   const boot = bootEtcd(
     world,
@@ -49,7 +49,7 @@ function openGate(world: World, { pod, view }: Agent, config: EtcdConfig, eviden
       ordinalOf,
       onServing: (proc) => {
         pod.etcd = { kind: 'serving', proc };
-        world.judge({ kind: 'joined', pod, dir: proc.dir });
+        world.checkFact({ kind: 'joined', pod, dir: proc.dir });
       },
       isStarved: () => (world.kube.starvedUntilMs.get(pod.ordinal) ?? 0) > world.nowMs,
       onExit: (code, why) => onEtcdExit(world, pod, code, why),

@@ -54,7 +54,7 @@ export function createMemberApi(world: World, agent: Agent): SimulatedMemberApi 
  */
 function callEtcd(world: World, agent: Agent, url: string, call: MembershipCall): Promise<ChangeOutcome> {
   const evidence = actOf(world, agent);
-  world.judge({ kind: 'called', agent, call, evidence });
+  world.checkFact({ kind: 'called', agent, call, evidence });
   note(world, () => `m${agent.pod.ordinal} calls ${describeCall(call)} at ${url}`);
   return new Promise((resolve) => {
     const respond = (outcome: ChangeOutcome, delayMs: number): void => {

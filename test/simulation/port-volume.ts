@@ -61,7 +61,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
         moveToQuarantine(world, volume, data, generation);
         volume.data = null;
         volume.place = undefined;
-        world.judge({ kind: 'quarantined', pod, data, evidence });
+        world.checkFact({ kind: 'quarantined', pod, data, evidence });
       }
       return written('quarantine');
     },
@@ -101,7 +101,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
       const pruned = prunableOf(volume).slice(0, Math.max(0, prunableOf(volume).length - keep));
       for (const data of pruned) {
         volume.quarantine.splice(volume.quarantine.indexOf(data), 1);
-        world.judge({ kind: 'pruned', pod, data, evidence });
+        world.checkFact({ kind: 'pruned', pod, data, evidence });
       }
       return written(pruned.length);
     },

@@ -73,7 +73,7 @@ export type World = EtcdWorld & {
   readonly wrapAdapters: Shell;
   readonly version: EtcdVersion;
   readonly canStopEtcd: boolean;
-  readonly judge: (fact: WorldFact) => void;
+  readonly checkFact: (fact: WorldFact) => void;
   /** The probability that an agent crashes at any of its steps. */
   agentCrashes: number;
   /** The probability that an agent pauses before an action, and the length of the pause in ms. */

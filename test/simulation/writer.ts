@@ -23,7 +23,7 @@ function writeOnce(world: World): void {
     const proc = world.random.pick(reached);
     write(world, proc, () => {
       world.writer.acknowledged += 1;
-      world.judge({ kind: 'acknowledged', proc });
+      world.checkFact({ kind: 'acknowledged', proc });
     });
   }
 }

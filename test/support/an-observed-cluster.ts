@@ -61,7 +61,7 @@ export function anObservedCluster(size = 3): AnObservedCluster {
 
 /** Returns a cluster that has only its spec and a new formation record. */
 export function aNewCluster(size = 3): AnObservedCluster {
-  return anObservedCluster(size).withoutSet().withoutPods().unwritten().recorded(unformed()).claiming();
+  return anObservedCluster(size).withoutSet().withoutPods().unwritten().recorded(unformed()).withClaims();
 }
 
 /** Returns one entry of an agent's member list. */
@@ -152,12 +152,12 @@ export class AnObservedCluster {
     return `${found?.status} ${found?.reason}`;
   }
 
-  wanting(spec: EtcdClusterSpec): AnObservedCluster {
+  withSpec(spec: EtcdClusterSpec): AnObservedCluster {
     const { cluster } = this.observed;
     return this.#with({ cluster: { ...cluster, spec: { ...cluster.spec, ...spec } } });
   }
 
-  called(metadata: Partial<ObjectMeta>): AnObservedCluster {
+  withMetadata(metadata: Partial<ObjectMeta>): AnObservedCluster {
     const { cluster } = this.observed;
     return this.#with({ cluster: { ...cluster, metadata: { ...cluster.metadata, ...metadata } } });
   }
@@ -168,7 +168,7 @@ export class AnObservedCluster {
   }
 
   /** Overrides fields of the status that was last written. */
-  remembering(status: Partial<EtcdClusterStatus>): AnObservedCluster {
+  withStatusFields(status: Partial<EtcdClusterStatus>): AnObservedCluster {
     return this.after({ ...this.observed.cluster.status, ...status });
   }
 
@@ -203,7 +203,7 @@ export class AnObservedCluster {
     return this.#with({ record });
   }
 
-  claiming(...ordinals: readonly number[]): AnObservedCluster {
+  withClaims(...ordinals: readonly number[]): AnObservedCluster {
     return this.#with({ claims: ordinals.map(aClaim) });
   }
 
@@ -262,7 +262,7 @@ export class AnObservedCluster {
   }
 
   /** Overrides fields in the status of an agent. */
-  word(ordinal: number, { etcd, decision, ...fields }: StatusOverrides): AnObservedCluster {
+  withAgentStatus(ordinal: number, { etcd, decision, ...fields }: StatusOverrides): AnObservedCluster {
     const pod = this.observed.pods.find((each) => each.ordinal === ordinal) ?? aPod(ordinal);
     const before = pod.agent.kind === 'heard' ? pod.agent.status : anAgentStatus({ ordinal });
     const status = {
@@ -277,7 +277,7 @@ export class AnObservedCluster {
   }
 
   /** Sets the time of an agent's last report to now. */
-  heardNow(ordinal: number): AnObservedCluster {
+  reportedNow(ordinal: number): AnObservedCluster {
     const agent = this.observed.pods.find((pod) => pod.ordinal === ordinal)?.agent;
     return agent?.kind === 'heard'
       ? this.pod(ordinal, { agent: { ...agent, reportedAtMs: this.observed.nowMs } })
@@ -285,7 +285,7 @@ export class AnObservedCluster {
   }
 
   /** Removes the field from an agent's status that says whether its WAL is clean. */
-  silentAboutLog(ordinal: number): AnObservedCluster {
+  withoutWalStatus(ordinal: number): AnObservedCluster {
     const agent = this.observed.pods.find((pod) => pod.ordinal === ordinal)?.agent;
     if (agent?.kind !== 'heard') {
       return this;
@@ -295,7 +295,7 @@ export class AnObservedCluster {
   }
 
   /** Makes the agents of these ordinals unreachable. Their etcd processes are unchanged. */
-  silent(...ordinals: readonly number[]): AnObservedCluster {
+  withUnreachableAgents(...ordinals: readonly number[]): AnObservedCluster {
     let next: AnObservedCluster = this;
     for (const ordinal of ordinals) {
       const agent = this.observed.pods.find((pod) => pod.ordinal === ordinal)?.agent;
@@ -308,7 +308,7 @@ export class AnObservedCluster {
 
   /** Stops the etcd of an ordinal. Its agent holds it at the gate for this reason. */
   gated(ordinal: number, reason: string, fields: StatusOverrides = {}): AnObservedCluster {
-    return this.pod(ordinal, { ready: false }).word(ordinal, {
+    return this.pod(ordinal, { ready: false }).withAgentStatus(ordinal, {
       ...fields,
       etcd: { state: 'at-gate', memberId: null, clusterId: null, leaderId: null, isLearner: false },
       decision: { kind: 'wait', reason, message: `It waits: ${reason}.`, stage: 'gated' },
@@ -319,7 +319,7 @@ export class AnObservedCluster {
   joining(...ordinals: readonly number[]): AnObservedCluster {
     let next: AnObservedCluster = this;
     for (const ordinal of ordinals) {
-      next = next.gated(ordinal, 'NotListed').word(ordinal, { decision: { stage: 'joining' } });
+      next = next.gated(ordinal, 'NotListed').withAgentStatus(ordinal, { decision: { stage: 'joining' } });
     }
     return next;
   }
@@ -336,7 +336,7 @@ export class AnObservedCluster {
 
   /** Makes a member a learner that is not ready. */
   learner(ordinal: number): AnObservedCluster {
-    return this.pod(ordinal, { ready: false }).word(ordinal, {
+    return this.pod(ordinal, { ready: false }).withAgentStatus(ordinal, {
       etcd: { isLearner: true },
       decision: { kind: 'wait', reason: 'CatchingUp', message: 'It is behind.', stage: 'catching-up' },
     });
@@ -347,7 +347,7 @@ export class AnObservedCluster {
     let next: AnObservedCluster = this;
     for (const pod of this.observed.pods) {
       if (pod.agent.kind === 'heard') {
-        next = next.word(pod.ordinal, { members: [...members] });
+        next = next.withAgentStatus(pod.ordinal, { members: [...members] });
       }
     }
     return next;

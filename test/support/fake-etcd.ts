@@ -28,7 +28,7 @@ export type FakeEtcd = {
   /** Sets the outcome of the next changes: `ack` applies a change but loses the response, and `change` drops it. */
   readonly loseNext: (...losses: readonly ('ack' | 'change')[]) => void;
   /** Simulates that all peer connections are 5 s old, so that etcd accepts member additions again. */
-  readonly openDoor: () => void;
+  readonly allowAdditions: () => void;
   /** Makes every member report this alarm. */
   readonly raise: (alarm: string) => void;
   /** Every call so far, such as `remove a2`. */
@@ -305,7 +305,7 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
     },
     loseNext: (...next) => void losses.push(...next),
     raise: (alarm) => void alarms.push(alarm),
-    openDoor: () => {
+    allowAdditions: () => {
       rejectsAdditions = false;
     },
     disguise: (ordinal, clusterId) => {

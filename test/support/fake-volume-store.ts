@@ -18,9 +18,9 @@ export type FakeVolume = {
   /** Makes all later marker writes fail. */
   readonly fill: () => void;
   /** Makes all later reads and writes fail. */
-  readonly takeAway: () => void;
+  readonly makeUnreadable: () => void;
   /** The operations so far, in order, such as `read`, `marker released` and `aside RemovedData`. */
-  readonly story: string[];
+  readonly operations: string[];
 };
 
 const OWN_DATA: ReadonlySet<string> = new Set([
@@ -46,7 +46,7 @@ export function aFakeVolume(): FakeVolume {
   let log: LogTail = { kind: 'read', entries: 0n, lastIndex: 0n, lastV2Index: null };
   let names = 0;
   let quarantineCount = 0;
-  const story: string[] = [];
+  const operations: string[] = [];
   const refuse = (code: string, remedy: string): never => {
     throw new VolumeUnwritableError(`The in-memory volume refused a write (${code}); ${remedy}.`);
   };
@@ -75,12 +75,12 @@ export function aFakeVolume(): FakeVolume {
   };
   const store: VolumeStore = {
     read: async () => {
-      story.push('read');
+      operations.push('read');
       return state === 'gone' ? { kind: 'unreadable', why: 'EIO: i/o error' } : found();
     },
     measure: async () => undefined,
     readLog: async (minor) => {
-      story.push(`read log for 3.${minor}`);
+      operations.push(`read log for 3.${minor}`);
       return data.some((each) => each.place === undefined)
         ? log
         : { kind: 'unknown', why: 'ENOENT: no such file or directory' };
@@ -98,7 +98,7 @@ export function aFakeVolume(): FakeVolume {
       const volumeId =
         marker.kind === 'present' ? marker.marker.volumeId : `volume-${names}-${seededRandom()}`;
       marker = { kind: 'present', marker: { volumeId, ...fields } };
-      story.push(fields.released ? 'marker released' : 'marker');
+      operations.push(fields.released ? 'marker released' : 'marker');
       return marker.marker;
     },
     quarantineData: async (reason, _message, place, generation) => {
@@ -121,7 +121,7 @@ export function aFakeVolume(): FakeVolume {
             };
       quarantined.push({ reason, data: moved, clusterId: wal?.clusterId, discarded });
       data = data.filter((each) => each.place !== place);
-      story.push(`aside ${reason}`);
+      operations.push(`aside ${reason}`);
       return where;
     },
     adoptData: async (place) => {
@@ -130,7 +130,7 @@ export function aFakeVolume(): FakeVolume {
         const { place: at, ...rest } = each;
         return at === place ? rest : each;
       });
-      story.push(`taken in ${place}`);
+      operations.push(`taken in ${place}`);
     },
     restoreDiscardedData: async (place) => {
       assertAccessible();
@@ -140,7 +140,7 @@ export function aFakeVolume(): FakeVolume {
       } else {
         data = [copy.data];
         quarantined = quarantined.filter((each) => each !== copy);
-        story.push(`taken back ${place}`);
+        operations.push(`taken back ${place}`);
       }
     },
     pruneQuarantine: async (keep) => {
@@ -148,13 +148,13 @@ export function aFakeVolume(): FakeVolume {
       const own = quarantined.filter(isOwnCopy);
       const old = own.length - Math.min(keep, own.length);
       quarantined = [...quarantined.filter((copy) => !isOwnCopy(copy)), ...own.slice(old)];
-      story.push(`pruned ${old}`);
+      operations.push(`pruned ${old}`);
       return old;
     },
   };
   return {
     store,
-    story,
+    operations,
     putData: (clusterId, memberId, place) => {
       const others = data.filter((each) => each.place !== place);
       data = [...others, { kind: 'present', clusterId, memberId, ...(place === undefined ? {} : { place }) }];
@@ -173,7 +173,7 @@ export function aFakeVolume(): FakeVolume {
     fill: () => {
       state = 'full';
     },
-    takeAway: () => {
+    makeUnreadable: () => {
       state = 'gone';
     },
   };

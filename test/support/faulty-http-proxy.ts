@@ -23,7 +23,7 @@ export type SeenRequest = {
 
 export type FaultyProxy = AsyncDisposable & {
   /** Applies the result of `faultOf` to every later request whose URL contains `part`. */
-  readonly meet: (part: string, faultOf: (request: SeenRequest) => Fault) => void;
+  readonly injectFaults: (part: string, faultOf: (request: SeenRequest) => Fault) => void;
 };
 
 /** Starts an HTTP proxy on `host` for the server at `target`. Both use the same `port`. */
@@ -59,7 +59,7 @@ export async function startFaultyProxy(host: string, target: string, port: numbe
   server.listen(port, host);
   await once(server, 'listening');
   return {
-    meet: (part, given) => void faults.set(part, given),
+    injectFaults: (part, given) => void faults.set(part, given),
     [Symbol.asyncDispose]: async () => {
       server.close();
       server.closeAllConnections();

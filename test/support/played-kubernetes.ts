@@ -37,7 +37,7 @@ export type PlayedKubernetes = AsyncDisposable & {
   /** The etcd clusters by cluster ID, including those without a running member. */
   readonly etcds: Map<EtcdId, PlayedEtcd>;
   /** Returns an agent's status server, by the `NAMESPACE/NAME` of its cluster and the name of its Pod. */
-  voiceOf(cluster: string, pod: string): PlayedVoice | undefined;
+  agentServerOf(cluster: string, pod: string): PlayedVoice | undefined;
   etcdOf(cluster: string, pod: string): PlayedEtcd | undefined;
   /** Makes all agents of this cluster report their current status again. */
   confirm(cluster: string): void;
@@ -47,8 +47,8 @@ export type PlayedKubernetes = AsyncDisposable & {
    */
   hold(cluster: string, what: Held, who: string): void;
   hold(cluster: string, what: 'garbage'): void;
-  letGo(cluster: string, what: Held, who: string): void;
-  letGo(cluster: string, what: 'garbage'): void;
+  release(cluster: string, what: Held, who: string): void;
+  release(cluster: string, what: 'garbage'): void;
   /** Processes this cluster again, as after a change. */
   wake(cluster: string): void;
 };
@@ -58,10 +58,10 @@ export type PlayedOptions = {
   /** The number of clusters that are processed concurrently. */
   readonly workers?: number;
   /** Returns whether nodes can pull an image. By default, they can pull all images. */
-  readonly isThere?: (image: string) => boolean;
+  readonly canPullImage?: (image: string) => boolean;
   /** Returns whether a StorageClass exists. By default, all classes exist. */
   readonly hasClass?: (name: string) => boolean;
-  readonly onTrouble?: (cluster: string, error: unknown) => void;
+  readonly onError?: (cluster: string, error: unknown) => void;
 };
 
 /** Limits the concurrent writes of the fake controllers, because the API server also has other clients. */
@@ -70,7 +70,12 @@ const WORKERS = 4;
 /** Starts the fakes, which run until they are disposed of. */
 export async function playKubernetes(options: PlayedOptions): Promise<PlayedKubernetes> {
   await using undo = new AsyncDisposableStack();
-  const { server, isThere = () => true, hasClass = () => true, onTrouble = () => {} } = options;
+  const {
+    server,
+    canPullImage: canPullImage = () => true,
+    hasClass = () => true,
+    onError: onTrouble = () => {},
+  } = options;
   const transport = createHttpTransport({
     server: server.url,
     namespace: undefined,
@@ -122,7 +127,7 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
     etcds: new Map(),
     volumes: new Map(),
     isHeld: (cluster, what, who) => held.has(`${cluster} ${what} ${who}`),
-    isThere,
+    canPullImage,
     hasClass,
     recordFact: (fact) => {
       facts.push(fact);
@@ -145,11 +150,11 @@ export async function playKubernetes(options: PlayedOptions): Promise<PlayedKube
     },
     volumes: context.volumes,
     etcds: context.etcds,
-    voiceOf: (cluster, pod) => sets.get(cluster)?.voiceOf(pod),
+    agentServerOf: (cluster, pod) => sets.get(cluster)?.voiceOf(pod),
     etcdOf: (cluster, pod) => sets.get(cluster)?.etcdOf(pod),
     confirm: (cluster) => sets.get(cluster)?.confirm(),
     hold: (...what: readonly string[]) => void held.add(what.join(' ')),
-    letGo: (...what: readonly string[]) => {
+    release: (...what: readonly string[]) => {
       held.delete(what.join(' '));
       const [cluster = ''] = what;
       queue.add(cluster);

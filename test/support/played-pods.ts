@@ -143,7 +143,7 @@ export class PlayedPods {
   }
 
   async #startOne(pod: SeenPod, volume: string): Promise<void> {
-    const { addresses, voices, isThere } = this.#context;
+    const { addresses, voices, canPullImage } = this.#context;
     const since = new Date().toISOString();
     const view = playedView(this.#context, this.#key, undefined, { pod, volume, process: 'absent' });
     const status = playedStatus(view, nextStep(view), pod.version, since);
@@ -151,7 +151,7 @@ export class PlayedPods {
     while (voice === undefined) {
       voice = await voices.open(addresses.take(), status);
     }
-    const process = pod.containers.main.every(({ image }) => isThere(image)) ? 'at-gate' : 'absent';
+    const process = pod.containers.main.every(({ image }) => canPullImage(image)) ? 'at-gate' : 'absent';
     const state = { process, isReady: false, isEnding: false, step: undefined, since } as const;
     this.#runners.set(pod.metadata.uid, { pod, volume, voice, ...state });
   }

@@ -43,7 +43,7 @@ export type PlayedStage = {
   readonly volumes: Map<string, PlayedData>;
   readonly isHeld: (cluster: string, what: Held, who: string) => boolean;
   /** Returns whether nodes can pull this image. */
-  readonly isThere: (image: string) => boolean;
+  readonly canPullImage: (image: string) => boolean;
   /** Returns whether volumes of this StorageClass can be provisioned. */
   readonly hasClass: (name: string) => boolean;
   readonly recordFact: (fact: PlayedFact) => void;

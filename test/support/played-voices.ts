@@ -12,13 +12,13 @@ export type PlayedVoice = {
   /** Completes pending long polls with the unchanged status, as if their wait time had elapsed. */
   confirm(): void;
   /** Closes all connections, and refuses new connections until `listen` is called. */
-  silence(): Promise<void>;
+  stopListening(): Promise<void>;
   /** Starts listening. Returns false if the address is in use. */
-  speak(): Promise<boolean>;
+  listen(): Promise<boolean>;
   /** Returns the number of status requests so far. */
-  asked(): number;
+  requestCount(): number;
   /** Resolves at the next status request. */
-  nextQuestion(): Promise<void>;
+  nextRequest(): Promise<void>;
 };
 
 export type PlayedVoices = AsyncDisposable & {
@@ -42,12 +42,12 @@ export function createPlayedVoices(port: number): PlayedVoices {
   const close = async (address: string): Promise<void> => {
     const server = servers.get(address);
     servers.delete(address);
-    await server?.silence();
+    await server?.stopListening();
   };
   return {
     open: async (address, first) => {
       const server = new AgentServer(address, port, first, (socket) => http.emit('connection', socket));
-      if (!(await server.speak())) {
+      if (!(await server.listen())) {
         return undefined;
       }
       servers.set(address, server);
@@ -95,15 +95,15 @@ class AgentServer implements PlayedVoice {
     }
   }
 
-  asked(): number {
+  requestCount(): number {
     return this.#requestCount;
   }
 
-  nextQuestion(): Promise<void> {
+  nextRequest(): Promise<void> {
     return this.#nextRequest.promise;
   }
 
-  async speak(): Promise<boolean> {
+  async listen(): Promise<boolean> {
     if (this.#listener !== undefined) {
       return true;
     }
@@ -122,7 +122,7 @@ class AgentServer implements PlayedVoice {
     return true;
   }
 
-  async silence(): Promise<void> {
+  async stopListening(): Promise<void> {
     const listener = this.#listener;
     this.#listener = undefined;
     for (const { timer } of this.#waiters) {

@@ -17,7 +17,7 @@ export type Visit = {
   /** Sends the response headers of a watch. */
   beginWatch(): void;
   /** Sends one watch event. */
-  say(type: string, object: unknown): void;
+  sendEvent(type: string, object: unknown): void;
   /** Sends raw text. */
   write(text: string): void;
   end(): void;
@@ -86,7 +86,7 @@ async function receive(request: IncomingMessage, response: ServerResponse): Prom
       response.writeHead(200, { 'content-type': 'application/json' });
       response.flushHeaders();
     },
-    say: (type, object) => response.write(`${JSON.stringify({ type, object })}\n`),
+    sendEvent: (type, object) => response.write(`${JSON.stringify({ type, object })}\n`),
     write: (text) => response.write(text),
     end: () => response.end(),
     reset: () => request.socket.resetAndDestroy(),

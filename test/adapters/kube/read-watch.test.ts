@@ -51,7 +51,7 @@ describe('a watch', () => {
     const { visit, first, next } = await watching(t);
     visit.beginWatch();
     assert.deepEqual(await first, { done: false, value: { kind: 'opened' } });
-    visit.say('ADDED', aLiveObject('ä', 6));
+    visit.sendEvent('ADDED', aLiveObject('ä', 6));
     const added = await next();
     assert.equal(added !== 'over' && added.kind === 'added' && added.object.metadata.name, 'ä');
     const lines = ['MODIFIED', 'DELETED'].map((type) =>
@@ -60,7 +60,7 @@ describe('a watch', () => {
     visit.write(`${lines.join('\n')}\n`);
     assert.partialDeepStrictEqual(await next(), { kind: 'modified' });
     assert.partialDeepStrictEqual(await next(), { kind: 'deleted' });
-    visit.say('BOOKMARK', { metadata: { resourceVersion: '8' } });
+    visit.sendEvent('BOOKMARK', { metadata: { resourceVersion: '8' } });
     assert.deepEqual(await next(), { kind: 'bookmark', resourceVersion: '8' });
     visit.end();
     assert.deepEqual(await next(), { kind: 'ended', how: { kind: 'closed' } });
@@ -103,7 +103,7 @@ describe('a watch', () => {
     assert.equal((await endOf(t, (visit) => visit.write('<html>\n'))).kind, 'unreadable');
     const long = await endOf(t, (visit) => visit.write('x'.repeat(9 * 1024 * 1024)));
     assert.match(long.kind === 'unreadable' ? long.why : '', /longer than/);
-    const gone = await endOf(t, (visit) => visit.say('ERROR', aStatus(410, 'Expired', 'old')));
+    const gone = await endOf(t, (visit) => visit.sendEvent('ERROR', aStatus(410, 'Expired', 'old')));
     assert.deepEqual(gone, { kind: 'gone', message: 'old' });
   });
 

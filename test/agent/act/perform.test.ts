@@ -92,12 +92,12 @@ describe('starting etcd', () => {
     volume.putMarker(aMarker({ released: false }));
     const answer = gate.answer;
     gate.answer = (document) => {
-      volume.story.push('gate answered');
+      volume.operations.push('gate answered');
       return answer(document);
     };
     const volumeSeen = emptyVolume({ clusterId: null, released: false });
     assert.deepEqual(await act(t, SEED, aMemberView({ volume: volumeSeen })), { kind: 'answered-gate' });
-    assert.deepEqual(volume.story, ['marker released', 'gate answered']);
+    assert.deepEqual(volume.operations, ['marker released', 'gate answered']);
   });
 
   it('preserves all other fields of the marker', async (t) => {
@@ -170,7 +170,7 @@ describe('starting etcd', () => {
     gate.ask();
     volume.fill();
     assert.deepEqual(await act(t, RESUME, aMemberView({ volume: dataVolume() })), { kind: 'answered-gate' });
-    assert.deepEqual(volume.story, []);
+    assert.deepEqual(volume.operations, []);
   });
 
   it('does not report an answered gate if etcd stopped waiting', async (t) => {
@@ -222,7 +222,7 @@ describe('an action on the volume', () => {
       kind: 'done',
     });
     assert.deepEqual(await act(t, { ...BECAUSE, kind: 'prune-quarantine', keep: 0 }), { kind: 'done' });
-    assert.deepEqual(volume.story, ['marker', 'aside RemovedData', 'pruned 1']);
+    assert.deepEqual(volume.operations, ['marker', 'aside RemovedData', 'pruned 1']);
   });
 
   it('logs where the data was moved', async (t) => {
@@ -259,7 +259,7 @@ describe('an action on the volume', () => {
 
   it('fails without throwing if the volume is missing', async (t) => {
     const { volume, act } = anAgent();
-    volume.takeAway();
+    volume.makeUnreadable();
     const result = await act(t, { ...BECAUSE, kind: 'set-data-aside' });
     assert.ok(result.kind === 'failed');
     assert.match(result.why, /VOLUME_UNWRITABLE|refused a write/);
@@ -419,7 +419,7 @@ describe('with a view that is outdated because the process stalled (F66)', () =>
         ...gate.documents,
         ...etcd.calls,
         ...cluster.calls,
-        ...volume.story,
+        ...volume.operations,
         ...compared,
         ...stopped,
       ];
@@ -434,7 +434,7 @@ describe('a volume change for a restore', () => {
   it('installs the restored data once the download is complete', async (t) => {
     const { volume, act, fetched } = anAgent();
     assert.deepEqual(await act(t, TAKE), { kind: 'done' });
-    assert.deepEqual([fetched, volume.story], [[RESTORE.url], ['taken in restored']]);
+    assert.deepEqual([fetched, volume.operations], [[RESTORE.url], ['taken in restored']]);
   });
 
   it('fails with its own reason and changes nothing if space is insufficient', async (t) => {
@@ -445,7 +445,7 @@ describe('a volume change for a restore', () => {
       reason: 'RestoreLacksRoom',
       why: 'It is full.',
     });
-    assert.deepEqual(volume.story, []);
+    assert.deepEqual(volume.operations, []);
   });
 
   it('quarantines data for a generation, and moves it back', async (t) => {
@@ -469,6 +469,6 @@ describe('a decision to do nothing', () => {
     for (const kind of ['wait', 'stay-out', 'settled'] as const) {
       assert.deepEqual(await act(t, { ...BECAUSE, kind }), { kind: 'done' });
     }
-    assert.deepEqual([...etcd.calls, ...cluster.calls, ...volume.story], []);
+    assert.deepEqual([...etcd.calls, ...cluster.calls, ...volume.operations], []);
   });
 });

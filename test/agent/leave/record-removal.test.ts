@@ -34,7 +34,7 @@ describe('recording a member’s removal', () => {
     await record(memberId(1));
     volume.putMarkerText('garbled');
     await record(memberId(1));
-    volume.takeAway();
+    volume.makeUnreadable();
     await record(memberId(1));
     assert.equal(written(), 0);
   });

@@ -89,10 +89,10 @@ describe('an observation', () => {
     const { observer, volume } = aFollower();
     await observer.observe(HISTORY, false, t.signal);
     await observer.observe(HISTORY, false, t.signal);
-    assert.deepEqual(volume.story, ['read']);
+    assert.deepEqual(volume.operations, ['read']);
     observer.invalidateVolume();
     await observer.observe(HISTORY, false, t.signal);
-    assert.deepEqual(volume.story, ['read', 'read']);
+    assert.deepEqual(volume.operations, ['read', 'read']);
   });
 
   it('reads the volume every time while etcd is not running', async (t) => {
@@ -100,15 +100,15 @@ describe('an observation', () => {
     gate.ask();
     await observer.observe(HISTORY, false, t.signal);
     await observer.observe(HISTORY, false, t.signal);
-    assert.deepEqual(volume.story, ['read', 'read']);
+    assert.deepEqual(volume.operations, ['read', 'read']);
   });
 
   it('keeps retrying a volume that could not be read', async (t) => {
     const { observer, volume } = aFollower();
-    volume.takeAway();
+    volume.makeUnreadable();
     await observer.observe(HISTORY, false, t.signal);
     await observer.observe(HISTORY, false, t.signal);
-    assert.deepEqual(volume.story, ['read', 'read']);
+    assert.deepEqual(volume.operations, ['read', 'read']);
   });
 
   it('keeps a Formed record while the API is unavailable', async (t) => {

@@ -61,7 +61,7 @@ describe('the WAL monitor', () => {
         clusterMinor: null,
       });
     }
-    assert.deepEqual(volume.story, ['read log for 3.6', 'read log for 3.6']);
+    assert.deepEqual(volume.operations, ['read log for 3.6', 'read log for 3.6']);
     assert.deepEqual(cluster.asked, []);
   });
 
@@ -71,7 +71,7 @@ describe('the WAL monitor', () => {
     volume.putLog(CLEAN);
     assert.deepEqual((await monitor.observe(atGate(), true, t.signal)).log, CLEAN);
     assert.deepEqual((await monitor.observe(atGate(), false, t.signal)).log, CLEAN);
-    assert.equal(volume.story.length, 2);
+    assert.equal(volume.operations.length, 2);
   });
 
   it('neither scans nor queries etcd if the marker records a clean WAL', async (t) => {
@@ -79,7 +79,7 @@ describe('the WAL monitor', () => {
     const recorded = { volume: dataVolume({ logCleanFor: 6 }) };
     assert.deepEqual(await monitor.observe(atGate(1, recorded), false, t.signal), NOTHING);
     assert.deepEqual(await monitor.observe(serving(1, recorded), false, t.signal), NOTHING);
-    assert.deepEqual([volume.story, cluster.asked], [[], []]);
+    assert.deepEqual([volume.operations, cluster.asked], [[], []]);
   });
 
   it('scans again while etcd runs, because entries may have been added since the start', async (t) => {
@@ -96,7 +96,7 @@ describe('the WAL monitor', () => {
     assert.deepEqual(await monitor.observe(serving(), false, t.signal), NOTHING);
     cluster.minor = 5;
     assert.deepEqual(await monitor.observe(serving(), false, t.signal), { ...NOTHING, clusterMinor: 5 });
-    assert.deepEqual(volume.story, []);
+    assert.deepEqual(volume.operations, []);
     cluster.minor = 6;
     assert.deepEqual(await monitor.observe(serving(), false, t.signal), { log: OLD, clusterMinor: 6 });
     assert.equal(cluster.asked.length, 3);
@@ -110,6 +110,6 @@ describe('the WAL monitor', () => {
     assert.deepEqual((await monitor.observe(serving(), false, t.signal)).log, OLD);
     clock.advance(1);
     assert.deepEqual((await monitor.observe(serving(), false, t.signal)).log, CLEAN);
-    assert.equal(volume.story.length, 2);
+    assert.equal(volume.operations.length, 2);
   });
 });

@@ -55,7 +55,7 @@ e2eTest(
 
 /** Waits until every Pod has a new template revision, and returns the replacements. */
 async function rollOut(cluster: TestCluster): Promise<readonly Replacement[]> {
-  const { ground: testbed, space, name } = cluster;
+  const { testbed, space, name } = cluster;
   const before = new Map(cluster.pods().map((pod) => [pod.name, pod.revision]));
   const watch = watchReplacements(cluster);
   const isNew = (): boolean =>

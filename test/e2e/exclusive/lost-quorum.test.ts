@@ -30,7 +30,7 @@ e2eTest(
     assert.ok(survivor !== undefined);
     const nodes = lost.map(({ node }) => node);
     assert.equal(new Set([survivor.node, ...nodes]).size, 3, 'members are on three nodes');
-    await testbed.operator.keepOff(...nodes);
+    await testbed.operator.moveOffNodes(...nodes);
     for (const node of nodes) {
       actOnNode(facts, node, 'stop');
     }

@@ -90,7 +90,7 @@ if (facts.nodectl !== undefined) {
         const before = (cluster.status().members ?? []).map(({ name, id }) => `${name} ${id}`);
         const [pod, node] = [cluster.leader(), nodeOf(cluster, cluster.leader())];
         // Another operator Pod would start only after Kubernetes marks the node as lost, which takes a minute or more.
-        await testbed.operator.keepOff(node);
+        await testbed.operator.moveOffNodes(node);
         const writer = await startWriter(cluster, [node]);
         await writer.untilMore(50);
         await writer.section(`${node} ${what}`);
@@ -137,7 +137,7 @@ e2eTest(
     const [lost] = cluster.pods().filter(({ name }) => name !== cluster.leader());
     assert.ok(lost !== undefined);
     const { name, node } = lost;
-    await testbed.operator.keepOff(node);
+    await testbed.operator.moveOffNodes(node);
     const writer = await startWriter(cluster, [node]);
     await writer.untilMore(50);
     await writer.section(`${node} is lost`);

@@ -113,10 +113,7 @@ e2eTest(
 type Step = readonly [what: string, isReached: () => boolean];
 
 /** Restarts the operator as soon as each step is observed. Alternates between killing it and stopping it gracefully. */
-async function restartAtEachStep(
-  { ground: testbed, space }: TestCluster,
-  steps: readonly Step[],
-): Promise<void> {
+async function restartAtEachStep({ testbed, space }: TestCluster, steps: readonly Step[]): Promise<void> {
   for (const [index, [what, isReached]] of steps.entries()) {
     await space.view.until(what, isReached);
     await (index % 2 === 0 ? testbed.operator.kill() : testbed.operator.stop());
@@ -136,7 +133,7 @@ async function untilServing(cluster: TestCluster, pod: string, restarts: number)
   const { members } = await gateway.listMembers(pod);
   assert.deepEqual(members.map(({ name }) => name).toSorted(), ['demo-0', 'demo-1', 'demo-2']);
   assert.ok(members.every(({ isLearner }) => !isLearner));
-  cluster.ground.note(
+  cluster.testbed.note(
     `${pod} serves again after ${seconds(performance.now() - startedMs)}, without an operator`,
   );
 }

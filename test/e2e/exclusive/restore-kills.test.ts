@@ -66,7 +66,7 @@ function untilState({ space: { view } }: TestCluster, name: string, state: strin
 
 /** Kills `victim` and returns its name. If the victim has no Pod, kills the operator instead. */
 async function kill(
-  { ground: { operator }, space }: TestCluster,
+  { testbed: { operator }, space }: TestCluster,
   restore: string,
   victim: string,
 ): Promise<string> {

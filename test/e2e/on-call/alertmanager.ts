@@ -14,7 +14,7 @@ export type Alertmanager = {
   /** Waits until an alert with these labels fires or, if `isFiring` is false, until no such alert fires. */
   readonly until: (labels: Labels, isFiring: boolean, timeoutMs: number) => Promise<void>;
   /** Rejects all pending waits. */
-  readonly giveUp: (why: string) => void;
+  readonly rejectWaits: (why: string) => void;
 };
 
 export async function startAlertmanager(t: TestContext): Promise<Alertmanager> {
@@ -34,7 +34,7 @@ export async function startAlertmanager(t: TestContext): Promise<Alertmanager> {
   });
   return {
     address: new URL(origin).host,
-    giveUp: notifyListeners,
+    rejectWaits: notifyListeners,
     until: (labels, isFiring, timeoutMs) => {
       const { promise, resolve, reject } = Promise.withResolvers<void>();
       const check = (failure?: string): void => {

@@ -30,7 +30,7 @@ export function waitOf(name: string): number {
 export async function getInto(testbed: Ground, space: Space, incident: Trouble): Promise<TestCluster> {
   await incident.prepare?.(space);
   const cluster = await applyCluster(testbed, { space, spec: incident.spec });
-  if (incident.isStillborn !== true) {
+  if (incident.neverStarts !== true) {
     await cluster.untilSettled(incident.settled);
   }
   await incident.begin?.(cluster);
@@ -43,7 +43,7 @@ export async function getOut(
   incident: Trouble,
   { prometheus, terminal }: { readonly prometheus: Prometheus; readonly terminal: Terminal },
 ): Promise<void> {
-  const { ground: testbed, space, name } = cluster;
+  const { testbed, space, name } = cluster;
   const { what, alert, cause, answer, shown, fix, settled } = incident;
   const startedMs = performance.now();
   const since = (ms: number): string => seconds(performance.now() - ms);
@@ -63,7 +63,7 @@ export async function getOut(
   await cluster.untilSettled(settled, RESOLVED_MS_MAX);
   await put(cluster, 'on-call', 'served');
   report(`writes resumed ${since(typedMs)} after the command`);
-  await prometheus.untilOver(labels, RESOLVED_MS_MAX);
+  await prometheus.untilResolved(labels, RESOLVED_MS_MAX);
   report(`the alert was resolved ${since(typedMs)} after the command`);
 }
 

@@ -20,7 +20,7 @@ e2eTest('on call: no operator runs', { minutes: 25, skip: NO_DEPLOYED_OPERATOR }
 );
 
 async function loseOperator(cluster: TestCluster, { prometheus, terminal }: Tools): Promise<void> {
-  const { ground: testbed, space, name } = cluster;
+  const { testbed, space, name } = cluster;
   const labels = { alertname: 'EtcdOperatorSilent' };
   await testbed.operator.stop();
   const startedMs = performance.now();
@@ -34,6 +34,6 @@ async function loseOperator(cluster: TestCluster, { prometheus, terminal }: Tool
   await terminal.type(commandIn(line));
   await cluster.edit({ size: 3 });
   await cluster.untilSettled({ size: 3 });
-  await prometheus.untilOver(labels, NOTICED_MS_MAX);
+  await prometheus.untilResolved(labels, NOTICED_MS_MAX);
   testbed.note(`the alert was resolved ${seconds(performance.now() - typedMs)} after the command`);
 }

@@ -16,7 +16,7 @@ export type Prometheus = {
   /** Resolves once an alert with these labels fires. */
   readonly untilFiring: (labels: Labels, timeoutMs: number) => Promise<void>;
   /** Resolves once no alert with these labels fires. */
-  readonly untilOver: (labels: Labels, timeoutMs: number) => Promise<void>;
+  readonly untilResolved: (labels: Labels, timeoutMs: number) => Promise<void>;
   readonly stop: () => Promise<void>;
 };
 
@@ -39,10 +39,10 @@ export async function startPrometheus({ t, kubectl, signal }: Ground, folder: st
   const child = spawn(program, flags, { stdio: ['ignore', 'ignore', 'pipe'], signal });
   const exited = once(child, 'close').catch(() => undefined);
   child.stderr.pipe(createWriteStream(join(folder, 'prometheus.log')));
-  void exited.then(() => manager.giveUp(`Prometheus has exited; its log is in ${folder}`));
+  void exited.then(() => manager.rejectWaits(`Prometheus has exited; its log is in ${folder}`));
   return {
     untilFiring: (labels, timeoutMs) => manager.until(labels, true, timeoutMs),
-    untilOver: (labels, timeoutMs) => manager.until(labels, false, timeoutMs),
+    untilResolved: (labels, timeoutMs) => manager.until(labels, false, timeoutMs),
     stop: async () => {
       child.kill('SIGTERM');
       await exited;

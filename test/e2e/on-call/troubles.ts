@@ -16,7 +16,7 @@ export type Trouble = {
   readonly what: string;
   /** The cluster is healthy before the incident, unless `neverStarts` is set. */
   readonly spec: EtcdClusterSpec;
-  readonly isStillborn?: true;
+  readonly neverStarts?: true;
   /** Runs before the cluster is created. */
   readonly prepare?: (space: Space) => Promise<unknown>;
   readonly begin?: (cluster: TestCluster) => Promise<unknown>;
@@ -45,7 +45,7 @@ export const TROUBLES: readonly Trouble[] = [
     what: 'the backup store is unavailable',
     spec: ONE,
     begin: async (cluster) => {
-      const { ground: testbed, space } = cluster;
+      const { testbed, space } = cluster;
       const s3 = await startS3Store(testbed);
       await testbed.kubectl.must(['delete', 'pod,service', 'store', '-n', testbed.backstage]);
       await giveS3Credentials(space);
@@ -60,7 +60,7 @@ export const TROUBLES: readonly Trouble[] = [
     diagnosis: 'BackupFailing',
     cause: /^EtcdBackup nightly: .*store\.\S+:7070 .*s3\.endpoint/,
     shown: /s3\.endpoint/,
-    fix: async ({ ground: testbed, space }) => {
+    fix: async ({ testbed, space }) => {
       await startS3Store(testbed);
       await space.kubectl.must(['create', 'job', 'nightly-now', '--from=cronjob/nightly']);
     },
@@ -140,7 +140,7 @@ export const TROUBLES: readonly Trouble[] = [
   {
     what: 'volumes of an earlier cluster block the creation',
     spec: ONE,
-    begin: async ({ ground: testbed, space }) => {
+    begin: async ({ testbed, space }) => {
       await space.kubectl.must(['delete', 'etcdcluster', 'demo', '--timeout=150s'], { timeoutMs: 160_000 });
       await applyCluster(testbed, { space, spec: ONE });
     },
@@ -152,7 +152,7 @@ export const TROUBLES: readonly Trouble[] = [
   {
     what: 'the cluster requests more CPU than any node has',
     spec: { size: 1, resources: { requests: { cpu: '500' } } },
-    isStillborn: true,
+    neverStarts: true,
     alert: 'EtcdClusterDown',
     diagnosis: 'CpuOrMemoryInsufficient',
     cause: /^demo-0 .*\bcpu\b/,
@@ -161,7 +161,7 @@ export const TROUBLES: readonly Trouble[] = [
   {
     what: 'the StorageClass does not exist',
     spec: { ...ONE, storage: { size: '1Gi', storageClassName: 'no-such-class' } },
-    isStillborn: true,
+    neverStarts: true,
     alert: 'EtcdNeedsHuman',
     diagnosis: 'StorageClassMissing',
     cause: /^demo-0 .*"no-such-class"/,
@@ -170,7 +170,7 @@ export const TROUBLES: readonly Trouble[] = [
   {
     what: 'the operator has no access to Secrets',
     spec: { ...ONE, security: TLS },
-    isStillborn: true,
+    neverStarts: true,
     prepare: ({ kubectl }) => kubectl.must(['delete', 'rolebinding', CERTIFICATES_BINDING]),
     alert: 'EtcdNeedsHuman',
     diagnosis: 'SecretsForbidden',
@@ -180,7 +180,7 @@ export const TROUBLES: readonly Trouble[] = [
   {
     what: 'a ResourceQuota allows no Pods',
     spec: ONE,
-    isStillborn: true,
+    neverStarts: true,
     prepare: ({ kubectl }) => kubectl.must(['create', 'quota', 'small', '--hard=pods=0']),
     alert: 'EtcdClusterDown',
     diagnosis: 'ComputeQuotaExceeded',

@@ -11,7 +11,7 @@ import { type Wanted, whyNotSettled } from './settled.ts';
 
 /** Identifies a cluster, which need not have an EtcdCluster object. */
 export type ClusterRef = {
-  readonly ground: Ground;
+  readonly testbed: Ground;
   readonly space: Space;
   readonly name: string;
 };
@@ -132,7 +132,7 @@ export function clusterOf(testbed: Ground, space: Space, name: string): TestClus
     return performance.now() - startedMs;
   };
   return {
-    ground: testbed,
+    testbed,
     space,
     name,
     object,

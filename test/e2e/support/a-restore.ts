@@ -82,7 +82,7 @@ export async function followAdvice(cluster: TestCluster): Promise<void> {
     'the status recommends a recovery',
     () => /`kubectl( [^`]* patch etcdcluster [^`]*)`/.exec(messageIfTrue(cluster, 'QuorumLost') ?? '')?.[1],
   );
-  assert.equal(spawnSync('sh', ['-c', `${cluster.ground.facts.kubectl}${command}`]).status, 0, command);
+  assert.equal(spawnSync('sh', ['-c', `${cluster.testbed.facts.kubectl}${command}`]).status, 0, command);
 }
 
 function messageIfTrue({ status }: TestCluster, type: string): string | undefined {

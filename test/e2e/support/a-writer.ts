@@ -38,7 +38,7 @@ const FINISH_MS_MAX = 180_000;
 
 /** Starts a writer for `cluster` on a node that is not in `notOn`. Resolves after the first acknowledged write. */
 export async function startWriter(cluster: ClusterRef, notOn: readonly string[] = []): Promise<Writer> {
-  const { ground: testbed, space, name } = cluster;
+  const { testbed, space, name } = cluster;
   const pod = `writer-${name}`;
   await startProgram(cluster, {
     pod,
@@ -88,7 +88,7 @@ const SHOWN_MAX = 10;
 
 /** Waits for `count` more acknowledged writes. Retries on errors, because the API server may be briefly unavailable. */
 async function waitForMore(
-  { ground: testbed, space, name }: ClusterRef,
+  { testbed, space, name }: ClusterRef,
   acknowledged: (more: number) => Promise<number>,
   count: number,
 ): Promise<void> {
@@ -114,7 +114,7 @@ async function waitForMore(
 }
 
 function printReport(
-  { ground: testbed, name }: ClusterRef,
+  { testbed, name }: ClusterRef,
   { acknowledged, sections, lost, changed }: WriterReport,
 ): void {
   const verdict =

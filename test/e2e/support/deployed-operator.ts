@@ -98,7 +98,7 @@ export function deployedOperator(kubectl: Kubectl, deployment: string): Operator
   };
   return {
     start,
-    keepOff: async (...nodes) => {
+    moveOffNodes: async (...nodes) => {
       await kubectl.must(['cordon', ...nodes]);
       try {
         await terminate(30);
@@ -111,6 +111,6 @@ export function deployedOperator(kubectl: Kubectl, deployment: string): Operator
     // This is the shortest grace period with which the kubelet stops the container before the Pod object is removed.
     kill: () => terminate(1),
     log,
-    accident: findCrash,
+    findCrash,
   };
 }

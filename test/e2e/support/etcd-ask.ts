@@ -25,7 +25,7 @@ export function gatewayOf(cluster: TestCluster): EtcdGateway {
 
 /** Returns a function that sends requests to the members of `cluster`, with or without TLS. */
 export function askOf(cluster: TestCluster): EtcdAsk {
-  const { ground: testbed, space } = cluster;
+  const { testbed, space } = cluster;
   const isPlain = cluster.object().spec.security?.tls === undefined;
   return isPlain ? askInPlainText(testbed.access, space.namespace, testbed.signal) : askAsClient(cluster);
 }
@@ -44,7 +44,7 @@ export function base64(text: string): string {
 
 /** Sends requests through a proxy Pod that has client credentials. The first request starts that Pod. */
 export function askAsClient(cluster: ClusterRef): EtcdAsk {
-  const { ground: testbed, space, name } = cluster;
+  const { testbed, space, name } = cluster;
   const asker = `asker-${name}`;
   return async (pod, path, json) => {
     const found = space.view.pod(asker);

@@ -47,11 +47,11 @@ export function hostOperator(options: HostOperatorOptions): OperatorControl {
       });
       running = instance;
     },
-    keepOff: async () => undefined,
+    moveOffNodes: async () => undefined,
     stop: () => terminate('SIGTERM'),
     kill: () => terminate('SIGKILL'),
     log: async () => readFileSync(options.logFile, 'utf8'),
-    accident: async () => crash,
+    findCrash: async () => crash,
   };
 }
 

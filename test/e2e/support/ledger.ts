@@ -39,7 +39,7 @@ export class Ledger {
     return this.#acknowledged;
   }
 
-  noteAcknowledged(number: number, nowMs: number): void {
+  recordAcknowledged(number: number, nowMs: number): void {
     this.#acknowledged.push(number);
     const ms = nowMs - this.#lastAckMs;
     const { name, acknowledged, longestGap } = this.#section;
@@ -53,7 +53,7 @@ export class Ledger {
     this.#failures = {};
   }
 
-  noteFailed(why: string): void {
+  recordFailure(why: string): void {
     this.#failures[why] = (this.#failures[why] ?? 0) + 1;
   }
 

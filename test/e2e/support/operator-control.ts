@@ -8,9 +8,9 @@ export type OperatorControl = {
   /** Kills the operator, and resolves once it has exited. Its Lease stays held until it expires. */
   readonly kill: () => Promise<void>;
   /** Moves the operator away from these nodes, so that a test can stop them. */
-  readonly keepOff: (...nodes: readonly string[]) => Promise<void>;
+  readonly moveOffNodes: (...nodes: readonly string[]) => Promise<void>;
   /** Returns the log of all operator instances so far, as JSON lines. */
   readonly log: () => Promise<string>;
   /** Describes an unexpected exit of the operator, or returns undefined if there was none. */
-  readonly accident: () => Promise<string | undefined>;
+  readonly findCrash: () => Promise<string | undefined>;
 };

@@ -98,7 +98,7 @@ async function untilOneLeader(cluster: TestCluster): Promise<void> {
       attempt < LEADER_TRIES_MAX,
       `the status reports the leader ${leaderID}, but the members report ${JSON.stringify(leaders)}`,
     );
-    await pause(LEADER_AGAIN_MS, cluster.ground.signal);
+    await pause(LEADER_AGAIN_MS, cluster.testbed.signal);
   }
 }
 
@@ -120,12 +120,12 @@ export async function assertEqualHashes(cluster: TestCluster): Promise<void> {
       return;
     }
     assert.ok(attempt < HASH_TRIES_MAX, `no common revision: ${JSON.stringify(hashes)}`);
-    await pause(HASH_AGAIN_MS, cluster.ground.signal);
+    await pause(HASH_AGAIN_MS, cluster.testbed.signal);
   }
 }
 
 function assertRestarts(cluster: TestCluster, { restarts = {}, restartedNodes = [] }: Expected): void {
-  const { ground: testbed, space } = cluster;
+  const { testbed, space } = cluster;
   const [etcdLines, agentLines] = [space.logs.lines('etcd'), space.logs.lines('agent')];
   const found = cluster
     .pods()
@@ -148,7 +148,7 @@ function assertRestarts(cluster: TestCluster, { restarts = {}, restartedNodes = 
   assert.deepEqual(Object.fromEntries(found), restarts, 'restarts of containers');
 }
 
-function assertWarnings({ ground: testbed, space }: TestCluster, { warnings = [] }: Expected): void {
+function assertWarnings({ testbed, space }: TestCluster, { warnings = [] }: Expected): void {
   const events = space.view.events();
   const excused = excusedWarnings(space.logs.lines('etcd'));
   const { failing, other } = sortWarnings(events, [...excused, ...warnings]);
@@ -179,8 +179,8 @@ function assertAgentLogs({ space }: TestCluster): void {
 
 const DENIED = /forbidden|\b403\b/i;
 
-async function assertOperator({ ground: testbed }: TestCluster, { operatorErrors }: Expected): Promise<void> {
-  assert.equal(await testbed.operator.accident(), undefined, 'the operator crashed');
+async function assertOperator({ testbed }: TestCluster, { operatorErrors }: Expected): Promise<void> {
+  assert.equal(await testbed.operator.findCrash(), undefined, 'the operator crashed');
   const own = testbed.spaces.map(({ namespace }) => `"cluster":"${namespace}/`);
   // A shared operator also logs about the clusters of other tests.
   const isOurs = (line: string): boolean =>

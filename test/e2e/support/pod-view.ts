@@ -14,7 +14,7 @@ export type ContainerView = {
   /** The reason of the waiting or terminated state, such as `ErrImagePull`. */
   readonly reason: string;
   /** The termination message, if the container has terminated. */
-  readonly lastWord: string;
+  readonly terminationMessage: string;
 };
 
 /** The fields of a Pod that the tests use. */
@@ -110,6 +110,6 @@ function containerView(container: v.InferOutput<typeof containerSchema>, init: b
     ready,
     state: kind,
     reason: state.waiting?.reason ?? state.terminated?.reason ?? '',
-    lastWord: state.terminated?.message ?? '',
+    terminationMessage: state.terminated?.message ?? '',
   };
 }

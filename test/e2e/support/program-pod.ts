@@ -23,10 +23,7 @@ const FOLDER = '/work';
 const TLS_FOLDER = '/tls';
 
 /** Starts the Pod and waits until it is ready. */
-export async function startProgram(
-  { ground: testbed, space, name }: ClusterRef,
-  program: ProgramPod,
-): Promise<void> {
+export async function startProgram({ testbed, space, name }: ClusterRef, program: ProgramPod): Promise<void> {
   const { pod, files } = program;
   const scripts = {
     apiVersion: 'v1',

@@ -17,7 +17,7 @@ const reportSchema = v.object({ pid: v.number(), at: v.string() });
 
 /** Sends `signal` to the main process of `container` in `pod`. Resolves once the signal was sent. */
 export async function strike(
-  { ground: testbed, space }: TestCluster,
+  { testbed, space }: TestCluster,
   pod: string,
   container: string,
   signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' = 'SIGKILL',
@@ -57,7 +57,7 @@ export async function strike(
     const ended = await view.until(`${signal} was sent to ${container} of ${pod}`, () =>
       view.pod(name)?.containers.find(({ state }) => state === 'terminated'),
     );
-    return v.parse(reportSchema, JSON.parse(ended.lastWord));
+    return v.parse(reportSchema, JSON.parse(ended.terminationMessage));
   } finally {
     closing.abort();
   }

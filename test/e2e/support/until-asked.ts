@@ -14,7 +14,7 @@ export async function untilEveryMemberAnswers(cluster: TestCluster): Promise<num
   const startedMs = performance.now();
   const gateway = gatewayOf(cluster);
   for (const { name } of cluster.pods()) {
-    await untilAnswers(() => gateway.status(name), cluster.ground.signal, startedMs + ANSWERS_MS_MAX);
+    await untilAnswers(() => gateway.status(name), cluster.testbed.signal, startedMs + ANSWERS_MS_MAX);
   }
   return performance.now() - startedMs;
 }

@@ -92,12 +92,12 @@ async function write(): Promise<void> {
     const key = keyOf(number);
     try {
       await etcd.ask('/v3/kv/put', { key: base64(key), value: base64(writtenAt(key)) }, WRITE_MS_MAX);
-      ledger.noteAcknowledged(number, Date.now());
+      ledger.recordAcknowledged(number, Date.now());
       for (const check of waiting) {
         check();
       }
     } catch (error) {
-      ledger.noteFailed(error instanceof Error ? error.message.slice(0, WHY_CHARS_MAX) : 'unknown');
+      ledger.recordFailure(error instanceof Error ? error.message.slice(0, WHY_CHARS_MAX) : 'unknown');
     }
     await sleep(PACE_MS);
   }

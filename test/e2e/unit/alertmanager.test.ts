@@ -20,6 +20,6 @@ it('alerts from Prometheus resolve the waits for firing and for resolution', asy
   await sendAlert({ ...DOWN, severity: 'critical' }, -1);
   await isOver;
   const never = manager.until(DOWN, true, 10_000);
-  manager.giveUp('Prometheus has exited');
+  manager.rejectWaits('Prometheus has exited');
   await assert.rejects(never, /Prometheus has exited/);
 });

@@ -5,12 +5,12 @@ import { judge, keyOf, Ledger, writtenAt } from '../support/ledger.ts';
 describe('a ledger', () => {
   it('reports the longest gap between two acknowledgments, with its start time and its errors', () => {
     const ledger = new Ledger(1_000, 'start');
-    ledger.noteAcknowledged(0, 1_010);
-    ledger.noteFailed('no leader');
-    ledger.noteFailed('no leader');
-    ledger.noteFailed('refused');
-    ledger.noteAcknowledged(4, 3_010);
-    ledger.noteAcknowledged(5, 3_020);
+    ledger.recordAcknowledged(0, 1_010);
+    ledger.recordFailure('no leader');
+    ledger.recordFailure('no leader');
+    ledger.recordFailure('refused');
+    ledger.recordAcknowledged(4, 3_010);
+    ledger.recordAcknowledged(5, 3_020);
     const [section] = ledger.sections();
     assert.deepEqual(section, {
       name: 'start',
@@ -22,9 +22,9 @@ describe('a ledger', () => {
 
   it('assigns a gap to the section in which it ends', () => {
     const ledger = new Ledger(0, 'before');
-    ledger.noteAcknowledged(0, 10);
+    ledger.recordAcknowledged(0, 10);
     ledger.openSection('after');
-    ledger.noteAcknowledged(1, 510);
+    ledger.recordAcknowledged(1, 510);
     const [before, after] = ledger.sections();
     assert.equal(before?.longestGap.ms, 10);
     assert.equal(after?.name, 'after');

@@ -124,7 +124,7 @@ const BREAKAGES: readonly Breakage[] = [
 ];
 
 /** Evaluates the shipped alert rules with promtool, as if the operator's current metrics lasted for ten minutes. */
-async function assertAlert({ ground: testbed, space }: TestCluster, isFiring: boolean): Promise<void> {
+async function assertAlert({ testbed, space }: TestCluster, isFiring: boolean): Promise<void> {
   const { namespace, name } = testbed.facts.deployment ?? assert.fail('no operator in the cluster');
   const selector = ['-l', 'app.kubernetes.io/component=operator', '-o', 'jsonpath={.items[0].metadata.name}'];
   const pod = await testbed.kubectl.must(['get', 'pods', '-n', namespace, ...selector]);
@@ -156,7 +156,7 @@ async function runBreakage(
   terminal: Terminal,
   breakage: Breakage,
 ): Promise<void> {
-  const { ground: testbed, space } = cluster;
+  const { testbed, space } = cluster;
   const { title, spec, breakIt, reason, cause } = breakage;
   const condition = () => cluster.status().conditions?.find(({ type }) => type === 'BackupReady');
   await giveS3Credentials(space);

@@ -99,7 +99,10 @@ describe('readClaim', () => {
     const pending = { storageClassName: 'standrad', accessModes: ['ReadWriteOnce'] };
     const read = (spec: object, status: object = {}) =>
       readClaim({ metadata: claim.metadata, spec, status }, PARTS);
-    assert.partialDeepStrictEqual(read(pending, { phase: 'Pending' }), { hasVolume: false, pendingSpec: pending });
+    assert.partialDeepStrictEqual(read(pending, { phase: 'Pending' }), {
+      hasVolume: false,
+      pendingSpec: pending,
+    });
     assert.equal(read({ ...pending, volumeName: 'pv-1' })?.hasVolume, true);
     assert.equal(read(pending, { capacity: { storage: '1Gi' } })?.hasVolume, true);
     assert.equal(read({ ...pending, volumeName: 'pv-1' })?.pendingSpec, undefined);

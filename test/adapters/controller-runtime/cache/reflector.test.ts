@@ -31,9 +31,9 @@ describe('a reflector', () => {
   it('reports watch events', async (t) => {
     const { changes, listed, seen } = await startReflector(t);
     const watch = await listed([aLiveObject('a', 1)], 10);
-    watch.say('MODIFIED', aLiveObject('a', 11));
-    watch.say('ADDED', aLiveObject('b', 12));
-    watch.say('DELETED', aLiveObject('a', 13));
+    watch.sendEvent('MODIFIED', aLiveObject('a', 11));
+    watch.sendEvent('ADDED', aLiveObject('b', 12));
+    watch.sendEvent('DELETED', aLiveObject('a', 13));
     await seen('a', undefined);
     assert.deepEqual(changes(), ['added ns/a 1', 'changed ns/a 1→11', 'added ns/b 12', 'removed ns/a 11']);
   });
@@ -41,12 +41,12 @@ describe('a reflector', () => {
   it('resumes a watch from the last resourceVersion, without a list', async (t) => {
     const { changes, listed, watched, seen } = await startReflector(t);
     const first = await listed([], 10);
-    first.say('ADDED', aLiveObject('a', 11));
-    first.say('BOOKMARK', bookmark(19));
+    first.sendEvent('ADDED', aLiveObject('a', 11));
+    first.sendEvent('BOOKMARK', bookmark(19));
     first.end();
     const second = await watched();
     assert.equal(second.query.get('resourceVersion'), '19');
-    second.say('MODIFIED', aLiveObject('a', 21));
+    second.sendEvent('MODIFIED', aLiveObject('a', 21));
     await seen('a', 21);
     assert.deepEqual(changes(), ['added ns/a 11', 'changed ns/a 11→21']);
     second.reset();
@@ -136,8 +136,8 @@ describe('a reflector that missed changes', () => {
   it('relists after an error in the middle of a watch', async (t) => {
     const { changes, listed } = await startReflector(t);
     const watch = await listed([aLiveObject('a', 1)], 10);
-    watch.say('BOOKMARK', bookmark(12));
-    watch.say('ERROR', aStatus(410, 'Expired'));
+    watch.sendEvent('BOOKMARK', bookmark(12));
+    watch.sendEvent('ERROR', aStatus(410, 'Expired'));
     await listed([], 20);
     assert.deepEqual(changes(), ['added ns/a 1', 'removed ns/a 1']);
   });
@@ -175,7 +175,7 @@ describe('a reflector that missed changes', () => {
   it('does not remove objects after an incomplete list', async (t) => {
     const { changes, listed, server, reflector } = await startReflector(t);
     const watch = await listed([aLiveObject('a', 1), aLiveObject('b', 2)], 10);
-    watch.say('ERROR', aStatus(410, 'Expired'));
+    watch.sendEvent('ERROR', aStatus(410, 'Expired'));
     (await server.next()).answer(200, aPage([aLiveObject('a', 1)], 20, 'more'));
     (await server.next()).answer(410, aStatus(410, 'Expired', 'the token is too old'));
     await listed([aLiveObject('a', 1), aLiveObject('b', 2)], 30);
@@ -213,7 +213,7 @@ describe('reflector error handling', () => {
     }
     (await server.next()).answer(200, '<html>\n');
     const last = await listed([aLiveObject('a', 1)], 11);
-    last.say('DELETED', aLiveObject('a', 12));
+    last.sendEvent('DELETED', aLiveObject('a', 12));
     last.end();
     await server.next();
     assert.deepEqual(changes(), ['added ns/a 1', 'removed ns/a 1']);
@@ -255,7 +255,7 @@ describe('reflector error handling', () => {
       },
     });
     const watch = await listed([aLiveObject('a', 1)], 10);
-    watch.say('MODIFIED', aLiveObject('a', 11));
+    watch.sendEvent('MODIFIED', aLiveObject('a', 11));
     await seen('a', 11);
     assert.equal(notifications.filter((each) => each.kind === 'handler-failed').length, 2);
   });

@@ -127,9 +127,9 @@ describe('a polled agent', () => {
     followed.watch.follow(CLUSTER, [followed.pod]);
     await followed.until(() => followed.lastReport() !== undefined);
     const changes = followed.changes();
-    const askedBefore = agent.asked();
+    const askedBefore = agent.requestCount();
     followed.clock.advance(30_000);
-    while (agent.asked() < askedBefore + 3) {
+    while (agent.requestCount() < askedBefore + 3) {
       agent.confirm();
       await sendRequests(followed.pod.address, 1);
     }
@@ -158,10 +158,10 @@ describe('a polled agent', () => {
     const agent = await startAgent(followed, statusWith('e1'));
     followed.watch.follow(CLUSTER, [followed.pod]);
     await followed.until(() => followed.lastReport()?.reachable === true);
-    await agent.silence();
+    await agent.stopListening();
     await followed.until(() => followed.lastReport()?.reachable === false);
     assert.equal(followed.lastReport()?.etag, 'e1');
-    await agent.speak();
+    await agent.listen();
     await followed.until(() => followed.lastReport()?.reachable === true);
     assert.equal(followed.changes(), 3);
   });
@@ -225,11 +225,11 @@ describe('the set of polled Pods', () => {
     await followed.until(() => pods.every(({ uid }) => watch.reportOf(CLUSTER, uid)?.kind === 'heard'));
     watch.follow(CLUSTER, pods.slice(0, 1));
     assert.equal(watch.reportOf(CLUSTER, 'pod-1'), undefined);
-    const asked = second.asked();
+    const asked = second.requestCount();
     second.show(statusWith('e2', { podUid: 'pod-1' }));
     first.show(statusWith('e2'));
     await followed.until(() => followed.lastReport()?.etag === 'e2');
-    assert.equal(second.asked(), asked);
+    assert.equal(second.requestCount(), asked);
     watch.follow(CLUSTER, []);
     assert.equal(watch.reportOf(CLUSTER, 'pod-0'), undefined);
   });
@@ -258,10 +258,10 @@ describe('the set of polled Pods', () => {
     const agent = await startAgent(followed, statusWith('e1'));
     followed.watch.follow(CLUSTER, [followed.pod]);
     await followed.until(() => followed.lastReport() !== undefined);
-    const asked = agent.asked();
+    const asked = agent.requestCount();
     followed.watch.follow(CLUSTER, [followed.pod]);
     await sendRequests(followed.pod.address, 3);
-    assert.ok(agent.asked() - asked <= 4, 'no second request is open');
+    assert.ok(agent.requestCount() - asked <= 4, 'no second request is open');
     assert.equal(followed.lastReport()?.etag, 'e1');
   });
 });

@@ -43,7 +43,7 @@ describe('agents', () => {
       (cluster, ordinal) => cluster.pod(ordinal, { tls: TLS }),
       anObservedCluster(3),
     );
-    assert.deepEqual(await namesIn(secure.remembering({ members })), [
+    assert.deepEqual(await namesIn(secure.withStatusFields({ members })), [
       'demo-0.demo-peer.default.svc.cluster.local',
       'demo-1.demo-peer.default.svc.corp.internal',
       'demo-2.demo-peer.default.svc.cluster.local',

@@ -53,7 +53,7 @@ describe('a warning about the StatefulSet', () => {
   const quota = { reason: 'FailedCreate', message: 'exceeded quota: few' };
 
   it('explains why no Pod is created', () => {
-    const cluster = anObservedCluster(3).wanting({ size: 5 }).set({ replicas: 5, problem: quota });
+    const cluster = anObservedCluster(3).withSpec({ size: 5 }).set({ replicas: 5, problem: quota });
     assert.equal(cluster.condition('Progressing'), 'False FailedCreate');
     assert.match(cluster.status.message ?? '', /exceeded quota: few/);
   });

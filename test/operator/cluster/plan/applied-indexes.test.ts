@@ -30,7 +30,7 @@ function withRecordedIndexes(
   };
   return anObservedCluster(size)
     .observed.pods.reduce(
-      (cluster, { ordinal }) => cluster.word(ordinal, { etcd: { raftAppliedIndex: '900' } }),
+      (cluster, { ordinal }) => cluster.withAgentStatus(ordinal, { etcd: { raftAppliedIndex: '900' } }),
       anObservedCluster(size),
     )
     .withRecord({ kind: 'present', record: formed(), resourceVersion: '7', applied });
@@ -61,7 +61,7 @@ describe('the applied indexes of the voters are recorded', () => {
 
   it('immediately when a member stops serving, from its last report', () => {
     assert.deepEqual(planOf(withRecordedIndexes().pod(1, { deleting: true })), all);
-    assert.deepEqual(planOf(withRecordedIndexes().pod(1, { ready: false }).silent(1)), all);
+    assert.deepEqual(planOf(withRecordedIndexes().pod(1, { ready: false }).withUnreachableAgents(1)), all);
   });
 
   it('unchanged for a member that has no Pod or is waiting, and dropped for a removed member', () => {
@@ -83,9 +83,12 @@ describe('the applied indexes of the voters are recorded', () => {
     }).withoutPod(1);
     assert.deepEqual(planOf(earlier), { record: { a0: '900', a2: '900' } });
     const stranger = { clusterId: FOREIGN_CLUSTER, memberId: memberId(1), generation: 1, maxLearners: 8 };
-    assert.deepEqual(planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN).word(1, { data: stranger })), {
-      record: { ...all.record, a1: '800' },
-    });
+    assert.deepEqual(
+      planOf(withRecordedIndexes(APPLIED_INDEX_INTERVAL_MS_MIN).withAgentStatus(1, { data: stranger })),
+      {
+        record: { ...all.record, a1: '800' },
+      },
+    );
   });
 
   it('not for a single voter', () => {
@@ -102,13 +105,13 @@ describe('volumes that were rolled back', () => {
   it('are not accepted if they differ, if one is up to date, or if one agent does not respond', () => {
     assert.equal(planOf(ending(70, 70, 71)), 'none');
     assert.equal(planOf(ending(70, 70, 800)), 'none');
-    assert.equal(planOf(ending(70, 70, 70).silent(2)), 'none');
+    assert.equal(planOf(ending(70, 70, 70).withUnreachableAgents(2)), 'none');
     assert.equal(planOf(ending(800, 800, 800)), 'none');
   });
 
   it('are listed among the survivors of a lost quorum', () => {
     const waiting = [0, 1, 2].reduce(
-      (cluster, ordinal) => cluster.heardNow(ordinal),
+      (cluster, ordinal) => cluster.reportedNow(ordinal),
       ending(70, 71, 812).later(40_000),
     );
     assert.match(

@@ -4,7 +4,7 @@ import fc from '../../../support/fast-check.ts';
 /** The possible states of one Pod. */
 const STATES: Readonly<Record<string, (cluster: AnObservedCluster, ordinal: number) => AnObservedCluster>> = {
   healthy: (cluster) => cluster,
-  silent: (cluster, ordinal) => cluster.silent(ordinal),
+  silent: (cluster, ordinal) => cluster.withUnreachableAgents(ordinal),
   starting: (cluster, ordinal) => cluster.starting(ordinal),
   missing: (cluster, ordinal) => cluster.withoutPod(ordinal),
   deleting: (cluster, ordinal) => cluster.pod(ordinal, { deleting: true }),
@@ -15,7 +15,7 @@ const STATES: Readonly<Record<string, (cluster: AnObservedCluster, ordinal: numb
   crashing: (cluster, ordinal) => cluster.stuck(ordinal, 'CrashLoopBackOff'),
   unschedulable: (cluster, ordinal) =>
     cluster.stuck(ordinal, 'Unschedulable').pod(ordinal, { nodeName: undefined }),
-  differing: (cluster, ordinal) => cluster.word(ordinal, { decision: { reason: 'HashMismatch' } }),
+  differing: (cluster, ordinal) => cluster.withAgentStatus(ordinal, { decision: { reason: 'HashMismatch' } }),
 };
 
 /** Mostly healthy, because otherwise there would be nothing to plan. */
@@ -37,7 +37,7 @@ export function anyFormedCluster(): fc.Arbitrary<AnObservedCluster> {
     .map(({ members, size, desiredVersion }) => {
       const healthy = anObservedCluster(members.length)
         .set({ updateRevision: 'r2' })
-        .wanting({ size, version: desiredVersion });
+        .withSpec({ size, version: desiredVersion });
       return members.reduce((cluster, { state, isOutdated, isOld }, ordinal) => {
         const made = cluster.pod(ordinal, {
           revision: isOutdated ? 'r1' : 'r2',

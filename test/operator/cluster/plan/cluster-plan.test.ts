@@ -11,18 +11,22 @@ import fc from '../../../support/fast-check.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 
 /** A cluster whose size, version and template all differ from the spec. */
-const edited = anObservedCluster(5).wanting({ size: 3, version: '3.6.17' }).set({ updateRevision: 'r2' });
+const edited = anObservedCluster(5).withSpec({ size: 3, version: '3.6.17' }).set({ updateRevision: 'r2' });
 
 const BLOCKED: readonly (readonly [behavior: string, AnObservedCluster, reason: string])[] = [
   [
     'a cluster that is being deleted',
-    edited.called({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
+    edited.withMetadata({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
     'Deleting',
   ],
-  ['an invalid version', edited.wanting({ version: '3.6.1000' }), 'SpecInvalid'],
-  ['an even size', edited.wanting({ size: 4 }), 'SpecInvalid'],
-  ['an option that the agent manages', edited.wanting({ etcd: { extraArgs: { name: 'x' } } }), 'SpecInvalid'],
-  ['a pause', edited.wanting({ pause: true }), 'Paused'],
+  ['an invalid version', edited.withSpec({ version: '3.6.1000' }), 'SpecInvalid'],
+  ['an even size', edited.withSpec({ size: 4 }), 'SpecInvalid'],
+  [
+    'an option that the agent manages',
+    edited.withSpec({ etcd: { extraArgs: { name: 'x' } } }),
+    'SpecInvalid',
+  ],
+  ['a pause', edited.withSpec({ pause: true }), 'Paused'],
 ];
 
 describe('the plan of a cluster', () => {
@@ -42,25 +46,25 @@ describe('the plan of a cluster', () => {
   });
 
   it('creates no Pods for a new cluster that is blocked', () => {
-    const { plan } = aNewCluster().wanting({ size: 4 });
+    const { plan } = aNewCluster().withSpec({ size: 4 });
     assert.deepEqual(plan.size, { replicas: 0 });
     assert.deepEqual(plan.version.version, version('3.6.16'));
   });
 
   it('is not blocked by a request for TLS, or after a pause has ended', () => {
-    assert.equal(edited.wanting({ security: { tls: {} } }).plan.blocked, undefined);
-    assert.equal(edited.wanting({ pause: false }).plan.blocked, undefined);
+    assert.equal(edited.withSpec({ security: { tls: {} } }).plan.blocked, undefined);
+    assert.equal(edited.withSpec({ pause: false }).plan.blocked, undefined);
   });
 
   it('names the invalid field and the rule, and says that no changes are applied', () => {
     assert.match(
-      anObservedCluster().wanting({ size: 2 }).plan.blocked?.message ?? '',
+      anObservedCluster().withSpec({ size: 2 }).plan.blocked?.message ?? '',
       /^spec\.size: .*\bodd\b.*no changes/,
     );
   });
 
   it('does not deadlock if size and version are edited together', () => {
-    const both = anObservedCluster(3).wanting({ size: 5, version: '3.7.3' });
+    const both = anObservedCluster(3).withSpec({ size: 5, version: '3.7.3' });
     assert.deepEqual(both.plan.size, { replicas: 5 });
     assert.equal(both.plan.version.blocked?.reason, 'ScalingUnderWay');
     const rolling = both.set({ templateVersion: version('3.7.3'), updateRevision: 'r2' });

@@ -12,12 +12,12 @@ function waiting(forMs = 10_000): AnObservedCluster {
   const cluster = anObservedCluster(3)
     .unwritten()
     .recorded(unformed())
-    .called({ creationTimestamp: CREATED_AT });
+    .withMetadata({ creationTimestamp: CREATED_AT });
   return [0, 1].reduce(
     (next, ordinal) =>
       next
         .gated(ordinal, 'VolumeUnheard', empty)
-        .word(ordinal, { decision: { since: new Date(NOW_MS - forMs).toISOString() } }),
+        .withAgentStatus(ordinal, { decision: { since: new Date(NOW_MS - forMs).toISOString() } }),
     cluster.stuck(2, 'Unschedulable'),
   );
 }
@@ -42,19 +42,22 @@ describe('a new cluster that is waiting for a member', () => {
   it('keeps waiting if the volume may hold earlier data', () => {
     assert.equal(planNewVolumes(claimedAs(waiting(), { isNew: false })).kind, 'none');
     assert.equal(planNewVolumes(claimedAs(waiting(), { createdAtMs: NOW_MS - 61_000 })).kind, 'none');
-    assert.equal(planNewVolumes(waiting().claiming(0, 1).observed).kind, 'none', 'no PVC is known');
-    assert.equal(planNewVolumes(waiting().word(2, { hasData: true, isEmpty: false }).observed).kind, 'none');
+    assert.equal(planNewVolumes(waiting().withClaims(0, 1).observed).kind, 'none', 'no PVC is known');
+    assert.equal(
+      planNewVolumes(waiting().withAgentStatus(2, { hasData: true, isEmpty: false }).observed).kind,
+      'none',
+    );
   });
 
   it('assumes that ephemeral storage holds no earlier data', () => {
     const ephemeral = waiting()
-      .claiming()
-      .wanting({ storage: { medium: 'Ephemeral' } });
+      .withClaims()
+      .withSpec({ storage: { medium: 'Ephemeral' } });
     assert.equal(planNewVolumes(ephemeral.observed).kind, 'confirm');
   });
 
   it('is left alone if it was formed before, even if its record was reset manually', () => {
-    assert.equal(planNewVolumes(waiting().remembering({ clusterID: 'c1' }).observed).kind, 'none');
+    assert.equal(planNewVolumes(waiting().withStatusFields({ clusterID: 'c1' }).observed).kind, 'none');
   });
 
   it('records each member once, and keeps the names that a user added', () => {

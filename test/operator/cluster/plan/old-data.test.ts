@@ -34,7 +34,7 @@ function holding(...volumes: readonly (Data | null | 'unreadable')[]): AnObserve
 }
 
 function planWith(cluster: AnObservedCluster, annotations: Readonly<Record<string, string>>): OldDataPlan {
-  return planOldData(cluster.called({ annotations }).observed);
+  return planOldData(cluster.withMetadata({ annotations }).observed);
 }
 
 function adopt(cluster: AnObservedCluster, value = 'true'): OldDataPlan {
@@ -58,7 +58,7 @@ describe('old data without a decision', () => {
   });
 
   it('is reported as unknown for an agent that does not respond', () => {
-    const unheard = holding(data('c7'), null, null).silent(1);
+    const unheard = holding(data('c7'), null, null).withUnreachableAgents(1);
     assertWaits(planOldData(unheard.observed), /demo-1 has not reported/);
   });
 
@@ -70,7 +70,7 @@ describe('old data without a decision', () => {
 
   it('needs no decision if every volume is known to be empty, as with members that never ran', () => {
     const empty = [0, 1, 2].reduce(
-      (cluster, ordinal) => cluster.word(ordinal, { isEmpty: true }),
+      (cluster, ordinal) => cluster.withAgentStatus(ordinal, { isEmpty: true }),
       holding(null, null, null),
     );
     const { phase, clusterUid, generation, maxLearners } = { ...BLOCKED, phase: 'Unformed' as const };
@@ -80,8 +80,8 @@ describe('old data without a decision', () => {
       resourceVersion: '7',
     });
     assertWaits(planOldData(holding(null, null, null).observed), /demo-0, demo-1, demo-2 .*empty/);
-    assertWaits(planOldData(empty.silent(1).observed), /demo-1 has not reported/);
-    assertWaits(planOldData(empty.claiming(0, 1, 2, 4).observed), /demo-0, demo-1, demo-2 .*empty/);
+    assertWaits(planOldData(empty.withUnreachableAgents(1).observed), /demo-1 has not reported/);
+    assertWaits(planOldData(empty.withClaims(0, 1, 2, 4).observed), /demo-0, demo-1, demo-2 .*empty/);
     assertWaits(adopt(empty), /no data to adopt/);
   });
 
@@ -121,7 +121,7 @@ describe('adopted old data', () => {
   });
 
   it('waits until every volume is reported, unless a cluster ID is given', () => {
-    const unheard = holding(data('c7'), null, null).silent(1, 2);
+    const unheard = holding(data('c7'), null, null).withUnreachableAgents(1, 2);
     assertWaits(adopt(unheard), /Waiting for demo-1, demo-2\b/);
     assert.equal(adopt(unheard, 'c7').kind, 'decided');
   });
@@ -150,7 +150,10 @@ describe('discarded old data', () => {
   it('is discarded by cluster ID only if all data belongs to that cluster', () => {
     assert.equal(discard(holding(data('c7'), null, null), 'c7').kind, 'decided');
     assertWaits(discard(holding(data('c7'), data('c8'), null), 'c7'), /more than .*\bc7\b.*discard=true/);
-    assertWaits(discard(holding(data('c7'), null, null).silent(1), 'c7'), /more than .*\bc7\b.*discard=true/);
+    assertWaits(
+      discard(holding(data('c7'), null, null).withUnreachableAgents(1), 'c7'),
+      /more than .*\bc7\b.*discard=true/,
+    );
     assertWaits(discard(holding(data('c7'), null, null), '1/2'), /discard .*invalid.*"1\/2"/);
   });
 

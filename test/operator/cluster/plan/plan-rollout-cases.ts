@@ -31,12 +31,12 @@ export const CASES: readonly Case[] = [
   ['replaces the leader last at any ordinal', ledBy(2, edited(3)), 'replace demo-1: follower'],
   [
     'uses the newest term while a former leader still reports that it leads',
-    ledBy(2, edited(3)).word(0, { etcd: { leaderId: 'a2', raftTerm: '1' } }),
+    ledBy(2, edited(3)).withAgentStatus(0, { etcd: { leaderId: 'a2', raftTerm: '1' } }),
     'replace demo-1: follower',
   ],
   [
     'waits while the members disagree about the leader',
-    edited(3).word(1, { etcd: { leaderId: 'a2', raftTerm: '3' } }),
+    edited(3).withAgentStatus(1, { etcd: { leaderId: 'a2', raftTerm: '3' } }),
     'waiting for the members to agree',
   ],
   ['replaces the only member, which briefly stops the cluster', edited(1), 'replace demo-0: no quorum'],
@@ -78,7 +78,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'waits for an agent that does not respond',
-    edited(3).silent(1),
+    edited(3).withUnreachableAgents(1),
     'waiting for demo-1 (agent is not responding)',
   ],
   [
@@ -98,7 +98,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'restarts no member while the members have inconsistent data',
-    edited(3).word(0, { decision: { kind: 'wait', reason: 'HashMismatch' } }),
+    edited(3).withAgentStatus(0, { decision: { kind: 'wait', reason: 'HashMismatch' } }),
     'inconsistent data (HashMismatch)',
   ],
   // Correcting a broken template
@@ -119,7 +119,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'replaces a Pod whose agent has a problem that only another template can fix',
-    edited(3).gated(1, 'VolumeUnreadable').silent(2),
+    edited(3).gated(1, 'VolumeUnreadable').withUnreachableAgents(2),
     'replace demo-1: unhealthy',
   ],
   [
@@ -135,14 +135,14 @@ export const CASES: readonly Case[] = [
   [
     'replaces a Pod with a crashing agent and a serving etcd if all other members are healthy',
     edited(3)
-      .silent(1)
+      .withUnreachableAgents(1)
       .pod(1, { problem: { reason: 'CrashLoopBackOff', message: '' } }),
     'replace demo-1: unhealthy',
   ],
   [
     'does not stop that serving etcd while another voter is down',
     edited(3)
-      .silent(1)
+      .withUnreachableAgents(1)
       .pod(1, { problem: { reason: 'CrashLoopBackOff', message: '' } })
       .starting(2),
     'waiting for demo-1 (CrashLoopBackOff), demo-2',
@@ -151,15 +151,15 @@ export const CASES: readonly Case[] = [
     'replaces the only Pod that is not serving, although its etcd is running',
     edited(3)
       .pod(1, { ready: false })
-      .word(1, { etcd: { state: 'starting' } }),
+      .withAgentStatus(1, { etcd: { state: 'starting' } }),
     'replace demo-1: unhealthy',
   ],
   [
     'skips such a Pod while another is down, because quorum may need both',
     edited(3)
       .pod(1, { ready: false })
-      .word(1, { etcd: { state: 'starting' } })
-      .silent(2),
+      .withAgentStatus(1, { etcd: { state: 'starting' } })
+      .withUnreachableAgents(2),
     'waiting for demo-1 (Serving), demo-2',
   ],
   [
@@ -174,7 +174,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'counts that minute from the loss of availability, because decisions keep changing without a leader',
-    leaderless(edited(3), 0, 0, 1, 2).remembering({ conditions: [unavailableFor(60_000)] }),
+    leaderless(edited(3), 0, 0, 1, 2).withStatusFields({ conditions: [unavailableFor(60_000)] }),
     'replace demo-2: unhealthy',
   ],
   [
@@ -184,7 +184,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'skips a Pod with ephemeral data while others are down',
-    leaderless(edited(3), 600_000, 1, 2).wanting({ storage: { medium: 'Ephemeral' } }),
+    leaderless(edited(3), 600_000, 1, 2).withSpec({ storage: { medium: 'Ephemeral' } }),
     'waiting for demo-1 (QuorumLost), demo-2 (QuorumLost)',
   ],
   [
@@ -216,7 +216,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'does not replace a Pod early for an agent that is only restarting',
-    edited(3).silent(0),
+    edited(3).withUnreachableAgents(0),
     'waiting for demo-0 (agent is not responding)',
   ],
 ];
@@ -241,7 +241,7 @@ export function leaderless(
     (next, ordinal) =>
       next
         .pod(ordinal, { ready: false })
-        .word(ordinal, { etcd: { leaderId: null }, decision: { reason: 'QuorumLost', since } }),
+        .withAgentStatus(ordinal, { etcd: { leaderId: null }, decision: { reason: 'QuorumLost', since } }),
     cluster,
   );
 }
@@ -252,13 +252,13 @@ function unavailableFor(ms: number): Condition {
 }
 
 function misnamed(cluster: AnObservedCluster, ordinal: number): AnObservedCluster {
-  return cluster.word(ordinal, { peerUrl: MISNAMED.replace('demo-0', `demo-${ordinal}`) });
+  return cluster.withAgentStatus(ordinal, { peerUrl: MISNAMED.replace('demo-0', `demo-${ordinal}`) });
 }
 
 function ledBy(ordinal: number, cluster: AnObservedCluster): AnObservedCluster {
   let next = cluster;
   for (const pod of cluster.observed.pods) {
-    next = next.word(pod.ordinal, { etcd: { leaderId: `a${ordinal}` } });
+    next = next.withAgentStatus(pod.ordinal, { etcd: { leaderId: `a${ordinal}` } });
   }
   return next;
 }

@@ -45,14 +45,14 @@ describe('a rollout', () => {
 
   it('restarts members with old WAL entries before an upgrade: followers first, and only while all are healthy', () => {
     const old = anObservedCluster(3)
-      .wanting({ version: '3.7.3' })
-      .word(0, { log: 'old' })
-      .word(1, { log: 'old' });
+      .withSpec({ version: '3.7.3' })
+      .withAgentStatus(0, { log: 'old' })
+      .withAgentStatus(1, { log: 'old' });
     assert.match(messageOf(old.plan.rollout), /demo-1 .*etcd 3\.5.*Followers/);
     assert.match(messageOf(old.starting(2).plan.rollout), /^$/);
-    const next = old.word(1, { log: 'clean' });
+    const next = old.withAgentStatus(1, { log: 'clean' });
     assert.match(messageOf(next.plan.rollout), /demo-0 .*etcd 3\.5.*is the leader/);
-    assert.equal(next.word(0, { log: 'clean' }).plan.rollout.kind, 'complete');
+    assert.equal(next.withAgentStatus(0, { log: 'clean' }).plan.rollout.kind, 'complete');
   });
 
   it('replaces the leader only when all other Pods have the current template', () => {

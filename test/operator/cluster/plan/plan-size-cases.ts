@@ -17,7 +17,7 @@ const stopped = anObservedCluster(5).written().withoutPods().set({ replicas: 0 }
 function blocked(pods: number, volumes: number): AnObservedCluster {
   return anObservedCluster(pods)
     .unwritten()
-    .claiming(...Array.from({ length: volumes }, (_, ordinal) => ordinal))
+    .withClaims(...Array.from({ length: volumes }, (_, ordinal) => ordinal))
     .recorded({ ...unformedRecord(), phase: 'Blocked', reason: 'ForeignData', message: 'Old.' });
 }
 
@@ -25,7 +25,7 @@ const NOW = new Date(NOW_MS).toISOString();
 
 /** The etcd of ordinal 1 passes its readiness probe, but has not responded to its agent for `forMs`. */
 function late(observed: AnObservedCluster, forMs: number): AnObservedCluster {
-  return observed.word(1, {
+  return observed.withAgentStatus(1, {
     etcd: { state: 'unresponsive' },
     decision: {
       kind: 'wait',
@@ -40,21 +40,21 @@ export const CASES: readonly Case[] = [
   ['creates a new cluster at its desired size', aNewCluster(3), '3'],
   ['uses the default if the spec has no size', sizeless(aNewCluster(1)), '3'],
   ['stays at the desired size', anObservedCluster(3), '3'],
-  ['goes from 1 to 5 in one step', anObservedCluster(1).wanting({ size: 5 }), '5'],
-  ['goes from 5 to 3 in one step', anObservedCluster(5).wanting({ size: 3 }), '3'],
+  ['goes from 1 to 5 in one step', anObservedCluster(1).withSpec({ size: 5 }), '5'],
+  ['goes from 5 to 3 in one step', anObservedCluster(5).withSpec({ size: 3 }), '3'],
   [
     'never drops below a quorum of the listed voters in one step',
-    anObservedCluster(5).wanting({ size: 1 }),
+    anObservedCluster(5).withSpec({ size: 1 }),
     '3 ScalingInSteps: from 5 to 1 … first to 3',
   ],
   [
     'waits until departed members are no longer listed',
-    anObservedCluster(5).set({ replicas: 3 }).withoutPod(3, 4).wanting({ size: 1 }),
+    anObservedCluster(5).set({ replicas: 3 }).withoutPod(3, 4).withSpec({ size: 1 }),
     '3 ScalingInSteps: Waiting … member list … from 3 to 1',
   ],
   [
     'uses even sizes as intermediate steps',
-    anObservedCluster(3).wanting({ size: 1 }),
+    anObservedCluster(3).withSpec({ size: 1 }),
     '2 ScalingInSteps: from 3 to 1 … first to 2',
   ],
   [
@@ -62,8 +62,8 @@ export const CASES: readonly Case[] = [
     anObservedCluster(3)
       .set({ replicas: 2 })
       .pod(2, { deleting: true, endsByMs: NOW_MS - 1_000 })
-      .silent(2)
-      .wanting({ size: 1 }),
+      .withUnreachableAgents(2)
+      .withSpec({ size: 1 }),
     '2 ScalingInSteps: Waiting … member list … from 2 to 1',
   ],
   [
@@ -71,93 +71,101 @@ export const CASES: readonly Case[] = [
     anObservedCluster(3)
       .set({ replicas: 2 })
       .pod(2, { deleting: true, endsByMs: NOW_MS - 10_000 })
-      .silent(2)
-      .wanting({ size: 1 }),
+      .withUnreachableAgents(2)
+      .withSpec({ size: 1 }),
     '2 ScaleInUnsafe: demo-2 would stay … force-delete',
   ],
-  ['goes from 2 to 1 in one step: quorum needs both', anObservedCluster(2).wanting({ size: 1 }), '1'],
-  ['scales up although a voter is down', anObservedCluster(3).starting(2).wanting({ size: 5 }), '5'],
-  ['goes to 0 regardless of member health', anObservedCluster(3).starting(0, 1, 2).wanting({ size: 0 }), '0'],
+  ['goes from 2 to 1 in one step: quorum needs both', anObservedCluster(2).withSpec({ size: 1 }), '1'],
+  ['scales up although a voter is down', anObservedCluster(3).starting(2).withSpec({ size: 5 }), '5'],
+  [
+    'goes to 0 regardless of member health',
+    anObservedCluster(3).starting(0, 1, 2).withSpec({ size: 0 }),
+    '0',
+  ],
   [
     'reverses a scale-up, and the new members leave again',
-    anObservedCluster(5).starting(3, 4).listing(aRow(0), aRow(1), aRow(2)).wanting({ size: 3 }),
+    anObservedCluster(5).starting(3, 4).listing(aRow(0), aRow(1), aRow(2)).withSpec({ size: 3 }),
     '3',
   ],
   [
     'reverses a scale-down',
-    anObservedCluster(5).set({ replicas: 3 }).pod(4, { deleting: true }).wanting({ size: 7 }),
+    anObservedCluster(5).set({ replicas: 3 }).pod(4, { deleting: true }).withSpec({ size: 7 }),
     '7',
   ],
   // A scale-down is held while a remaining member is unhealthy …
   [
     'holds a scale-down while a remaining voter is down',
-    anObservedCluster(5).gated(1, 'EtcdStarting').wanting({ size: 3 }),
+    anObservedCluster(5).gated(1, 'EtcdStarting').withSpec({ size: 3 }),
     '5 ScaleInUnsafe: healthy … demo-1 (EtcdStarting) is not',
   ],
   [
     'waits without a warning for a remaining voter that has only just become slow',
-    late(anObservedCluster(5), 9_999).wanting({ size: 3 }),
+    late(anObservedCluster(5), 9_999).withSpec({ size: 3 }),
     '5 MembersBusy: demo-1 (EtcdUnresponsive) … from 5 to 3',
   ],
   [
     'waits without a warning for an agent that has just started and has not checked etcd yet',
     anObservedCluster(5)
-      .word(1, {
+      .withAgentStatus(1, {
         etcd: { state: 'absent' },
         decision: { kind: 'wait', reason: 'EtcdNotAsking', stage: 'gated', since: NOW },
       })
-      .wanting({ size: 3 }),
+      .withSpec({ size: 3 }),
     '5 MembersBusy: demo-1 (EtcdNotAsking) … from 5 to 3',
   ],
   [
     'holds a scale-down once the voter has been slow for longer',
-    late(anObservedCluster(5), 10_000).wanting({ size: 3 }),
+    late(anObservedCluster(5), 10_000).withSpec({ size: 3 }),
     '5 ScaleInUnsafe: healthy … demo-1 (EtcdUnresponsive) is not',
   ],
   [
     'holds a scale-down if another voter is also down',
-    late(anObservedCluster(5), 0).gated(2, 'EtcdStarting').wanting({ size: 3 }),
+    late(anObservedCluster(5), 0).gated(2, 'EtcdStarting').withSpec({ size: 3 }),
     '5 ScaleInUnsafe: demo-1 (EtcdUnresponsive), demo-2 (EtcdStarting) are not',
   ],
   [
     'holds a scale-down while a remaining Pod is missing',
-    anObservedCluster(5).withoutPod(0, 2).wanting({ size: 3 }),
+    anObservedCluster(5).withoutPod(0, 2).withSpec({ size: 3 }),
     '5 ScaleInUnsafe: demo-0 (Pod does not exist), demo-2 (Pod does not exist) are not',
   ],
   [
     'holds a scale-down while a remaining agent does not respond, because unknown is not healthy',
-    anObservedCluster(5).silent(1).wanting({ size: 3 }),
+    anObservedCluster(5).withUnreachableAgents(1).withSpec({ size: 3 }),
     '5 ScaleInUnsafe: demo-1 (agent is not responding)',
   ],
   [
     'holds a scale-down while an agent has not responded yet',
     anObservedCluster(3)
       .pod(0, { agent: { kind: 'never' } })
-      .wanting({ size: 1 }),
+      .withSpec({ size: 1 }),
     '3 ScaleInUnsafe: demo-0 (agent has not responded yet)',
   ],
   [
     'holds a scale-down while a remaining member is a learner again',
-    anObservedCluster(5).learner(1).wanting({ size: 3 }),
+    anObservedCluster(5).learner(1).withSpec({ size: 3 }),
     '5 ScaleInUnsafe: demo-1 (CatchingUp)',
   ],
   [
     'holds a scale-down while a member runs in another cluster',
     anObservedCluster(5)
-      .word(1, { etcd: { clusterId: 'cf' } })
-      .wanting({ size: 3 }),
+      .withAgentStatus(1, { etcd: { clusterId: 'cf' } })
+      .withSpec({ size: 3 }),
     '5 ScaleInUnsafe: demo-1 (Serving)',
   ],
   // … but never for a departing member
-  ['scales down if the unhealthy member departs', anObservedCluster(5).starting(4).wanting({ size: 3 }), '3'],
+  [
+    'scales down if the unhealthy member departs',
+    anObservedCluster(5).starting(4).withSpec({ size: 3 }),
+    '3',
+  ],
   [
     'does not scale down if so many members are unhealthy that none can leave',
-    anObservedCluster(3).gated(1, 'VolumeFull').gated(2, 'VolumeFull').wanting({ size: 1 }),
+    anObservedCluster(3).gated(1, 'VolumeFull').gated(2, 'VolumeFull').withSpec({ size: 1 }),
     '3 ScaleInUnsafe: demo-1 (VolumeFull)',
   ],
   [
     'scales down to 1 while a departing Pod cannot be scheduled',
-    anObservedCluster(3).stuck(1, 'Unschedulable').pod(1, { nodeName: undefined }).wanting({ size: 1 }),
+    anObservedCluster(3).stuck(1, 'Unschedulable').pod(1, { nodeName: undefined }).withSpec({ size: 1 }),
     '1',
   ],
   [
@@ -167,7 +175,7 @@ export const CASES: readonly Case[] = [
       .stuck(3, 'Unschedulable')
       .stuck(4, 'Unschedulable')
       .listing(aRow(0), aRow(1))
-      .wanting({ size: 3 }),
+      .withSpec({ size: 3 }),
     '3',
   ],
   [
@@ -175,47 +183,47 @@ export const CASES: readonly Case[] = [
     anObservedCluster(5)
       .stuck(2, 'Unschedulable')
       .listing(aRow(0), aRow(1), aRow(3, 'Learner'))
-      .wanting({ size: 3 }),
+      .withSpec({ size: 3 }),
     '5 ScaleInUnsafe: demo-2 (Unschedulable)',
   ],
   [
     'goes from 5 to 3 although both departing members may keep their votes on lost nodes',
-    anObservedCluster(5).silent(3, 4).wanting({ size: 3 }),
+    anObservedCluster(5).withUnreachableAgents(3, 4).withSpec({ size: 3 }),
     '3',
   ],
   [
     'does not go from 3 to 1 while a departing member may keep its vote, because 1 of 2 is no quorum',
-    anObservedCluster(3).silent(1).wanting({ size: 1 }),
+    anObservedCluster(3).withUnreachableAgents(1).withSpec({ size: 1 }),
     '3 ScaleInUnsafe: demo-1 would stay … force-delete',
   ],
   [
     'assumes that a voter with a foreign name keeps its vote',
     anObservedCluster(3)
       .listing(aRow(0), aRow(1), aRow(2), { ...aRow(3), name: 'adopted', id: 'af' })
-      .wanting({ size: 1 }),
+      .withSpec({ size: 1 }),
     '3 ScaleInUnsafe: adopted would stay',
   ],
   // Before a cluster is formed, it has no voters
-  ['scales down a cluster that was never formed', unformed.starting(0, 1, 2).wanting({ size: 1 }), '1'],
+  ['scales down a cluster that was never formed', unformed.starting(0, 1, 2).withSpec({ size: 1 }), '1'],
   ['scales down while a remaining seed is forming', seeding(0), '1'],
   ['does not remove the seed', seeding(2), '3 ScaleInUnsafe: demo-2 would be removed'],
   [
     'holds a scale-down if the formation record is missing',
-    unformed.starting(0, 1, 2).withRecord({ kind: 'absent' }).wanting({ size: 1 }),
+    unformed.starting(0, 1, 2).withRecord({ kind: 'absent' }).withSpec({ size: 1 }),
     '3 ScaleInUnsafe: demo-0',
   ],
   // Hibernation
-  ['stays at 0', stopped.wanting({ size: 0 }), '0'],
+  ['stays at 0', stopped.withSpec({ size: 0 }), '0'],
   ['resumes at the previous size', stopped, '5'],
-  ['resumes at a larger size in one step', stopped.wanting({ size: 7 }), '7'],
+  ['resumes at a larger size in one step', stopped.withSpec({ size: 7 }), '7'],
   [
     'resumes all members before it applies a smaller size',
-    stopped.wanting({ size: 1 }),
+    stopped.withSpec({ size: 1 }),
     '5 ResumingMembers: up to demo-4 … to 1',
   ],
   [
     'does the same if the StatefulSet was deleted',
-    stopped.withoutSet().wanting({ size: 3 }),
+    stopped.withoutSet().withSpec({ size: 3 }),
     '5 ResumingMembers: up to demo-4 … to 3',
   ],
   [
@@ -227,53 +235,53 @@ export const CASES: readonly Case[] = [
       .written()
       .withoutPods()
       .set({ replicas: 0 })
-      .wanting({ size: 1 }),
+      .withSpec({ size: 1 }),
     '1',
   ],
   [
     'uses the PVCs if no member list is known',
-    stopped.unwritten().wanting({ size: 3 }),
+    stopped.unwritten().withSpec({ size: 3 }),
     '5 ResumingMembers: up to demo-4 … to 3',
   ],
   [
     'uses the desired size if there are no PVCs either',
-    stopped.unwritten().claiming().wanting({ size: 3 }),
+    stopped.unwritten().withClaims().withSpec({ size: 3 }),
     '3',
   ],
-  ['ignores an earlier cluster’s members', stopped.recorded(unformedRecord()).wanting({ size: 3 }), '3'],
+  ['ignores an earlier cluster’s members', stopped.recorded(unformedRecord()).withSpec({ size: 3 }), '3'],
   // Old data
   [
     'gives every old volume a Pod until the user has decided',
-    blocked(3, 5).wanting({ size: 1 }),
+    blocked(3, 5).withSpec({ size: 1 }),
     '5 SurveyingVolumes: demo-4',
   ],
-  ['uses the desired size if there are fewer old volumes', blocked(0, 1).wanting({ size: 3 }), '3'],
-  ['hibernates despite old data', blocked(3, 5).wanting({ size: 0 }), '0'],
+  ['uses the desired size if there are fewer old volumes', blocked(0, 1).withSpec({ size: 3 }), '3'],
+  ['hibernates despite old data', blocked(3, 5).withSpec({ size: 0 }), '0'],
   // Mixed versions
   [
     'does not scale up while members run two versions',
-    rolling(anObservedCluster(3)).wanting({ size: 5 }),
+    rolling(anObservedCluster(3)).withSpec({ size: 5 }),
     '3 UpgradeUnderWay: from 3 to 5',
   ],
   [
     'does not scale down while members run two versions',
-    rolling(anObservedCluster(5)).wanting({ size: 3 }),
+    rolling(anObservedCluster(5)).withSpec({ size: 3 }),
     '5 UpgradeUnderWay: from 5 to 3',
   ],
   [
     'scales down if the rollout is waiting for a departing member',
-    rolling(anObservedCluster(5)).stuck(4, 'ImagePullBackOff').wanting({ size: 3 }),
+    rolling(anObservedCluster(5)).stuck(4, 'ImagePullBackOff').withSpec({ size: 3 }),
     '3',
   ],
-  ['goes to 0 in the middle of a rollout', rolling(anObservedCluster(3)).wanting({ size: 0 }), '0'],
+  ['goes to 0 in the middle of a rollout', rolling(anObservedCluster(3)).withSpec({ size: 0 }), '0'],
   [
     'scales while only the template differs, not the version',
-    anObservedCluster(3).set({ updateRevision: 'r2' }).wanting({ size: 5 }),
+    anObservedCluster(3).set({ updateRevision: 'r2' }).withSpec({ size: 5 }),
     '5',
   ],
   [
     'scales a cluster that was never formed, regardless of the versions that were tried',
-    rolling(unformed.starting(0, 1, 2)).wanting({ size: 5 }),
+    rolling(unformed.starting(0, 1, 2)).withSpec({ size: 5 }),
     '5',
   ],
 ];
@@ -284,7 +292,7 @@ function sizeless({ observed }: AnObservedCluster): AnObservedCluster {
 }
 
 function seeding(ordinal: number): AnObservedCluster {
-  return unformed.starting(0, 1, 2).recorded(forming({ ordinal })).wanting({ size: 1 });
+  return unformed.starting(0, 1, 2).recorded(forming({ ordinal })).withSpec({ size: 1 });
 }
 
 /** Only ordinal 0 has the template's version. */

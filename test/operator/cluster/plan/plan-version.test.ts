@@ -19,7 +19,7 @@ type Case = readonly [behavior: string, observed: AnObservedCluster, expected: s
 const stopped = anObservedCluster(3).written().withoutPods().set({ replicas: 0 });
 
 const CASES: readonly Case[] = [
-  ['uses the desired version for a new cluster', aNewCluster().wanting({ version: 'v3.7.3' }), '3.7.3'],
+  ['uses the desired version for a new cluster', aNewCluster().withSpec({ version: 'v3.7.3' }), '3.7.3'],
   ['uses the default if the spec has no version', versionless(aNewCluster()), '3.6.16'],
   ['stays the same if the spec is unchanged', anObservedCluster(), '3.6.16 of 3.6.16'],
   ['goes to a newer patch', withVersion('3.6.17'), '3.6.17 of 3.6.16'],
@@ -32,24 +32,24 @@ const CASES: readonly Case[] = [
   ],
   [
     'checks the step from the lowest running version',
-    withVersion('3.7.3').word(2, { etcd: { version: '3.6.10' } }),
+    withVersion('3.7.3').withAgentStatus(2, { etcd: { version: '3.6.10' } }),
     '3.6.16 of 3.6.10 StepNotSupported',
   ],
   ['keeps the current version while the spec is invalid', withVersion('3.6.1000'), '3.6.16 of 3.6.16'],
   [
     'uses a placeholder if no version is known and nothing is created',
-    aNewCluster().wanting({ version: '3.6.x' }),
+    aNewCluster().withSpec({ version: '3.6.x' }),
     '3.5.0',
   ],
   // Only when the cluster is fully healthy at its desired size
   [
     'waits for a size change in the same edit',
-    withVersion('3.7.3').wanting({ size: 5 }),
+    withVersion('3.7.3').withSpec({ size: 5 }),
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
   [
     'waits while members are joining',
-    withVersion('3.7.3').wanting({ size: 5 }).set({ replicas: 5 }).starting(3, 4),
+    withVersion('3.7.3').withSpec({ size: 5 }).set({ replicas: 5 }).starting(3, 4),
     '3.6.16 of 3.6.16 MembersUnhealthy',
   ],
   [
@@ -60,7 +60,7 @@ const CASES: readonly Case[] = [
   ['waits while a voter is down', withVersion('3.7.3').starting(1), '3.6.16 of 3.6.16 MembersUnhealthy'],
   [
     'waits while an agent does not respond',
-    withVersion('3.7.3').silent(1),
+    withVersion('3.7.3').withUnreachableAgents(1),
     '3.6.16 of 3.6.16 MembersUnhealthy',
   ],
   [
@@ -70,54 +70,54 @@ const CASES: readonly Case[] = [
   ],
   [
     'waits for members to resume after hibernation',
-    stopped.wanting({ version: '3.7.3' }),
+    stopped.withSpec({ version: '3.7.3' }),
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
   [
     're-creates a deleted StatefulSet with the previous version',
-    stopped.withoutSet().wanting({ version: '3.7.3' }),
+    stopped.withoutSet().withSpec({ version: '3.7.3' }),
     '3.6.16 of 3.6.16 ScalingUnderWay',
   ],
-  ['changes immediately in hibernation', stopped.wanting({ size: 0, version: '3.7.3' }), '3.7.3 of 3.6.16'],
+  ['changes immediately in hibernation', stopped.withSpec({ size: 0, version: '3.7.3' }), '3.7.3 of 3.6.16'],
   [
     'takes no second step in hibernation before any member has run the first',
-    stopped.remembering({ version: 'v3.5.35' }).wanting({ size: 0, version: '3.7.3' }),
+    stopped.withStatusFields({ version: 'v3.5.35' }).withSpec({ size: 0, version: '3.7.3' }),
     '3.6.16 of 3.5.35 StepNotSupported',
   ],
   [
     'waits for the members to resume if their last version is unknown',
-    stopped.unwritten().wanting({ size: 0, version: '3.7.3' }),
+    stopped.unwritten().withSpec({ size: 0, version: '3.7.3' }),
     '3.6.16 MembersUnhealthy',
   ],
   // etcd 3.7 crashes on WAL entries that 3.5 wrote
   [
     'first converts a WAL that has entries from 3.5',
-    withVersion('3.7.3').word(1, { log: 'old' }),
+    withVersion('3.7.3').withAgentStatus(1, { log: 'old' }),
     '3.6.16 of 3.6.16 LogsTooOld',
   ],
-  ['ignores such a WAL on 3.6', withVersion('3.6.17').word(1, { log: 'old' }), '3.6.17 of 3.6.16'],
+  ['ignores such a WAL on 3.6', withVersion('3.6.17').withAgentStatus(1, { log: 'old' }), '3.6.17 of 3.6.16'],
   [
     'waits for the agents to report that their WALs are clean',
-    withVersion('3.7.3').silentAboutLog(1),
+    withVersion('3.7.3').withoutWalStatus(1),
     '3.6.16 of 3.6.16 LogsTooOld',
   ],
   [
     'does not wait for the WAL of a Pod that is not a member',
-    withVersion('3.7.3').listing(aRow(0), aRow(1)).silentAboutLog(2),
+    withVersion('3.7.3').listing(aRow(0), aRow(1)).withoutWalStatus(2),
     '3.7.3 of 3.6.16',
   ],
   [
     'also checks the WALs during another rollout',
     withVersion('3.7.3')
       .pod(2, { version: version('3.6.15') })
-      .word(1, { log: 'old' }),
+      .withAgentStatus(1, { log: 'old' }),
     '3.6.16 of 3.6.16 LogsTooOld',
   ],
   // Corrections do not wait
   [
     'corrects a nonexistent image for a new cluster, in either direction',
     aNewCluster()
-      .wanting({ version: '3.6.16' })
+      .withSpec({ version: '3.6.16' })
       .set({ templateVersion: version('3.7.99') })
       .stuck(0, 'ImagePullBackOff')
       .stuck(1, 'ImagePullBackOff')
@@ -126,22 +126,22 @@ const CASES: readonly Case[] = [
   ],
   [
     'corrects it in the middle of a rollout',
-    halfway('3.7.99').wanting({ version: '3.7.3' }),
+    halfway('3.7.99').withSpec({ version: '3.7.3' }),
     '3.7.3 of 3.6.16',
   ],
   [
     'goes back in the middle of a rollout',
-    halfway('3.7.99').wanting({ version: '3.6.16' }),
+    halfway('3.7.99').withSpec({ version: '3.6.16' }),
     '3.6.16 of 3.6.16',
   ],
   [
     'corrects it although a size was edited, too',
-    halfway('3.7.99').wanting({ version: '3.7.3', size: 5 }),
+    halfway('3.7.99').withSpec({ version: '3.7.3', size: 5 }),
     '3.7.3 of 3.6.16',
   ],
   [
     'takes no further step until all members are upgraded',
-    halfway('3.7.3').remembering({ version: 'v3.6.16' }).withoutPod(0, 1).wanting({ version: '3.8.0' }),
+    halfway('3.7.3').withStatusFields({ version: 'v3.6.16' }).withoutPod(0, 1).withSpec({ version: '3.8.0' }),
     '3.7.3 of 3.6.16 StepNotSupported',
   ],
   [
@@ -151,30 +151,30 @@ const CASES: readonly Case[] = [
   ],
   [
     'corrects it during a scale-up',
-    withVersion('3.6.17').wanting({ size: 5 }).set({ replicas: 4 }).stuck(3, 'ImagePullBackOff'),
+    withVersion('3.6.17').withSpec({ size: 5 }).set({ replicas: 4 }).stuck(3, 'ImagePullBackOff'),
     '3.6.17 of 3.6.16',
   ],
   [
     'corrects it after hibernation, although more members are listed than resume',
-    stopped.wanting({ size: 1, version: '3.6.17' }).set({ replicas: 1 }).stuck(0, 'ImagePullBackOff'),
+    stopped.withSpec({ size: 1, version: '3.6.17' }).set({ replicas: 1 }).stuck(0, 'ImagePullBackOff'),
     '3.6.17 of 3.6.16',
   ],
   // Without agent reports
   [
     'uses the Pod versions of a formed cluster whose agents do not respond',
     withVersion('3.5.35')
-      .silent(0, 1, 2)
-      .remembering({})
+      .withUnreachableAgents(0, 1, 2)
+      .withStatusFields({})
       .pod(0, { agent: { kind: 'never' } }),
     '3.6.16 of 3.6.16 StepNotSupported',
   ],
   [
     'uses the template if no Pod is ready either',
     anObservedCluster(1)
-      .remembering({})
+      .withStatusFields({})
       .starting(0)
       .pod(0, { version: undefined })
-      .wanting({ version: '3.5.35' }),
+      .withSpec({ version: '3.5.35' }),
     '3.6.16 of 3.6.16 StepNotSupported',
   ],
   [
@@ -184,7 +184,7 @@ const CASES: readonly Case[] = [
   ],
   [
     'does not check the step while it is unknown whether the cluster was formed',
-    aNewCluster().withRecord({ kind: 'absent' }).wanting({ version: '3.5.35' }),
+    aNewCluster().withRecord({ kind: 'absent' }).withSpec({ version: '3.5.35' }),
     '3.5.35',
   ],
   [
@@ -206,17 +206,17 @@ describe('the version of the template', () => {
   }
 
   it('has no running version if no member reports one and the status has an invalid one', () => {
-    const { observed } = anObservedCluster(1).remembering({ version: 'no version' }).starting(0);
+    const { observed } = anObservedCluster(1).withStatusFields({ version: 'no version' }).starting(0);
     assert.equal(planVersion(observed).running, undefined);
   });
 
   it('is raised only once every member runs it', () => {
-    const oneLeft = halfway('3.7.3').remembering({ version: 'v3.6.16' }).starting(0);
+    const oneLeft = halfway('3.7.3').withStatusFields({ version: 'v3.6.16' }).starting(0);
     assert.equal(oneLeft.status.version, 'v3.6.16');
     const allCame = oneLeft.pod(0, { ready: true, version: version('3.7.3') });
     const last = allCame
       .pod(1, { version: version('3.7.3') })
-      .word(1, { etcd: { version: '3.7.3' } })
+      .withAgentStatus(1, { etcd: { version: '3.7.3' } })
       .pod(2, { ready: true });
     assert.equal(last.status.version, 'v3.7.3');
   });
@@ -255,7 +255,7 @@ function versionless({ observed }: AnObservedCluster): AnObservedCluster {
 }
 
 function withVersion(text: string): AnObservedCluster {
-  return anObservedCluster(3).wanting({ version: text });
+  return anObservedCluster(3).withSpec({ version: text });
 }
 
 /** A cluster whose ordinal 2 was replaced and does not start. */

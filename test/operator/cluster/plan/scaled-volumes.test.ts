@@ -5,11 +5,11 @@ import { unformed } from '../../../support/a-member-view.ts';
 import { type AnObservedCluster, anObservedCluster, aRow } from '../../../support/an-observed-cluster.ts';
 
 const DELETE = { storage: { retentionPolicy: { whenScaled: 'Delete' } } } as const;
-const three = anObservedCluster(3).wanting(DELETE);
+const three = anObservedCluster(3).withSpec(DELETE);
 /** Member 2 has left, and its volume still exists. */
 const left = anObservedCluster(2)
-  .wanting(DELETE)
-  .claiming(0, 1, 2)
+  .withSpec(DELETE)
+  .withClaims(0, 1, 2)
   .set({ volumesToDelete: [2] });
 
 const deleted = ({ observed }: AnObservedCluster): readonly number[] =>
@@ -36,12 +36,12 @@ describe('the volumes of members that a scale-down removes', () => {
     ['a remaining member is not a healthy voter', left.starting(0)],
     ['a remaining member is a learner', left.learner(0)],
     ['a departed member is still listed', left.listing(aRow(0), aRow(1), aRow(2))],
-    ['the cluster has not reached the desired size', left.wanting({ ...DELETE, size: 1 })],
-    ['the cluster is scaling up again', left.wanting({ ...DELETE, size: 3 })],
-    ['no voter reports the member list', left.silent(0, 1)],
+    ['the cluster has not reached the desired size', left.withSpec({ ...DELETE, size: 1 })],
+    ['the cluster is scaling up again', left.withSpec({ ...DELETE, size: 3 })],
+    ['no voter reports the member list', left.withUnreachableAgents(0, 1)],
     [
       'the policy was changed to Retain',
-      left.wanting({ storage: { retentionPolicy: { whenScaled: 'Retain' } } }),
+      left.withSpec({ storage: { retentionPolicy: { whenScaled: 'Retain' } } }),
     ],
     ['they are not marked, because they predate the scale-down', left.set({ volumesToDelete: [] })],
   ] as const) {

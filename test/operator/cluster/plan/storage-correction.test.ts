@@ -79,6 +79,6 @@ describe('a storage change before a cluster is formed', () => {
     const desired = { ...ORIGINAL, storageClassName: 'fast' };
     assert.equal(planned(anObservedCluster(3).unbound(2), desired), 'none');
     assert.equal(planned(waiting.recorded({ ...unformed(), generation: 2 }), desired), 'none');
-    assert.equal(planned(waiting.remembering({ clusterID: 'c1' }), desired), 'none');
+    assert.equal(planned(waiting.withStatusFields({ clusterID: 'c1' }), desired), 'none');
   });
 });

@@ -18,13 +18,13 @@ export const DEFECTS = {
   starves: (cluster, ordinal) =>
     cluster
       .pod(ordinal, { ready: false })
-      .word(ordinal, { etcd: { leaderId: null }, decision: { reason: 'QuorumLost' } }),
+      .withAgentStatus(ordinal, { etcd: { leaderId: null }, decision: { reason: 'QuorumLost' } }),
   /**
    * DNS names that do not resolve: members with data keep running under their old names, and the others find no peer.
    */
   'is misnamed': (cluster, ordinal, isVoter) =>
     isVoter
-      ? cluster.word(ordinal, { peerUrl: urlOf(ordinal, 'corp.internal') })
+      ? cluster.withAgentStatus(ordinal, { peerUrl: urlOf(ordinal, 'corp.internal') })
       : cluster.gated(ordinal, 'PeersUnreachable', { peerUrl: urlOf(ordinal, 'corp.internal') }),
 } as const satisfies Readonly<
   Record<string, (cluster: AnObservedCluster, ordinal: number, isVoter: boolean) => AnObservedCluster>
@@ -146,7 +146,7 @@ export class TemplateEditSimulation {
 
   #observePod(cluster: AnObservedCluster, ordinal: number, template: Template): AnObservedCluster {
     const isVoter = this.#voters.has(ordinal);
-    const reporting = cluster.heardNow(ordinal).pod(ordinal, { revision: template });
+    const reporting = cluster.reportedNow(ordinal).pod(ordinal, { revision: template });
     if (template !== 'is right') {
       return DEFECTS[template](reporting, ordinal, isVoter);
     }
@@ -155,7 +155,7 @@ export class TemplateEditSimulation {
     }
     if (this.#restarting === ordinal) {
       const since = new Date(cluster.observed.nowMs).toISOString();
-      return reporting.gated(ordinal, 'OwnData').word(ordinal, { decision: { since } });
+      return reporting.gated(ordinal, 'OwnData').withAgentStatus(ordinal, { decision: { since } });
     }
     return this.#hasQuorum() ? reporting : DEFECTS.starves(reporting, ordinal);
   }

@@ -11,7 +11,7 @@ const GIB = 1024 ** 3;
 
 /** A cluster of three with 1 GiB volumes, whose spec requests `size`. */
 function withSize(size: string | undefined): AnObservedCluster {
-  return anObservedCluster(3).wanting({ storage: size === undefined ? {} : { size } });
+  return anObservedCluster(3).withSpec({ storage: size === undefined ? {} : { size } });
 }
 
 function claim(
@@ -49,7 +49,7 @@ describe('volume expansion', () => {
   });
 
   it('does nothing with ephemeral storage', () => {
-    const ephemeral = anObservedCluster(3).wanting({ storage: { medium: 'Ephemeral', size: '2Gi' } });
+    const ephemeral = anObservedCluster(3).withSpec({ storage: { medium: 'Ephemeral', size: '2Gi' } });
     assert.deepEqual(grown(ephemeral), []);
   });
 

@@ -12,7 +12,7 @@ import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
  * Runs the step for a cluster of generation 1 with this `spec.recovery`. Returns the result and the created objects.
  */
 async function runStep(t: TestContext, recovery: RecoverySpec | undefined, schedule?: string) {
-  const { observed } = anObservedCluster(3).wanting(recovery === undefined ? {} : { recovery });
+  const { observed } = anObservedCluster(3).withSpec(recovery === undefined ? {} : { recovery });
   const created: KubeObject[] = [];
   const schedules =
     schedule === undefined

@@ -11,8 +11,8 @@ async function deleteWith(
   replicas: number,
 ): Promise<readonly [ReconcileStepResult, readonly unknown[]]> {
   const { observed } = anObservedCluster(2)
-    .wanting({ storage: { retentionPolicy: { whenScaled: 'Delete' } } })
-    .claiming(0, 1, 2)
+    .withSpec({ storage: { retentionPolicy: { whenScaled: 'Delete' } } })
+    .withClaims(0, 1, 2)
     .set({ volumesToDelete: [2] });
   const annotations = { [VOLUMES_TO_DELETE_ANNOTATION]: '2' };
   const set = {

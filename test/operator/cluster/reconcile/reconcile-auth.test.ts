@@ -35,9 +35,11 @@ const secure = [0, 1, 2].reduce(
   anObservedCluster(3)
     .set({ tls: TLS })
     .listing(...[0, 1, 2].map((ordinal) => secureRow(ordinal)))
-    .wanting({ security: { tls: {} } }),
+    .withSpec({ security: { tls: {} } }),
 );
-const withAuth = secure.wanting({ security: { tls: {}, auth: { enabled: true, users: [{ name: 'app' }] } } });
+const withAuth = secure.withSpec({
+  security: { tls: {}, auth: { enabled: true, users: [{ name: 'app' }] } },
+});
 
 /** Creates an operator with a fake etcd, which computes the status after each reconcile. */
 async function anOperator(t: TestContext) {
@@ -152,11 +154,11 @@ describe('the authentication step of a reconcile', () => {
   it('connects as root to healthy voters only, by address and name, with the leader first', async (t) => {
     const { reconcile, members, shown } = await anOperator(t);
     const led = withAuth
-      .word(0, { etcd: { leaderId: 'a2' } })
-      .word(1, { etcd: { leaderId: 'a2' } })
-      .word(2, { etcd: { leaderId: 'a2' } })
+      .withAgentStatus(0, { etcd: { leaderId: 'a2' } })
+      .withAgentStatus(1, { etcd: { leaderId: 'a2' } })
+      .withAgentStatus(2, { etcd: { leaderId: 'a2' } })
       .pod(0, { podIP: 'fd00::7' })
-      .silent(1);
+      .withUnreachableAgents(1);
     await reconcile(led.after((await reconcile(led)).status));
     assert.deepEqual(members(), [
       {

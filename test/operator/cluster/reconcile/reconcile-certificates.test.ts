@@ -24,7 +24,7 @@ const SECURE: EtcdClusterSpec = { security: { tls: {} } };
 /** Creates an operator that has issued a cluster's certificates and then only renews them. */
 async function anOperator(t: TestContext) {
   const records = fakeRecords();
-  const start = anObservedCluster(3).set({ tls: TLS }).wanting(SECURE);
+  const start = anObservedCluster(3).set({ tls: TLS }).withSpec(SECURE);
   let nowMs = start.observed.nowMs;
   const common = { secrets: records, issuer: { ca: issueCa, leaf: issueLeaf }, nowMs: () => nowMs };
   const writer = { apply: async () => ({ kind: 'not-found', message: 'no such kind' }) as const };
@@ -51,7 +51,7 @@ async function anOperator(t: TestContext) {
      */
     renewAfter: async (days: number, spec: EtcdClusterSpec) => {
       nowMs += days * DAY_MS;
-      const { observed, plan } = start.later(nowMs - start.observed.nowMs).wanting(spec);
+      const { observed, plan } = start.later(nowMs - start.observed.nowMs).withSpec(spec);
       const outcome = await renewCertificates(deps, { ...around, ...observed, ...unused }, VERSION, t.signal);
       const findings = findingsOf(observed, {
         ...plan,

@@ -36,7 +36,7 @@ describe('the stats of a cluster', () => {
   });
 
   it('show whether each member serves and its agent responds, including a member without a Pod', () => {
-    const { members } = statsOf(anObservedCluster(3).silent(1).withoutPod(2));
+    const { members } = statsOf(anObservedCluster(3).withUnreachableAgents(1).withoutPod(2));
     assert.deepEqual(
       members.map(({ name, serves, agentAnswers }) => [name, serves, agentAnswers]),
       [
@@ -48,17 +48,17 @@ describe('the stats of a cluster', () => {
   });
 
   it('list no members for a cluster that is hibernated or being deleted', () => {
-    const hibernated = anObservedCluster(3).written().wanting({ size: 0 }).withoutPods();
+    const hibernated = anObservedCluster(3).written().withSpec({ size: 0 }).withoutPods();
     assert.deepEqual(statsOf(hibernated).members, []);
-    const deleting = anObservedCluster(3).called({ deletionTimestamp: '2026-01-02T03:04:00Z' });
+    const deleting = anObservedCluster(3).withMetadata({ deletionTimestamp: '2026-01-02T03:04:00Z' });
     assert.deepEqual(statsOf(deleting).members, []);
   });
 
   it('describe the database that is closest to its quota, and none if no agent reports a quota', () => {
     const quotaBytes = 1_000;
     const withSizes = anObservedCluster(3)
-      .word(0, { etcd: { dbSizeBytes: 500, dbSizeInUseBytes: 400, quotaBytes } })
-      .word(1, { etcd: { dbSizeBytes: 900, dbSizeInUseBytes: 100, quotaBytes } });
+      .withAgentStatus(0, { etcd: { dbSizeBytes: 500, dbSizeInUseBytes: 400, quotaBytes } })
+      .withAgentStatus(1, { etcd: { dbSizeBytes: 900, dbSizeInUseBytes: 100, quotaBytes } });
     assert.deepEqual(statsOf(withSizes).database, { sizeBytes: 900, inUseBytes: 100, quotaBytes });
     assert.equal(statsOf(anObservedCluster(3)).database, undefined);
   });
@@ -69,15 +69,15 @@ describe('the stats of a cluster', () => {
     assert.equal(statsOf(healthy.gated(1, 'EtcdStarting')).needsHuman, false);
     assert.equal(statsOf(healthy.gated(1, 'DataUnreadable')).needsHuman, true);
     assert.equal(statsOf(healthy.stuck(1, 'ErrImagePull')).needsHuman, true);
-    assert.equal(statsOf(healthy.wanting({ version: '9.9.9' })).needsHuman, true);
+    assert.equal(statsOf(healthy.withSpec({ version: '9.9.9' })).needsHuman, true);
   });
 
   it('flag a version with known bugs', () => {
     assert.equal(statsOf(anObservedCluster(3)).hasKnownBugs, false);
     const old = [0, 1, 2].reduce(
-      (cluster, ordinal) => cluster.word(ordinal, { etcd: { version: '3.6.3' } }),
+      (cluster, ordinal) => cluster.withAgentStatus(ordinal, { etcd: { version: '3.6.3' } }),
       anObservedCluster(3),
     );
-    assert.equal(statsOf(old.wanting({ version: '3.6.3' })).hasKnownBugs, true);
+    assert.equal(statsOf(old.withSpec({ version: '3.6.3' })).hasKnownBugs, true);
   });
 });

@@ -12,14 +12,14 @@ type Case = readonly [situation: string, observed: AnObservedCluster, phase: str
 const AUTH = { security: { auth: { enabled: true } } };
 const TLS = { client: 'tls', peer: 'tls' } as const;
 export const healthy = anObservedCluster(3);
-const grown = anObservedCluster(5).remembering({ size: 3 });
+const grown = anObservedCluster(5).withStatusFields({ size: 3 });
 
 /** A cluster that has lost two volumes, while the third member waits for the other two. */
 export const twoVolumesLost = healthy
   .gated(1, 'QuorumLost', { hasData: false, members: [] })
   .gated(2, 'QuorumLost', { hasData: false, members: [] })
   .pod(0, { ready: false })
-  .word(0, {
+  .withAgentStatus(0, {
     etcd: { leaderId: null },
     decision: { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' },
   });
@@ -49,18 +49,18 @@ export const CASES: readonly Case[] = [
   ['all members healthy', healthy, 'Running', /^$/],
   [
     'an unresponsive agent of a serving member',
-    healthy.silent(1),
+    healthy.withUnreachableAgents(1),
     'Running',
     /agent of demo-1 is not responding/,
   ],
   [
     'unresponsive agents of serving members',
-    healthy.silent(1, 2),
+    healthy.withUnreachableAgents(1, 2),
     'Running',
     /agents of demo-1, demo-2 are not responding/,
   ],
   // Scaling
-  ['a larger size', healthy.wanting({ size: 5 }), 'Scaling', /3 current, 5 desired/],
+  ['a larger size', healthy.withSpec({ size: 5 }), 'Scaling', /3 current, 5 desired/],
   [
     'joining members',
     grown.starting(3, 4).listing(aRow(0), aRow(1), aRow(2)),
@@ -80,7 +80,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'departing members',
-    anObservedCluster(5).wanting({ size: 3 }).set({ replicas: 3 }).pod(3, { deleting: true }).withoutPod(4),
+    anObservedCluster(5).withSpec({ size: 3 }).set({ replicas: 3 }).pod(3, { deleting: true }).withoutPod(4),
     'Scaling',
     /^demo-3: Serving/,
   ],
@@ -90,7 +90,12 @@ export const CASES: readonly Case[] = [
     'Scaling',
     /^Waiting for demo-3 \(in the member list/,
   ],
-  ['a scale-down that is on hold', anObservedCluster(5).silent(1).wanting({ size: 3 }), 'Scaling', /./],
+  [
+    'a scale-down that is on hold',
+    anObservedCluster(5).withUnreachableAgents(1).withSpec({ size: 3 }),
+    'Scaling',
+    /./,
+  ],
   [
     'a voter lost while others are joining',
     grown.starting(3, 4).listing(aRow(0), aRow(1), aRow(2)).written().withoutPod(1),
@@ -100,24 +105,24 @@ export const CASES: readonly Case[] = [
   // Hibernation
   [
     'size 0 and terminating Pods',
-    healthy.wanting({ size: 0 }).set({ replicas: 0 }).pod(0, { deleting: true }),
+    healthy.withSpec({ size: 0 }).set({ replicas: 0 }).pod(0, { deleting: true }),
     'Scaling',
     /./,
   ],
-  ['size 0 before it is applied', healthy.wanting({ size: 0 }), 'Scaling', /./],
+  ['size 0 before it is applied', healthy.withSpec({ size: 0 }), 'Scaling', /./],
   ['size 0', hibernated(), 'Stopped', /hibernated.*data is retained/],
   ['size 0 from the beginning', aNewCluster(0), 'Stopped', /hibernated/],
-  ['a resume from hibernation', hibernated().wanting({ size: 3 }), 'Scaling', /./],
+  ['a resume from hibernation', hibernated().withSpec({ size: 3 }), 'Scaling', /./],
   [
     'resuming members',
-    hibernated().wanting({ size: 3 }).set({ replicas: 3 }).starting(0, 1, 2),
+    hibernated().withSpec({ size: 3 }).set({ replicas: 3 }).starting(0, 1, 2),
     'Scaling',
     /./,
   ],
   [
     'resuming members in a later reconcile',
     hibernated()
-      .wanting({ size: 3 })
+      .withSpec({ size: 3 })
       .set({ replicas: 3 })
       .starting(0, 1, 2)
       .written()
@@ -126,7 +131,7 @@ export const CASES: readonly Case[] = [
     /./,
   ],
   // Upgrades
-  ['a version to roll out', healthy.wanting({ version: '3.7.3' }), 'Upgrading', /from 3\.6\.16 to 3\.7\.3/],
+  ['a version to roll out', healthy.withSpec({ version: '3.7.3' }), 'Upgrading', /from 3\.6\.16 to 3\.7\.3/],
   [
     'a template that Kubernetes has not processed',
     healthy.set({ updateRevision: null }),
@@ -135,7 +140,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'members of two versions',
-    healthy.set({ templateVersion: version('3.7.3'), updateRevision: 'r2' }).wanting({ version: '3.7.3' }),
+    healthy.set({ templateVersion: version('3.7.3'), updateRevision: 'r2' }).withSpec({ version: '3.7.3' }),
     'Upgrading',
     /^Replacing Pod demo-2 .*template/,
   ],
@@ -143,7 +148,7 @@ export const CASES: readonly Case[] = [
     'members of two versions before Kubernetes reports the revision',
     healthy
       .set({ templateVersion: version('3.7.3'), updateRevision: null })
-      .wanting({ version: '3.7.3' })
+      .withSpec({ version: '3.7.3' })
       .starting(2),
     'Upgrading',
     /./,
@@ -151,7 +156,7 @@ export const CASES: readonly Case[] = [
   ['a template to roll out', healthy.set({ updateRevision: 'r2' }), 'Upgrading', /^Replacing Pod demo-2/],
   [
     'a step that etcd does not support',
-    healthy.wanting({ version: '3.5.35' }),
+    healthy.withSpec({ version: '3.5.35' }),
     'Running',
     /3\.6\.16 to 3\.5\.35/,
   ],
@@ -171,7 +176,7 @@ export const CASES: readonly Case[] = [
       .starting(1)
       .starting(2)
       .pod(0, { ready: false })
-      .word(0, {
+      .withAgentStatus(0, {
         etcd: { leaderId: null },
         decision: { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' },
       }),
@@ -187,24 +192,26 @@ export const CASES: readonly Case[] = [
   ],
   [
     'inconsistent data',
-    healthy.word(0, { decision: { kind: 'wait', reason: 'HashMismatch', message: 'Voters differ.' } }),
+    healthy.withAgentStatus(0, {
+      decision: { kind: 'wait', reason: 'HashMismatch', message: 'Voters differ.' },
+    }),
     'Running',
     /^demo-0: HashMismatch: Voters differ\.$/,
   ],
   [
     'a partition that only the leader sees',
-    healthy.word(0, {
+    healthy.withAgentStatus(0, {
       decision: { kind: 'wait', reason: 'MemberUnhealthy', message: 'a1 does not answer.' },
     }),
     'Running',
     /^demo-0: MemberUnhealthy: a1 does not answer\.$/,
   ],
   // User errors
-  ['an even size', healthy.wanting({ size: 4 }), 'Failed', /^spec\.size: .*\bodd\b/],
-  ['authentication without TLS', healthy.wanting(AUTH), 'Failed', /^spec\.security: .*auth\.enabled.*TLS/],
+  ['an even size', healthy.withSpec({ size: 4 }), 'Failed', /^spec\.size: .*\bodd\b/],
+  ['authentication without TLS', healthy.withSpec(AUTH), 'Failed', /^spec\.security: .*auth\.enabled.*TLS/],
   [
     'pending authentication while all members serve',
-    healthy.wanting({ security: { tls: {}, auth: { enabled: true } } }).set({ tls: TLS }),
+    healthy.withSpec({ security: { tls: {}, auth: { enabled: true } } }).set({ tls: TLS }),
     'Running',
     /^Authentication will be enabled .*serving/,
   ],
@@ -241,25 +248,25 @@ export const CASES: readonly Case[] = [
   ['no record yet', aNewCluster().withRecord({ kind: 'absent' }), 'Creating', /./],
   [
     'a database that is close to its quota',
-    healthy.word(2, { decision: { reason: 'SpaceLow', message: 'More than 80 %.' } }),
+    healthy.withAgentStatus(2, { decision: { reason: 'SpaceLow', message: 'More than 80 %.' } }),
     'Running',
     /^demo-2: SpaceLow: More than 80 %\.$/,
   ],
-  ['a pause', healthy.wanting({ pause: true }), 'Running', /spec\.pause is true/],
+  ['a pause', healthy.withSpec({ pause: true }), 'Running', /spec\.pause is true/],
   [
     'a pause while the size differs',
-    healthy.wanting({ pause: true, size: 5 }),
+    healthy.withSpec({ pause: true, size: 5 }),
     'Scaling',
     /spec\.pause is true/,
   ],
   [
     'a deletion timestamp',
-    twoVolumesLost.called({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
+    twoVolumesLost.withMetadata({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
     'Deleting',
     /./,
   ],
 ];
 
 function hibernated(): AnObservedCluster {
-  return anObservedCluster(3).written().wanting({ size: 0 }).set({ replicas: 0 }).withoutPods().written();
+  return anObservedCluster(3).written().withSpec({ size: 0 }).set({ replicas: 0 }).withoutPods().written();
 }

@@ -21,11 +21,11 @@ describe('the phase of a cluster', () => {
   }
 
   it('leaves Failed automatically once the cause is gone', () => {
-    assert.equal(healthy.wanting({ size: 4 }).written().wanting({ size: 3 }).status.phase, 'Running');
+    assert.equal(healthy.withSpec({ size: 4 }).written().withSpec({ size: 3 }).status.phase, 'Running');
     const recovered = twoVolumesLost
       .written()
       .pod(0, { ready: true })
-      .word(0, { etcd: { leaderId: 'a0' }, decision: { reason: 'Serving' } });
+      .withAgentStatus(0, { etcd: { leaderId: 'a0' }, decision: { reason: 'Serving' } });
     assert.equal(recovered.status.phase, 'Recovering');
     const unblocked = aNewCluster().recorded(blocked()).written().recorded(unformed());
     assert.equal(unblocked.status.phase, 'Creating');
@@ -45,7 +45,7 @@ describe('the phase of a cluster', () => {
 
 describe('the status fields of a cluster', () => {
   it('are set from the first reconcile', () => {
-    const { conditions, ...status } = aNewCluster().called({ uid: 'uid-1' }).status;
+    const { conditions, ...status } = aNewCluster().withMetadata({ uid: 'uid-1' }).status;
     assert.deepEqual(status, {
       phase: 'Creating',
       size: 3,
@@ -96,7 +96,7 @@ it('names the voters that an excessive scale-down removed, and the size that res
     .written()
     .listing(aRow(0), aRow(1))
     .pod(0, { ready: false })
-    .word(0, { ...report, etcd: { leaderId: null } });
+    .withAgentStatus(0, { ...report, etcd: { leaderId: null } });
   const lost = alone.status.conditions?.find(({ type }) => type === 'QuorumLost');
   assertFacts(lost?.message ?? '', 'It knows no leader. Scale … demo-1 … 3 … scale down again');
 });

@@ -27,11 +27,11 @@ function empty(
   return (cluster, ordinal) =>
     cluster
       .gated(ordinal, reason, { hasData: false, data: null, formation, members })
-      .word(ordinal, { decision: { stage, since } });
+      .withAgentStatus(ordinal, { decision: { stage, since } });
 }
 
 function running(...members: AgentStatusMember[]): Report {
-  return (cluster, ordinal) => cluster.word(ordinal, { members });
+  return (cluster, ordinal) => cluster.withAgentStatus(ordinal, { members });
 }
 
 const BEFORE_FORMATION = {

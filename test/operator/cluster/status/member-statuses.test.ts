@@ -47,7 +47,7 @@ describe('the members in the status', () => {
 
   it('are not ready as learners, regardless of Pod readiness', () => {
     const learning = anObservedCluster()
-      .word(2, { etcd: { isLearner: true } })
+      .withAgentStatus(2, { etcd: { isLearner: true } })
       .listing(aRow(0), aRow(1), aRow(2, 'Learner'));
     assert.equal(rowsOf(learning)[2], 'demo-2 a2 Learner unready');
     assert.equal(learning.status.readyReplicas, 2);
@@ -63,7 +63,7 @@ describe('the members in the status', () => {
   });
 
   it('stay ready if their agent does not respond, and show its last report and time', () => {
-    const silent = anObservedCluster().silent(1).later(3_600_000);
+    const silent = anObservedCluster().withUnreachableAgents(1).later(3_600_000);
     assert.equal(rowsOf(silent)[1], 'demo-1 a1 Voter ready');
     assert.equal(rowOf(silent, 'demo-1')?.observedAt, '2026-01-02T03:04:05.678Z');
     assert.equal(rowOf(silent, 'demo-1')?.lagEntries, undefined);
@@ -105,7 +105,7 @@ describe('the members in the status', () => {
     const row = rowOf(
       anObservedCluster()
         .gated(2, 'QuorumLost')
-        .word(2, { decision: { message: 'x'.repeat(5_000) } }),
+        .withAgentStatus(2, { decision: { message: 'x'.repeat(5_000) } }),
       'demo-2',
     );
     assert.equal(row?.reason, 'QuorumLost');
@@ -113,7 +113,7 @@ describe('the members in the status', () => {
   });
 
   it('are retained in hibernation, without a leader', () => {
-    const stopped = anObservedCluster().written().wanting({ size: 0 }).set({ replicas: 0 }).withoutPods();
+    const stopped = anObservedCluster().written().withSpec({ size: 0 }).set({ replicas: 0 }).withoutPods();
     const expected = ['demo-0 a0 Voter unready', 'demo-1 a1 Voter unready', 'demo-2 a2 Voter unready'];
     assert.deepEqual(rowsOf(stopped), expected);
     assert.deepEqual(rowsOf(stopped.written().later(3_600_000)), expected);
@@ -121,13 +121,13 @@ describe('the members in the status', () => {
   });
 
   it('exclude members of an earlier cluster with the same name', () => {
-    const other = anObservedCluster().written().withoutPods().remembering({ clusterID: 'cf' });
+    const other = anObservedCluster().written().withoutPods().withStatusFields({ clusterID: 'cf' });
     assert.deepEqual(rowsOf(other), []);
   });
 
   it('are retained without a role if none was recorded, and are dropped if they have no ID', () => {
     const remembered = anObservedCluster()
-      .remembering({ members: [{ name: 'demo-0', id: 'a0' }, { name: 'demo-1' }] })
+      .withStatusFields({ members: [{ name: 'demo-0', id: 'a0' }, { name: 'demo-1' }] })
       .withoutPods();
     assert.deepEqual(rowsOf(remembered), ['demo-0 a0 - unready']);
   });
@@ -157,9 +157,9 @@ describe('the members in the status', () => {
 describe('the member list', () => {
   it('comes from the voter with the highest applied index', () => {
     const ahead = anObservedCluster()
-      .word(0, { etcd: { raftAppliedIndex: '10' } })
-      .word(1, { etcd: { raftAppliedIndex: '12' }, members: [aRow(0), aRow(1)] })
-      .word(2, { etcd: { raftAppliedIndex: '11' } })
+      .withAgentStatus(0, { etcd: { raftAppliedIndex: '10' } })
+      .withAgentStatus(1, { etcd: { raftAppliedIndex: '12' }, members: [aRow(0), aRow(1)] })
+      .withAgentStatus(2, { etcd: { raftAppliedIndex: '11' } })
       .withoutPod(2);
     assert.deepEqual(rowsOf(ahead), HEALTHY.slice(0, 2));
   });
@@ -181,7 +181,10 @@ describe('the member list', () => {
 
   it('never comes from a member of another cluster', () => {
     const foreign = anObservedCluster()
-      .word(2, { etcd: { clusterId: 'cf', raftAppliedIndex: '99999999999999999999' }, members: [aRow(2)] })
+      .withAgentStatus(2, {
+        etcd: { clusterId: 'cf', raftAppliedIndex: '99999999999999999999' },
+        members: [aRow(2)],
+      })
       .withoutPod(1);
     assert.equal(rowsOf(foreign)[1], 'demo-1 a1 Voter unready');
   });
@@ -190,9 +193,9 @@ describe('the member list', () => {
 describe('the leader', () => {
   it('is taken from the report with the highest term, even if its own agent does not respond', () => {
     const elected = anObservedCluster()
-      .silent(2)
-      .word(0, { etcd: { leaderId: 'a0', raftTerm: '2' } })
-      .word(1, { etcd: { leaderId: 'a2', raftTerm: '3' } });
+      .withUnreachableAgents(2)
+      .withAgentStatus(0, { etcd: { leaderId: 'a0', raftTerm: '2' } })
+      .withAgentStatus(1, { etcd: { leaderId: 'a2', raftTerm: '3' } });
     assert.deepEqual([elected.status.leaderID, elected.status.leader], ['a2', 'demo-2']);
     assert.deepEqual(
       rowsOf(elected).map((row) => row.split(' ')[2]),
@@ -201,20 +204,20 @@ describe('the leader', () => {
   });
 
   it('is undefined if no report names one', () => {
-    const electing = anObservedCluster(1).word(0, { etcd: { leaderId: null } });
+    const electing = anObservedCluster(1).withAgentStatus(0, { etcd: { leaderId: null } });
     assert.deepEqual([electing.status.leaderID, electing.status.leader], [undefined, undefined]);
   });
 
   it('has no name if it has no Pod and is not listed', () => {
-    const alone = anObservedCluster(1).word(0, { etcd: { leaderId: 'af', raftTerm: 'none' } });
+    const alone = anObservedCluster(1).withAgentStatus(0, { etcd: { leaderId: 'af', raftTerm: 'none' } });
     assert.deepEqual([alone.status.leaderID, alone.status.leader], ['af', undefined]);
   });
 });
 
 describe('the lag of a member', () => {
   const behind = anObservedCluster(2)
-    .word(0, { etcd: { raftIndex: '1000' } })
-    .word(1, { etcd: { raftIndex: '990' } });
+    .withAgentStatus(0, { etcd: { raftIndex: '1000' } })
+    .withAgentStatus(1, { etcd: { raftIndex: '990' } });
   const heardAt = (ageMs: number): AnObservedCluster => {
     const agent = behind.observed.pods[1]?.agent;
     return agent?.kind === 'heard'
@@ -224,18 +227,25 @@ describe('the lag of a member', () => {
 
   it('is counted in raft entries, and is never negative', () => {
     assert.equal(rowOf(behind, 'demo-1')?.lagEntries, 10);
-    assert.equal(rowOf(behind.word(1, { etcd: { raftIndex: '1001' } }), 'demo-1')?.lagEntries, 0);
+    assert.equal(rowOf(behind.withAgentStatus(1, { etcd: { raftIndex: '1001' } }), 'demo-1')?.lagEntries, 0);
   });
 
   it('is omitted for reports from different times, unless their indexes are equal', () => {
     assert.equal(rowOf(heardAt(20_000), 'demo-1')?.lagEntries, undefined);
-    assert.equal(rowOf(heardAt(20_000).word(1, { etcd: { raftIndex: '1000' } }), 'demo-1')?.lagEntries, 0);
+    assert.equal(
+      rowOf(heardAt(20_000).withAgentStatus(1, { etcd: { raftIndex: '1000' } }), 'demo-1')?.lagEntries,
+      0,
+    );
   });
 
   it('is omitted if an index is not a number, or if there is no leader', () => {
-    assert.equal(rowOf(behind.word(1, { etcd: { raftIndex: '' } }), 'demo-1')?.lagEntries, undefined);
     assert.equal(
-      rowOf(behind.silent(0).word(1, { etcd: { leaderId: null } }), 'demo-1')?.lagEntries,
+      rowOf(behind.withAgentStatus(1, { etcd: { raftIndex: '' } }), 'demo-1')?.lagEntries,
+      undefined,
+    );
+    assert.equal(
+      rowOf(behind.withUnreachableAgents(0).withAgentStatus(1, { etcd: { leaderId: null } }), 'demo-1')
+        ?.lagEntries,
       undefined,
     );
   });

@@ -8,7 +8,7 @@ import { findingsOf } from '../../../../../src/operator/cluster/status/condition
 import { type AnObservedCluster, anObservedCluster } from '../../../../support/an-observed-cluster.ts';
 
 const secure = anObservedCluster(3).set({ tls: { client: 'tls', peer: 'tls' } });
-const withAuth = secure.wanting({ security: { tls: {}, auth: { enabled: true } } });
+const withAuth = secure.withSpec({ security: { tls: {}, auth: { enabled: true } } });
 const missing = {
   reason: 'SecretMissing',
   user: 'app',
@@ -108,6 +108,6 @@ describe('the AuthReady condition', () => {
     const conditionsOf = ({ status }: AnObservedCluster) => ({ conditions: status.conditions ?? [] });
     assert.equal(isAuthAnnounced(secure.unwritten().observed), false);
     assert.equal(isAuthAnnounced(anObservedCluster(3).written().observed), false);
-    assert.equal(isAuthAnnounced(withAuth.remembering(conditionsOf(withAuth)).observed), true);
+    assert.equal(isAuthAnnounced(withAuth.withStatusFields(conditionsOf(withAuth)).observed), true);
   });
 });

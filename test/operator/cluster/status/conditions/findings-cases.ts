@@ -17,20 +17,20 @@ function withAuthReason(reason: string): AnObservedCluster {
   const status = reason === 'AuthEnabled' ? 'True' : 'False';
   const lastTransitionTime = '2026-01-01T00:00:00Z';
   const condition = { type: 'AuthReady', status, reason, message: 'As it was.', lastTransitionTime } as const;
-  return secure.remembering({ conditions: [condition] });
+  return secure.withStatusFields({ conditions: [condition] });
 }
 
 export const TABLE: Readonly<Record<string, readonly Case[]>> = {
   Available: [
     ['all serve', healthy, 'True QuorumServes'],
     ['one of three serves, which requires a quorum read', healthy.starting(1, 2), 'True QuorumServes'],
-    ['an agent is dead', anObservedCluster(1).silent(0), 'True QuorumServes'],
-    ['the spec is invalid, and all serve', healthy.wanting({ size: 4 }), 'True QuorumServes'],
+    ['an agent is dead', anObservedCluster(1).withUnreachableAgents(0), 'True QuorumServes'],
+    ['the spec is invalid, and all serve', healthy.withSpec({ size: 4 }), 'True QuorumServes'],
     ['no member serves', healthy.starting(0, 1, 2), 'False NoMemberServes'],
     ['a Pod is not ready yet', anObservedCluster(1).pod(0, { ready: false }), 'False NoMemberServes'],
     [
       'a member is in another cluster',
-      anObservedCluster(1).word(0, { etcd: { clusterId: 'cf' } }),
+      anObservedCluster(1).withAgentStatus(0, { etcd: { clusterId: 'cf' } }),
       'False NoMemberServes',
     ],
     [
@@ -40,7 +40,7 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ],
     [
       'the agent has just started',
-      anObservedCluster(1).word(0, { etcd: { state: 'absent' } }),
+      anObservedCluster(1).withAgentStatus(0, { etcd: { state: 'absent' } }),
       'True QuorumServes',
     ],
     ['the cluster is hibernated', anObservedCluster(0), 'False Hibernating'],
@@ -48,7 +48,7 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
   Ready: [
     ['the cluster matches the spec', healthy, 'True AsWanted'],
     ['the member list is not known', healthy.unwritten().listing(), 'True AsWanted'],
-    ['an agent is dead', healthy.silent(2), 'True AsWanted'],
+    ['an agent is dead', healthy.withUnreachableAgents(2), 'True AsWanted'],
     ['a member is down', healthy.starting(2), 'False NotAsWanted'],
     [
       'the member list has an extra member',
@@ -63,47 +63,47 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ],
     ['a Pod is left over', healthy.pod(3, { deleting: true }), 'False NotAsWanted'],
     ['Pods are outdated', healthy.set({ updateRevision: 'r2' }), 'False RollingOut'],
-    ['the spec requests another version', healthy.wanting({ version: '3.7.3' }), 'False RollingOut'],
+    ['the spec requests another version', healthy.withSpec({ version: '3.7.3' }), 'False RollingOut'],
     ['Kubernetes has not processed a change', healthy.set({ updateRevision: null }), 'False RollingOut'],
     [
       'etcd rejects writes',
-      healthy.word(1, { etcd: { errors: ['memberID:161 alarm:NOSPACE '] } }),
+      healthy.withAgentStatus(1, { etcd: { errors: ['memberID:161 alarm:NOSPACE '] } }),
       'False WritesRefused',
     ],
-    ['the spec is invalid', healthy.wanting({ size: 2 }), 'False SpecInvalid'],
+    ['the spec is invalid', healthy.withSpec({ size: 2 }), 'False SpecInvalid'],
     ['the cluster is hibernated', anObservedCluster(0), 'True AsWanted'],
-    ['Pods are still terminating for hibernation', healthy.wanting({ size: 0 }), 'False NotAsWanted'],
-    ['the version change is not supported', healthy.wanting({ version: '3.5.35' }), 'True AsWanted'],
+    ['Pods are still terminating for hibernation', healthy.withSpec({ size: 0 }), 'False NotAsWanted'],
+    ['the version change is not supported', healthy.withSpec({ version: '3.5.35' }), 'True AsWanted'],
   ],
   Progressing: [
     ['no change is in progress', healthy, 'False Settled'],
     ['the cluster is being created', aNewCluster(), 'True Creating'],
-    ['the cluster is scaling up', healthy.wanting({ size: 5 }), 'True Scaling'],
+    ['the cluster is scaling up', healthy.withSpec({ size: 5 }), 'True Scaling'],
     ['Pods are leaving', healthy.pod(3, { deleting: true }), 'True Scaling'],
-    ['a scale-down is on hold', healthy.gated(0, 'OwnData').wanting({ size: 1 }), 'False ScaleInUnsafe'],
+    ['a scale-down is on hold', healthy.gated(0, 'OwnData').withSpec({ size: 1 }), 'False ScaleInUnsafe'],
     [
       'the cluster resumes at a smaller size',
-      anObservedCluster(3).written().withoutPods().set({ replicas: 0 }).wanting({ size: 1 }),
+      anObservedCluster(3).written().withoutPods().set({ replicas: 0 }).withSpec({ size: 1 }),
       'True ResumingMembers',
     ],
     [
       'a size change waits for a version change',
-      healthy.set({ templateVersion: version('3.6.17') }).wanting({ size: 5, version: '3.6.17' }),
+      healthy.set({ templateVersion: version('3.6.17') }).withSpec({ size: 5, version: '3.6.17' }),
       'True UpgradeUnderWay',
     ],
     [
       'a version change waits for a size change',
-      healthy.wanting({ size: 5, version: '3.7.3' }),
+      healthy.withSpec({ size: 5, version: '3.7.3' }),
       'True Scaling',
     ],
     [
       'a version change waits for departing members',
-      healthy.wanting({ version: '3.7.3' }).pod(3, { deleting: true }),
+      healthy.withSpec({ version: '3.7.3' }).pod(3, { deleting: true }),
       'True Scaling',
     ],
     [
       'a version change waits for a member',
-      healthy.wanting({ version: '3.7.3' }).starting(1),
+      healthy.withSpec({ version: '3.7.3' }).starting(1),
       'False MembersUnhealthy',
     ],
     ['a template is rolled out', healthy.set({ updateRevision: 'r2' }), 'True RollingOut'],
@@ -116,13 +116,13 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
       healthy.gated(1, 'VolumeFull').starting(2),
       'True MembersBusy',
     ],
-    ['the cluster is paused', healthy.wanting({ pause: true }), 'False Paused'],
+    ['the cluster is paused', healthy.withSpec({ pause: true }), 'False Paused'],
     [
       'the cluster is being deleted',
-      healthy.called({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
+      healthy.withMetadata({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
       'True Deleting',
     ],
-    ['the spec is invalid', healthy.wanting({ size: 2 }), 'False SpecInvalid'],
+    ['the spec is invalid', healthy.withSpec({ size: 2 }), 'False SpecInvalid'],
     ['the cluster is hibernated', anObservedCluster(0), 'False Settled'],
   ],
   Degraded: [
@@ -134,7 +134,7 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ['a voter is being restarted', healthy.pod(1, { deleting: true }), 'True VotersUnhealthy'],
     [
       'voters are leaving in a scale-down',
-      anObservedCluster(5).wanting({ size: 3 }).pod(4, { deleting: true }),
+      anObservedCluster(5).withSpec({ size: 3 }).pod(4, { deleting: true }),
       'False AllVotersServe',
     ],
     [
@@ -149,67 +149,71 @@ export const TABLE: Readonly<Record<string, readonly Case[]>> = {
     ],
     [
       'the leader cannot reach a member',
-      healthy.word(0, { decision: { reason: 'MemberUnhealthy' } }),
+      healthy.withAgentStatus(0, { decision: { reason: 'MemberUnhealthy' } }),
       'True MemberUnhealthy',
     ],
     [
       'space is exhausted',
-      healthy.word(0, { decision: { reason: 'SpaceExhausted' } }),
+      healthy.withAgentStatus(0, { decision: { reason: 'SpaceExhausted' } }),
       'True SpaceExhausted',
     ],
     [
       'data is inconsistent, which takes precedence',
-      healthy.word(0, { decision: { reason: 'DataCorrupt' } }).starting(1),
+      healthy.withAgentStatus(0, { decision: { reason: 'DataCorrupt' } }).starting(1),
       'True DataCorrupt',
     ],
     ['the record is missing', healthy.withRecord({ kind: 'absent' }), 'True FormationUnknown'],
-    ['an agent is dead', healthy.silent(1), 'True AgentsSilent'],
+    ['an agent is dead', healthy.withUnreachableAgents(1), 'True AgentsSilent'],
     ['an agent has not reported for a long time', healthy.later(60_000), 'True AgentsSilent'],
     ['no agent reports the member list', healthy.listing(), 'Unknown MembersUnknown'],
   ],
   ...QUORUM_LOSS_CASES,
   UpgradeBlocked: [
     ['the version is unchanged', healthy, 'False StepSupported'],
-    ['the version change is not supported', healthy.wanting({ version: '3.5.35' }), 'True StepNotSupported'],
-    ['the version change is waiting', healthy.wanting({ version: '3.7.3', size: 5 }), 'False StepSupported'],
-    ['the version has serious bugs', aNewCluster().wanting({ version: '3.5.9' }), 'False KnownBugs'],
+    ['the version change is not supported', healthy.withSpec({ version: '3.5.35' }), 'True StepNotSupported'],
+    ['the version change is waiting', healthy.withSpec({ version: '3.7.3', size: 5 }), 'False StepSupported'],
+    ['the version has serious bugs', aNewCluster().withSpec({ version: '3.5.9' }), 'False KnownBugs'],
   ],
   TLSReady: [
     ['the spec does not request TLS', healthy, 'False PlainText'],
-    ['the spec disables TLS', healthy.wanting({ security: { tls: { enabled: false } } }), 'False PlainText'],
-    ['the spec requests TLS', healthy.wanting({ security: { tls: { autoTLS: true } } }), 'False TLSUnderWay'],
+    ['the spec disables TLS', healthy.withSpec({ security: { tls: { enabled: false } } }), 'False PlainText'],
+    [
+      'the spec requests TLS',
+      healthy.withSpec({ security: { tls: { autoTLS: true } } }),
+      'False TLSUnderWay',
+    ],
     [
       'TLS is in use',
-      healthy.wanting({ security: { tls: {} } }).set({ tls: { client: 'tls', peer: 'tls' } }),
+      healthy.withSpec({ security: { tls: {} } }).set({ tls: { client: 'tls', peer: 'tls' } }),
       'True Encrypted',
     ],
     ['TLS is being disabled', healthy.set({ tls: { client: 'tls', peer: 'tls' } }), 'False TLSUnderWay'],
     [
       'the spec requests TLS while the cluster is paused',
-      healthy.wanting({ pause: true, ...AUTH }),
+      healthy.withSpec({ pause: true, ...AUTH }),
       'False TLSUnderWay',
     ],
-    ['a new cluster requests TLS', aNewCluster().wanting({ security: { tls: {} } }), 'False TLSUnderWay'],
+    ['a new cluster requests TLS', aNewCluster().withSpec({ security: { tls: {} } }), 'False TLSUnderWay'],
   ],
   AuthReady: [
     ['the spec does not request authentication', healthy, 'False AuthDisabled'],
-    ['a new cluster requests authentication', aNewCluster().wanting(AUTH), 'False AuthUnderWay'],
+    ['a new cluster requests authentication', aNewCluster().withSpec(AUTH), 'False AuthUnderWay'],
     [
       'the spec requests authentication, and no member was queried yet',
-      secure.wanting(AUTH),
+      secure.withSpec(AUTH),
       'False AuthUnderWay',
     ],
     [
       'authentication was enabled, and no member can be queried',
-      withAuthReason('AuthEnabled').wanting(AUTH),
+      withAuthReason('AuthEnabled').withSpec(AUTH),
       'True AuthEnabled',
     ],
     [
       'a Secret was missing, and no member can be queried',
-      withAuthReason('SecretMissing').wanting(AUTH),
+      withAuthReason('SecretMissing').withSpec(AUTH),
       'False SecretMissing',
     ],
-    ['the last condition has an unknown reason', withAuthReason('Odd').wanting(AUTH), 'False AuthUnderWay'],
+    ['the last condition has an unknown reason', withAuthReason('Odd').withSpec(AUTH), 'False AuthUnderWay'],
     [
       'authentication is being disabled, and no member can be queried',
       withAuthReason('AuthEnabled'),

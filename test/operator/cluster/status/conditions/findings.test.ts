@@ -35,7 +35,7 @@ for (const [type, cases] of Object.entries(TABLE)) {
 
 describe('a new cluster that requests TLS', () => {
   it('is not reported as switching from plaintext', () => {
-    const { conditions = [] } = aNewCluster().wanting({ security: { tls: {} } }).status;
+    const { conditions = [] } = aNewCluster().withSpec({ security: { tls: {} } }).status;
     const message = conditions.find(({ type }) => type === 'TLSReady')?.message ?? '';
     assert.match(message, /client=tls,peer=tls/);
     assert.doesNotMatch(message, /=plain/);

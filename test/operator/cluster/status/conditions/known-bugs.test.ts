@@ -39,7 +39,7 @@ describe('known bugs', () => {
   });
 
   it('include extraArgs that a patch release ignores, if they are set', () => {
-    const set = anObservedCluster(3).wanting({ etcd: { extraArgs: { 'tls-min-version': 'TLS1.3' } } });
+    const set = anObservedCluster(3).withSpec({ etcd: { extraArgs: { 'tls-min-version': 'TLS1.3' } } });
     const used = featuresOf(set.observed);
     assert.match(
       knownBugsOf(version('3.5.7'), used) ?? '',
@@ -64,8 +64,8 @@ describe('known bugs', () => {
     const auth = { security: { tls: {}, auth: { enabled: true } } };
     const secured = cluster.set({ tls: { client: 'tls', peer: 'tls' } });
     assert.deepEqual([...featuresOf(cluster.observed)], []);
-    assert.deepEqual([...featuresOf(cluster.wanting({ security: { tls: {} } }).observed)], ['TLS']);
+    assert.deepEqual([...featuresOf(cluster.withSpec({ security: { tls: {} } }).observed)], ['TLS']);
     assert.deepEqual([...featuresOf(secured.observed)], ['TLS']);
-    assert.deepEqual([...featuresOf(cluster.wanting(auth).observed)], ['TLS', 'authentication']);
+    assert.deepEqual([...featuresOf(cluster.withSpec(auth).observed)], ['TLS', 'authentication']);
   });
 });

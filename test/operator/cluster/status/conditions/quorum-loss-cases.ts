@@ -15,7 +15,7 @@ const leaderless = {
   decision: { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' },
 };
 /** The only remaining member has no leader. */
-const alone = healthy.written().starting(1, 2).pod(0, { ready: false }).word(0, leaderless);
+const alone = healthy.written().starting(1, 2).pod(0, { ready: false }).withAgentStatus(0, leaderless);
 const resuming = healthy.gated(0, 'QuorumLost').gated(1, 'QuorumLost').starting(2);
 const emptied = { hasData: false, members: [] };
 
@@ -35,12 +35,12 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
     ['no voter has a leader', alone, 'True QuorumLost'],
     [
       'the cluster is being deleted, and its members terminate one by one',
-      alone.called({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
+      alone.withMetadata({ deletionTimestamp: '2026-01-01T00:00:00Z' }),
       'False NoQuorumWanted',
     ],
     [
       'voters are electing a leader, and their probes have just passed',
-      healthy.word(0, leaderless).word(1, leaderless),
+      healthy.withAgentStatus(0, leaderless).withAgentStatus(1, leaderless),
       'False QuorumServes',
     ],
     [
@@ -52,7 +52,7 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
     ['members resume, and briefly cannot reach each other', resuming, 'False MembersStarting'],
     [
       'adopted members start, and the first is already running',
-      alone.remembering({ conditions: [] }),
+      alone.withStatusFields({ conditions: [] }),
       'False MembersStarting',
     ],
     [
@@ -60,10 +60,10 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
       anObservedCluster(0)
         .listing(aRow(0))
         .set({ replicas: 2 })
-        .wanting({ size: 3 })
+        .withSpec({ size: 3 })
         .gated(1, 'PeersUnreachable', { ...emptied, data: null })
         .gated(0, 'EtcdNotAsking', { ...emptied, data: null, members: [aRow(0)] })
-        .word(0, { etcd: { state: 'absent' } }),
+        .withAgentStatus(0, { etcd: { state: 'absent' } }),
       'False MembersStarting',
     ],
     [
@@ -97,7 +97,11 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
       resuming.pod(1, UNMOUNTED).pod(2, { deleting: true }),
       'True QuorumLost',
     ],
-    ['the agents of the required members do not respond', resuming.silent(1, 2), 'True QuorumLost'],
+    [
+      'the agents of the required members do not respond',
+      resuming.withUnreachableAgents(1, 2),
+      'True QuorumLost',
+    ],
     ['no agent responds', healthy.starting(0, 1, 2), 'Unknown NobodyHeard'],
     [
       'a joining member cannot reach a cluster that is down',
@@ -113,7 +117,7 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
         .listing(aRow(0), aRow(1, 'Unstarted'))
         .starting(2)
         .pod(0, { ready: false })
-        .word(0, leaderless)
+        .withAgentStatus(0, leaderless)
         .gated(1, 'NewVolume', { hasData: false }),
       'False NoLossSeen',
     ],
@@ -141,8 +145,8 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
     [
       'agents have just started and have not checked their volumes yet',
       alone
-        .word(1, { ...emptied, etcd: { state: 'absent' } })
-        .word(2, { ...emptied, etcd: { state: 'absent' } }),
+        .withAgentStatus(1, { ...emptied, etcd: { state: 'absent' } })
+        .withAgentStatus(2, { ...emptied, etcd: { state: 'absent' } }),
       'False NoLossSeen',
     ],
     [

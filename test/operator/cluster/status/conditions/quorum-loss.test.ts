@@ -10,7 +10,7 @@ it('reports the survivors of a lost quorum, the recovery command, and how to fol
   const lost = anObservedCluster(3)
     .starting(0, 1)
     .pod(2, { ready: false })
-    .word(2, {
+    .withAgentStatus(2, {
       decision: { ...missing, since: '2026-01-02T03:00:00.000Z' },
       etcd: { leaderId: null },
       lastEntry: { term: '4', index: '812' },
@@ -22,7 +22,10 @@ it('reports the survivors of a lost quorum, the recovery command, and how to fol
     /`kubectl .* patch etcdcluster demo --type=merge --patch '(.*?)'`/.exec(message) ?? [];
   const spec = { recovery: { generation: 2, from: 'Survivor' } } as const;
   assert.deepEqual(JSON.parse(patch), { spec });
-  assert.match(quorumLostCondition(lost.wanting(spec).observed).message, /get etcdrestore demo-recovery-g2 /);
+  assert.match(
+    quorumLostCondition(lost.withSpec(spec).observed).message,
+    /get etcdrestore demo-recovery-g2 /,
+  );
 });
 
 it('reports a lost quorum as soon as starting members exceed the timeout, and returns that deadline', () => {
@@ -31,7 +34,7 @@ it('reports a lost quorum as soon as starting members exceed the timeout, and re
     (cluster, ordinal) =>
       cluster
         .gated(ordinal, 'QuorumLost')
-        .word(ordinal, { decision: { since: new Date(NOW_MS).toISOString() } }),
+        .withAgentStatus(ordinal, { decision: { since: new Date(NOW_MS).toISOString() } }),
     healthy,
   );
   const waitMs =
@@ -47,8 +50,8 @@ describe('Pods that Kubernetes still reports as ready, but whose agents have sto
     etcd: { leaderId: null },
     decision: { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' },
   };
-  const unresponsive = anObservedCluster(3).written().silent(0, 1);
-  const lost = unresponsive.pod(2, { ready: false }).word(2, leaderless);
+  const unresponsive = anObservedCluster(3).written().withUnreachableAgents(0, 1);
+  const lost = unresponsive.pod(2, { ready: false }).withAgentStatus(2, leaderless);
 
   it('are reported as lost if the remaining voter cannot reach them either', () => {
     assert.equal(lost.condition('QuorumLost'), 'True QuorumLost');
@@ -72,14 +75,14 @@ describe('Pods that Kubernetes still reports as ready, but whose agents have sto
 
   const serving = {
     'no voter reports a lost quorum': unresponsive,
-    'no agent responds at all': unresponsive.silent(2),
-    'only a learner reports a lost quorum': lost.word(2, { etcd: { isLearner: true } }),
+    'no agent responds at all': unresponsive.withUnreachableAgents(2),
+    'only a learner reports a lost quorum': lost.withAgentStatus(2, { etcd: { isLearner: true } }),
     'only a member that is not running reports a lost quorum': unresponsive.gated(2, 'PeersUnreachable'),
     'another voter follows a leader': anObservedCluster(3)
-      .silent(0)
+      .withUnreachableAgents(0)
       .pod(2, { ready: false })
-      .word(2, leaderless),
-    'Kubernetes would have noticed a lost node by now': lost.later(120_000).heardNow(2),
+      .withAgentStatus(2, leaderless),
+    'Kubernetes would have noticed a lost node by now': lost.later(120_000).reportedNow(2),
   };
   for (const [situation, cluster] of Object.entries(serving)) {
     it(`count as serving if ${situation}`, () => {

@@ -27,8 +27,8 @@ const upgraded = (cluster: AnObservedCluster, ...ordinals: readonly number[]): A
     (next, ordinal) =>
       next
         .pod(ordinal, { version: version('3.7.3'), revision: 'r2' })
-        .word(ordinal, { etcd: { version: '3.7.3' } }),
-    cluster.wanting({ version: '3.7.3' }).set({ templateVersion: version('3.7.3'), updateRevision: 'r2' }),
+        .withAgentStatus(ordinal, { etcd: { version: '3.7.3' } }),
+    cluster.withSpec({ version: '3.7.3' }).set({ templateVersion: version('3.7.3'), updateRevision: 'r2' }),
   );
 
 /** Returns the Events between two states, formatted as `type reason: message`. */
@@ -46,11 +46,11 @@ type Case = readonly [change: string, AnObservedCluster, AnObservedCluster, read
 
 const CASES: readonly Case[] = [
   ['no change', healthy, healthy, []],
-  ['a counter change', healthy, healthy.word(1, { etcd: { raftIndex: '5' } }), []],
+  ['a counter change', healthy, healthy.withAgentStatus(1, { etcd: { raftIndex: '5' } }), []],
   [
     'a message change',
     healthy.learner(2),
-    healthy.learner(2).word(2, { decision: { message: 'It is nearer.' } }),
+    healthy.learner(2).withAgentStatus(2, { decision: { message: 'It is nearer.' } }),
     [],
   ],
   [
@@ -63,13 +63,13 @@ const CASES: readonly Case[] = [
   [
     'a failure',
     healthy,
-    healthy.wanting({ size: 4 }),
+    healthy.withSpec({ size: 4 }),
     ['Normal ScalingStarted: … 3 to 4', 'Warning ClusterFailed: spec.size: … odd'],
   ],
   [
     'a lost quorum',
     healthy.starting(1, 2).pod(0, { ready: false }),
-    healthy.starting(1, 2).pod(0, { ready: false }).word(0, leaderless),
+    healthy.starting(1, 2).pod(0, { ready: false }).withAgentStatus(0, leaderless),
     [
       `Warning QuorumLost: It knows no leader. … demo-1 ( … node-1 … demo-2 ( … node-2 … demo-0 … does not recover automatically … \`kubectl --namespace default patch etcdcluster demo --type=merge --patch '{"spec":{"recovery":{"generation":2,"from":"Survivor"}}}'\` … no completed scheduled backup`,
     ],
@@ -78,14 +78,14 @@ const CASES: readonly Case[] = [
     'another leader',
     healthy,
     healthy
-      .word(0, { etcd: { leaderId: 'a2' } })
-      .word(1, { etcd: { leaderId: 'a2' } })
-      .word(2, { etcd: { leaderId: 'a2' } }),
+      .withAgentStatus(0, { etcd: { leaderId: 'a2' } })
+      .withAgentStatus(1, { etcd: { leaderId: 'a2' } })
+      .withAgentStatus(2, { etcd: { leaderId: 'a2' } }),
     ['Normal LeaderChanged: … from demo-0 to demo-2 (a2)'],
   ],
   [
     'a leader after a period without one',
-    healthy.word(0, leaderless).word(1, leaderless).word(2, leaderless),
+    healthy.withAgentStatus(0, leaderless).withAgentStatus(1, leaderless).withAgentStatus(2, leaderless),
     healthy,
     ['Normal LeaderChanged: … changed to demo-0 (a0)'],
   ],
@@ -93,29 +93,29 @@ const CASES: readonly Case[] = [
     'a leader with an unknown name',
     healthy,
     healthy
-      .word(0, { etcd: { leaderId: 'af' } })
-      .word(1, { etcd: { leaderId: 'af' } })
-      .word(2, { etcd: { leaderId: 'af' } }),
+      .withAgentStatus(0, { etcd: { leaderId: 'af' } })
+      .withAgentStatus(1, { etcd: { leaderId: 'af' } })
+      .withAgentStatus(2, { etcd: { leaderId: 'af' } }),
     ['Normal LeaderChanged: … from demo-0 … without a Pod (af)'],
   ],
-  ['a new size', healthy, healthy.wanting({ size: 5 }), ['Normal ScalingStarted: … 3 to 5']],
+  ['a new size', healthy, healthy.withSpec({ size: 5 }), ['Normal ScalingStarted: … 3 to 5']],
   [
     'a scale-down that is on hold',
-    healthy.silent(0),
-    healthy.silent(0).wanting({ size: 1 }),
+    healthy.withUnreachableAgents(0),
+    healthy.withUnreachableAgents(0).withSpec({ size: 1 }),
     ['Normal ScalingStarted: … 3 to 1', 'Warning ScalingHeld: … 3 to 1 … demo-0 (agent is not responding)'],
   ],
   [
     'a scale-down that is still on hold, for another reason',
-    healthy.silent(0).wanting({ size: 1 }),
-    healthy.gated(0, 'OwnData').wanting({ size: 1 }),
+    healthy.withUnreachableAgents(0).withSpec({ size: 1 }),
+    healthy.gated(0, 'OwnData').withSpec({ size: 1 }),
     [],
   ],
   [
     'joining members',
-    healthy.wanting({ size: 5 }).set({ replicas: 5 }).starting(3, 4).listing(aRow(0), aRow(1), aRow(2)),
+    healthy.withSpec({ size: 5 }).set({ replicas: 5 }).starting(3, 4).listing(aRow(0), aRow(1), aRow(2)),
     healthy
-      .wanting({ size: 5 })
+      .withSpec({ size: 5 })
       .set({ replicas: 5 })
       .starting(3, 4)
       .listing(aRow(0), aRow(1), aRow(2), aRow(3, 'Unstarted'), aRow(4)),
@@ -123,7 +123,7 @@ const CASES: readonly Case[] = [
   ],
   [
     'promoted members',
-    anObservedCluster(5).learner(3).learner(4).remembering({ size: 3 }),
+    anObservedCluster(5).learner(3).learner(4).withStatusFields({ size: 3 }),
     anObservedCluster(5),
     [
       'Normal MemberPromoted: … a3 (demo-3)',
@@ -139,8 +139,8 @@ const CASES: readonly Case[] = [
   ],
   [
     'hibernation',
-    healthy.wanting({ size: 0 }).set({ replicas: 0 }),
-    healthy.wanting({ size: 0 }).set({ replicas: 0 }).withoutPods(),
+    healthy.withSpec({ size: 0 }).set({ replicas: 0 }),
+    healthy.withSpec({ size: 0 }).set({ replicas: 0 }).withoutPods(),
     ['Normal ScalingFinished: … size 0'],
   ],
   [
@@ -158,7 +158,7 @@ const CASES: readonly Case[] = [
   [
     'a database that is close to its quota',
     healthy,
-    healthy.word(2, { decision: { reason: 'SpaceLow', message: 'More than 80 %.' } }),
+    healthy.withAgentStatus(2, { decision: { reason: 'SpaceLow', message: 'More than 80 %.' } }),
     ['Warning MemberWarns: demo-2: SpaceLow: More than 80 %.'],
   ],
   ['a version to roll out', healthy, upgraded(healthy), ['Normal UpgradeStarted: … v3.6.16 to v3.7.3']],
@@ -171,13 +171,13 @@ const CASES: readonly Case[] = [
   [
     'an unsupported version change',
     healthy,
-    healthy.wanting({ version: '3.5.35' }),
+    healthy.withSpec({ version: '3.5.35' }),
     ['Warning UpgradeBlocked: … 3.6.16 … 3.5.35 … spec.version … 3.6.16'],
   ],
   [
     'a version with serious bugs',
     aNewCluster(),
-    aNewCluster().wanting({ version: '3.6.3' }),
+    aNewCluster().withSpec({ version: '3.6.3' }),
     [
       'Normal UpgradeStarted: … v3.6.16 to v3.6.3',
       'Warning VersionHasKnownBugs: … 3.6.3 … learner … defragmented … stale reads … spec.version to 3.6.9',
