@@ -162,7 +162,7 @@ export const SHARDS: readonly TestGroup[] = [
   ]),
   e2eShard('e2e-data', 'volumes, backups, restores and adoption', [
     ...['volumes', 'growing', 'rolled-back', 'adopting', 'backups', 'recovering'],
-    ...['waiting/lost-namespace', 'waiting/scheduled-backups'],
+    ...['production-sample', 'waiting/lost-namespace', 'waiting/scheduled-backups'],
   ]),
   e2eShard(
     'e2e-backups',
@@ -185,7 +185,7 @@ export const SHARDS: readonly TestGroup[] = [
     files: ['operator/million-steps'],
   }),
   e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
-    ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'beside', 'standalone'],
+    ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'related-objects', 'standalone'],
     ...['waiting/changing-users', 'waiting/expired-certificates', 'waiting/replacing-ca'],
     ...['waiting/turning-tls', 'waiting/unusable-certificates'],
   ]),
@@ -211,7 +211,7 @@ export const SHARDS: readonly TestGroup[] = [
     ['creating', 'scaling', 'rolling', 'volumes', 'backups', 'recovering'],
     PLAIN,
   ),
-  e2eShard('on-call', 'each alert fires in Prometheus, and its remedy works', ['on-call/troubles'], PLAIN),
+  e2eShard('on-call', 'each alert fires in Prometheus, and its remedy works', ['on-call/incidents'], PLAIN),
   e2eShard('on-call-operator', 'the same for an operator that is down', ['on-call/operator-down'], PLAIN),
   shard('rbac', 'every RBAC permission was used by an e2e test; run it after all e2e groups', {
     command: ['node_modules/.bin/node', 'scripts/check-unused-permissions.ts'],

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Clients } from '../../test/contract/a-stored-cluster.ts';
+import type { Clients } from '../../test/contract/stored-cluster-fixture.ts';
 
 const VALUE = 'v'.repeat(512);
 const KEYS = 10_000;

@@ -1,10 +1,10 @@
 /** The namespace in which the clusters are measured, with functions to observe them. Times are epoch milliseconds. */
 import { type AgentLine, parseAgentLine } from '../../src/playground/local/agent-log-line.ts';
 import type { ClusterAccess } from '../../test/e2e/support/cluster-access.ts';
-import { askInPlainText } from '../../test/e2e/support/etcd-ask.ts';
 import { createEtcdGateway } from '../../test/e2e/support/etcd-gateway.ts';
+import { plaintextRequester } from '../../test/e2e/support/etcd-request.ts';
 import type { Kubectl } from '../../test/e2e/support/kubectl.ts';
-import type { Seen } from '../../test/e2e/support/namespace-view.ts';
+import type { ObservedChange } from '../../test/e2e/support/namespace-view.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import {
   type ClusterDeps,
@@ -50,7 +50,7 @@ const CLIENT_PORT = 2379;
 
 export function createEnvironment(deps: EnvironmentDeps): KubeEnvironment {
   const { view, access, signal } = deps;
-  const gateway = createEtcdGateway(askInPlainText(access, view.namespace, signal));
+  const gateway = createEtcdGateway(plaintextRequester(access, view.namespace, signal));
   let created = 0;
   return {
     ...deps,
@@ -115,7 +115,7 @@ async function waitForVotersInStatus(
   });
 }
 
-function lastSeenMs(history: readonly Seen[], kind: string, name: string): number {
+function lastSeenMs(history: readonly ObservedChange[], kind: string, name: string): number {
   return history.findLast((seen) => seen.kind === kind && seen.name === name)?.atMs ?? Date.now();
 }
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { signalWithTimeout } from '../../src/runtime/abort.ts';
+import { startFakeKubernetes } from '../../test/support/fake-kubernetes.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
-import { playKubernetes } from '../../test/support/played-kubernetes.ts';
 import { type RealApiServer, startRealApiServer } from '../../test/support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient } from '../../test/support/real-api-server-client.ts';
 import { installKinds } from '../../test/support/real-api-server-kinds.ts';
@@ -122,7 +122,7 @@ async function prepare(
   await installKinds(client, signal);
   const fakeErrors = new Map<string, unknown>();
   const onError = (key: string, error: unknown): void => void fakeErrors.set(key, error);
-  cleanup.use(await playKubernetes({ server, workers: FAKE_CONTROLLER_WORKERS, onError }));
+  cleanup.use(await startFakeKubernetes({ server, workers: FAKE_CONTROLLER_WORKERS, onError }));
   const addresses = cleanup.use(await claimLoopbackAddresses());
   const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-operator-'))).path;
   const metricsAddress = `${addresses.of(0)}:8080`;

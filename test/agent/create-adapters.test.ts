@@ -5,9 +5,9 @@ import { it } from 'node:test';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
 import { createAgentAdapters } from '../../src/agent/create-adapters.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { NAMES } from '../support/a-member-view.ts';
-import { anAgentConfig } from '../support/an-agent-config.ts';
+import { anAgentConfig } from '../support/agent-config-fixture.ts';
 import { serveTcp } from '../support/http-origin.ts';
+import { NAMES } from '../support/member-view-fixture.ts';
 import { noCertificates } from '../support/no-certificates.ts';
 import { responseTo, scriptedNameServer } from '../support/scripted-name-server.ts';
 

@@ -11,9 +11,9 @@ import { Waker } from '../../src/agent/waker.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import { formatFormationRecord } from '../../src/model/formation-record.ts';
 import type { MemberView } from '../../src/model/member-view.ts';
-import { aMarker, CLUSTER, formed, forming, memberId } from '../support/a-member-view.ts';
-import { anObservedAgent } from '../support/an-observed-agent.ts';
 import { captureLog } from '../support/captured-log.ts';
+import { aMarker, CLUSTER, formed, forming, memberId } from '../support/member-view-fixture.ts';
+import { anObservedAgent } from '../support/observer-fixture.ts';
 
 /** A waker that records each requested pause instead of sleeping. */
 class RecordingWaker extends Waker {

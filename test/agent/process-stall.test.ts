@@ -11,11 +11,11 @@ import { RULES } from '../../src/agent/decide/rules.ts';
 import { Waker } from '../../src/agent/waker.ts';
 import { formatFormationRecord } from '../../src/model/formation-record.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
-import { aMarker, CLUSTER, formed, forming, memberId, SEED_TOKEN } from '../support/a-member-view.ts';
-import { anAgentConfig } from '../support/an-agent-config.ts';
-import { anObservedAgent } from '../support/an-observed-agent.ts';
+import { anAgentConfig } from '../support/agent-config-fixture.ts';
 import { captureLog } from '../support/captured-log.ts';
+import { aMarker, CLUSTER, formed, forming, memberId, SEED_TOKEN } from '../support/member-view-fixture.ts';
 import { noCertificates } from '../support/no-certificates.ts';
+import { anObservedAgent } from '../support/observer-fixture.ts';
 
 const STALL_MS = 60_000;
 

@@ -20,10 +20,10 @@ import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/format/key.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
-import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { writeBusily } from './busy-writes.ts';
 

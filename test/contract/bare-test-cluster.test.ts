@@ -15,7 +15,7 @@ import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../src/model/etcd-ver
 import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../src/playground/install/install-deps.ts';
-import { NAMES } from '../support/a-member-view.ts';
+import { NAMES } from '../support/member-view-fixture.ts';
 
 async function aBenchConfig(t: TestContext, maxLearners = 8): Promise<LocalBenchConfig> {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-'));

@@ -15,9 +15,9 @@ import { aStoreDirectory } from '../adapters/storage/store-directory-fixture.ts'
 import { aKey } from '../jobs/support/backup-world.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { apisOf, archiveOf, NAMED, openClients } from './a-stored-cluster.ts';
 import { restoredKeys, startLoneMember } from './lone-member.ts';
 import { setEnvironment } from './server-process.ts';
+import { apisOf, openClients, STORED_CLUSTER, startTestArchive } from './stored-cluster-fixture.ts';
 
 for (const version of TRIED_ETCD_VERSIONS) {
   const open = async (t: TestContext) => {
@@ -29,7 +29,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       store,
       /** Runs the archive until it has stored the revision that `write` returns. */
       archive: async (write: () => Promise<bigint>, key?: BackupKey) => {
-        const archive = archiveOf(member.clients, member.url, target(key), t.signal);
+        const archive = startTestArchive(member.clients, member.url, target(key), t.signal);
         await archive.follows;
         await archive.stored(await write());
         await archive.stop();
@@ -37,7 +37,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       backUp: () =>
         takeCatalogedBackup(
           { ...member.apis, ...target(), nowMs: Date.now, onMember() {}, onProgress() {} },
-          { ...NAMED, uid: null, generation: 1, schedule: null, clientUrls: [member.url] },
+          { ...STORED_CLUSTER, uid: null, generation: 1, schedule: null, clientUrls: [member.url] },
           t.signal,
         ),
       restore: (pick = {}, key?: BackupKey) => restoredKeys(t, version, target(key), pick),
@@ -55,7 +55,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       await put('same');
       await archive(() => put('after'));
       assert.equal(await restore(), 'after base new same');
-      const { histories } = await readCatalog(store, folderOf(NAMED), t.signal);
+      const { histories } = await readCatalog(store, folderOf(STORED_CLUSTER), t.signal);
       assert.equal(await restore({ history: histories.at(-1)?.id }), 'base same undone');
     });
 
@@ -113,13 +113,13 @@ for (const version of TRIED_ETCD_VERSIONS) {
       const verify = () =>
         verifyBackup(
           { store, key: undefined, programs, clock: systemClock },
-          { kind: 'newest', folder: folderOf(NAMED) },
+          { kind: 'newest', folder: folderOf(STORED_CLUSTER) },
           version,
           aStoreDirectory(),
           t.signal,
         );
       assert.equal((await verify()).revision, 3n);
-      const [history] = (await readCatalog(store, folderOf(NAMED), t.signal)).histories;
+      const [history] = (await readCatalog(store, folderOf(STORED_CLUSTER), t.signal)).histories;
       const segment = join(store.place, history?.segments[0]?.name ?? '');
       writeFileSync(segment, 'damaged');
       await assert.rejects(verify, { code: /^(CHANGES_UNREADABLE|BACKUP_DAMAGED)$/ });

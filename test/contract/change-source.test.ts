@@ -5,8 +5,8 @@ import { describe, it, type TestContext } from 'node:test';
 import type { MaintenanceApi } from '../../src/adapters/etcd/member-api.ts';
 import { ModelEtcd, modelApis } from '../jobs/support/model-etcd.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import type { apisOf } from './a-stored-cluster.ts';
 import { startLoneMember } from './lone-member.ts';
+import type { apisOf } from './stored-cluster-fixture.ts';
 
 type Source = {
   readonly url: string;

@@ -12,10 +12,10 @@ import { extraEntryOf } from '../../src/model/etcd-extra-args.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { dataIn } from '../../src/operator/tls/secret-contents.ts';
 import { GATE_PATH, VOLUME_PATH } from '../../src/resources/paths.ts';
-import { versionOf } from '../support/a-render-input.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aSecuredMember, issuedSecrets, type SecuredMember, tlsFolder } from './a-secured-member.ts';
+import { aSecuredMember, issuedSecrets, type SecuredMember, tlsFolder } from './secured-member-fixture.ts';
 
 const SIDES = [
   { side: 'client', section: 'client-transport-security', log: 'starting with client TLS' },

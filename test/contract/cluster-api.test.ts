@@ -15,9 +15,9 @@ import {
 import { createApiStore } from '../../src/playground/local/api-store.ts';
 import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
-import { aManualClock } from '../support/a-clock.ts';
-import { UID, unformed } from '../support/a-member-view.ts';
 import { aFakeClusterApi } from '../support/fake-cluster-api.ts';
+import { aManualClock } from '../support/manual-clock.ts';
+import { UID, unformed } from '../support/member-view-fixture.ts';
 import { type ClusterUnderContract, clusterApiContract } from './cluster-api-contract.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);

@@ -24,14 +24,14 @@ import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { createPrng } from '../simulation/prng.ts';
-import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 import { TEST_SEED } from '../support/test-seed.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { NAMED, openClients, storeCluster } from './a-stored-cluster.ts';
-import { DAMAGES, type Damage, filesIn, type StoredFiles } from './damages.ts';
+import { DAMAGES, type Damage, filesIn, type StoredFiles } from './damage-cases.ts';
+import { openClients, STORED_CLUSTER, storeCluster } from './stored-cluster-fixture.ts';
 
 /** A different seed damages different positions. */
 const SEED = Number(process.env['QUORATE_DAMAGE_SEED'] ?? TEST_SEED);
@@ -180,7 +180,7 @@ function restore(trial: string, { isAtRevision, key, version = versionOf(VERSION
   return buildSelectedData(
     { store: createFolderStore(place), key, ...tools, etcd: createPrivateEtcd(etcd) },
     isAtRevision === true
-      ? { kind: 'newest', folder: folderOf(NAMED), untilRevision: Number(endRevision) }
+      ? { kind: 'newest', folder: folderOf(STORED_CLUSTER), untilRevision: Number(endRevision) }
       : { kind: 'named', name: relative(place, filesIn(place).manifest) },
     {
       version,

@@ -9,7 +9,7 @@ import type {
 } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import { type EtcdId, learnersOf } from '../../src/model/member.ts';
-import { until } from '../support/until-given.ts';
+import { until } from '../support/poll-until.ts';
 
 /** A new cluster for testing MemberApi and MaintenanceApi. Initially, only ordinal 0 runs. */
 export type EtcdUnderContract = {

@@ -11,7 +11,7 @@ import { clientUrlOf, hostOf, peerUrlOf } from '../../src/model/naming.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
 import { aForeignCa, aSelfSigned } from '../adapters/pki/third-party-ca.ts';
-import { versionOf } from '../support/a-render-input.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { aTlsCluster, type TlsCluster } from './tls-cluster.ts';
 

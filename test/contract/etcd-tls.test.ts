@@ -11,9 +11,9 @@ import { maxLearnersOf } from '../../src/model/etcd-version.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
-import { versionOf } from '../support/a-render-input.ts';
+import { untilDefined } from '../support/poll-until.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { untilGiven } from '../support/until-given.ts';
 import { aTlsCluster, type TlsCluster } from './tls-cluster.ts';
 
 const DAY_MS = 86_400_000;
@@ -31,11 +31,11 @@ for (const version of TRIED_ETCD_VERSIONS) {
       const [first, second] = [clientUrlOf(cluster.names, 0), peerUrlOf(cluster.names, 1)];
       assert.equal((await members.addLearner(first, second, t.signal)).kind, 'done');
       await cluster.start(1, joining(cluster, [0, 1], maxLearners), { until: 'live' });
-      const learner = await untilGiven(async () => {
+      const learner = await untilDefined(async () => {
         const list = await members.listMembers(first, true, t.signal);
         return list.kind === 'answered' ? list.value.members.find(({ isLearner }) => isLearner) : undefined;
       });
-      await untilGiven(async () => {
+      await untilDefined(async () => {
         const outcome = await members.promote(first, learner.id, t.signal);
         return outcome.kind === 'done' ? outcome : undefined;
       });

@@ -3,8 +3,8 @@ import { connect, createServer } from 'node:net';
 import { describe, it } from 'node:test';
 import { Etcd3 } from 'etcd3';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
+import { until } from '../support/poll-until.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { until } from '../support/until-given.ts';
 import { joinedLearner, listOf, promoted, refusalOf, statusOf } from './etcd-api-contract.ts';
 import { startRealEtcd } from './real-etcd.ts';
 

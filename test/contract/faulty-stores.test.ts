@@ -12,7 +12,11 @@ import { isBackupObject } from '../../src/catalog/read-catalog.ts';
 import { createPrng, type Prng } from '../simulation/prng.ts';
 import type { Fault, SeenRequest } from '../support/faulty-http-proxy.ts';
 import { TEST_SEED } from '../support/test-seed.ts';
-import { type FaultyStage, STAGE_BYTES, startFaultyStage } from './a-faulty-stage.ts';
+import {
+  type FaultyStoreFixture,
+  FIXTURE_DATA_BYTES,
+  startFaultyStoreFixture,
+} from './faulty-store-fixture.ts';
 
 const SEED = Number(process.env['QUORATE_FAULT_SEED'] ?? TEST_SEED);
 const SIGNAL = AbortSignal.timeout(240_000);
@@ -49,7 +53,7 @@ const FROM: readonly (readonly [what: Work, number: number])[] = [
 ];
 
 test('with a failing store', { concurrency: true }, async (t) => {
-  const fixture = await startFaultyStage(t);
+  const fixture = await startFaultyStoreFixture(t);
   const cutOnce = [
     t.test('a backup succeeds if any one response is lost', async () => {
       for (let number = 0; number < REQUESTS_OF_A_BACKUP; number++) {
@@ -92,7 +96,7 @@ test('with a failing store', { concurrency: true }, async (t) => {
 
 /** Runs a backup or restore with these faults, checks what it leaves behind, and returns its error, if any. */
 async function runWithFaults(
-  fixture: FaultyStage,
+  fixture: FaultyStoreFixture,
   what: Work,
   faultOf: FaultOf,
   idleMsMax?: number,
@@ -146,7 +150,7 @@ function fromRequest(number: number, fault: Fault, times = Number.POSITIVE_INFIN
 }
 
 function aCut(random: Prng): Fault {
-  const afterBytes = random.below(STAGE_BYTES / 2);
+  const afterBytes = random.below(FIXTURE_DATA_BYTES / 2);
   return { kind: random.pick(['cut-request', 'cut-answer'] as const), afterBytes };
 }
 

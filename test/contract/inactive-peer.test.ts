@@ -10,8 +10,8 @@ import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.t
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { type HoldingProxy, startHoldingProxy } from '../support/holding-proxy.ts';
 import { claimLoopbackAddresses, type LoopbackAddresses } from '../support/loopback-address.ts';
+import { until, untilDefined } from '../support/poll-until.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { until, untilGiven } from '../support/until-given.ts';
 import { refusalOf } from './etcd-api-contract.ts';
 
 const PEER_PORT = 2380;
@@ -126,7 +126,7 @@ async function startBehindProxy(t: TestContext, version: string): Promise<Cluste
 /** Makes `member` the leader, and returns its ID. */
 function makeLeader(t: TestContext, cluster: Cluster, member: number): Promise<string> {
   const { maintenance, members, urlOf } = cluster;
-  return untilGiven(async () => {
+  return untilDefined(async () => {
     const status = await maintenance.status(urlOf(member), t.signal);
     if (status.kind !== 'answered') {
       return undefined;

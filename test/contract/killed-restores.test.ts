@@ -20,8 +20,8 @@ import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { TEST_SEED } from '../support/test-seed.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { openClients, storeCluster } from './a-stored-cluster.ts';
-import { BEGUN, type BuildOrder, type TakeOrder } from './restoring-process.ts';
+import { BEGUN, type BuildProcessConfig, type FetchProcessConfig } from './restoring-process.ts';
+import { openClients, storeCluster } from './stored-cluster-fixture.ts';
 
 const SEED = Number(process.env['QUORATE_KILL_SEED'] ?? TEST_SEED);
 /** Kills per test. `make soak` uses 50. */
@@ -50,7 +50,7 @@ test(`the Job that builds the data is killed ${KILLS} times`, async (t) => {
 
   mkdirSync(place);
   const hasher = await installedHasher(t.signal);
-  const config: BuildOrder = {
+  const config: BuildProcessConfig = {
     store: join(folder, 'store'),
     place,
     version: VERSION,
@@ -89,7 +89,7 @@ test(`the agent that fetches the data is killed ${KILLS} times, and etcd starts 
 
 type Restoring = {
   readonly work: 'build' | 'take';
-  readonly config: BuildOrder | TakeOrder;
+  readonly config: BuildProcessConfig | FetchProcessConfig;
   /** Every process of this restore has this path in its arguments. */
   readonly folder: string;
 };

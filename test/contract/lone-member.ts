@@ -10,12 +10,12 @@ import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts'
 import type { BackupPick } from '../../src/resources/restore/restore-job-config.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { aStoreDirectory } from '../adapters/storage/store-directory-fixture.ts';
-import { versionOf } from '../support/a-render-input.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
-import type { Packing } from './a-stored-cluster.ts';
-import { apisOf, NAMED, openClients } from './a-stored-cluster.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
+import type { ArchiveTarget } from './stored-cluster-fixture.ts';
+import { apisOf, openClients, STORED_CLUSTER } from './stored-cluster-fixture.ts';
 
 export async function startLoneMember(t: TestContext, version: string) {
   const addresses = await claimLoopbackAddresses();
@@ -68,7 +68,7 @@ export async function startLoneMember(t: TestContext, version: string) {
 export async function restoredKeys(
   t: TestContext,
   version: string,
-  source: Pick<Packing, 'store' | 'key'>,
+  source: Pick<ArchiveTarget, 'store' | 'key'>,
   pick: Partial<Extract<BackupPick, { kind: 'newest' }>> = {},
 ): Promise<string> {
   await using addresses = await claimLoopbackAddresses();
@@ -89,7 +89,7 @@ export async function restoredKeys(
   };
   await buildSelectedData(
     { ...source, ...tools },
-    { kind: 'newest', folder: folderOf(NAMED), ...pick },
+    { kind: 'newest', folder: folderOf(STORED_CLUSTER), ...pick },
     options,
     join(folder, 'work'),
     signal,

@@ -4,9 +4,9 @@ import { createBootStatusApi } from '../../src/adapters/etcd/boot-status.ts';
 import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import { createEtcdPerformanceApi } from '../../src/adapters/etcd/performance-api.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
-import { versionOf } from '../support/a-render-input.ts';
+import { until } from '../support/poll-until.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { until } from '../support/until-given.ts';
 import { joinedLearner, listOf, promoted, statusOf } from './etcd-api-contract.ts';
 import { startRealEtcd } from './real-etcd.ts';
 

@@ -7,9 +7,9 @@ import { describe, it, type TestContext } from 'node:test';
 import { type EtcdStart, type RenderInput, renderConfig } from '../../src/adapters/etcd/render-config.ts';
 import { EXTRA_ARGS, extraEntryOf } from '../../src/model/etcd-extra-args.ts';
 import { type EtcdVersion, maxLearnersOf } from '../../src/model/etcd-version.ts';
-import { aRenderInputAt, versionOf } from '../support/a-render-input.ts';
 import { type EtcdFromFile, startEtcdFromFile } from '../support/etcd-from-file.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { aRenderInputAt, versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 
 const OPTIONS = {

@@ -12,10 +12,10 @@ import { folderOf } from '../../src/catalog/backup-names.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
 import type { RestoreSource } from '../../src/model/restore-source.ts';
-import { versionOf } from '../support/a-render-input.ts';
-import { NAMED } from './a-stored-cluster.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
+import { STORED_CLUSTER } from './stored-cluster-fixture.ts';
 
-export type BuildOrder = {
+export type BuildProcessConfig = {
   readonly store: string;
   readonly place: string;
   readonly version: string;
@@ -23,14 +23,14 @@ export type BuildOrder = {
   readonly revision: number;
 };
 
-export type TakeOrder = { readonly volume: string; readonly source: RestoreSource };
+export type FetchProcessConfig = { readonly volume: string; readonly source: RestoreSource };
 
 /** Printed when all modules are loaded and the work begins. */
 export const BEGUN = 'begun\n';
 
 const NEVER = new AbortController().signal;
 
-async function build({ store, place, version, programs, revision }: BuildOrder): Promise<void> {
+async function build({ store, place, version, programs, revision }: BuildProcessConfig): Promise<void> {
   const dataDirectory = join(place, 'data');
   rmSync(dataDirectory, { recursive: true, force: true });
   const { etcd, ...tools } = programs;
@@ -43,7 +43,7 @@ async function build({ store, place, version, programs, revision }: BuildOrder):
     token: 'restored',
     bumpsRevision: false,
   };
-  const pick = { kind: 'newest', folder: folderOf(NAMED), untilRevision: revision } as const;
+  const pick = { kind: 'newest', folder: folderOf(STORED_CLUSTER), untilRevision: revision } as const;
   await buildSelectedData(
     { ...deps, etcd: createPrivateEtcd(etcd) },
     pick,
@@ -53,7 +53,7 @@ async function build({ store, place, version, programs, revision }: BuildOrder):
   );
 }
 
-async function take({ volume, source }: TakeOrder): Promise<void> {
+async function take({ volume, source }: FetchProcessConfig): Promise<void> {
   // An agent does not fetch data if its volume already has data.
   if (existsSync(join(volume, 'data'))) {
     return;

@@ -8,9 +8,9 @@ import type { KeyPair, LeafRequest } from '../../src/adapters/pki/certificate.ts
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import type { ClusterNames } from '../../src/model/naming.ts';
 import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
-import { aRenderInputAt, versionOf } from '../support/a-render-input.ts';
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { aRenderInputAt, versionOf } from '../support/render-input-fixture.ts';
 
 const DAY_MS = 86_400_000;
 const ORDINALS = [0, 1, 2];

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { type VolumeStore, VolumeUnwritableError } from '../../src/adapters/volume/volume-store.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import type { ManualClock } from '../support/a-clock.ts';
-import { aMarker, CLUSTER, memberId } from '../support/a-member-view.ts';
+import type { ManualClock } from '../support/manual-clock.ts';
+import { aMarker, CLUSTER, memberId } from '../support/member-view-fixture.ts';
 
 /** A new, empty volume, and ways to change it. */
 export type VolumeUnderContract = {

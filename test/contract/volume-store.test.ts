@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createFileVolumeStore } from '../../src/adapters/volume/file-volume-store.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { aManualClock } from '../support/a-clock.ts';
 import { aFakeVolume } from '../support/fake-volume-store.ts';
+import { aManualClock } from '../support/manual-clock.ts';
 import { encodeSegment } from '../support/wal-segment.ts';
 import { type VolumeUnderContract, volumeStoreContract } from './volume-store-contract.ts';
 

@@ -1,15 +1,15 @@
 /** Adopts the volumes of an etcd cluster that was run by a manually written StatefulSet. */
 import assert from 'node:assert/strict';
 import { plainEtcd } from '../../bench/kube/plain-etcd.ts';
-import { applyCluster, type TestCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { askInPlainText } from './support/etcd-ask.ts';
 import { createEtcdGateway } from './support/etcd-gateway.ts';
+import { plaintextRequester } from './support/etcd-request.ts';
 import type { WarningPattern } from './support/expected-warning.ts';
-import type { Space } from './support/ground.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
+import { applyCluster, type TestCluster } from './support/test-cluster.ts';
+import type { TestNamespace } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const NAME = 'demo';
 const SIZE = 3;
@@ -38,7 +38,7 @@ e2eTest(
     const pods = (): readonly string[] =>
       space.view.pods().flatMap(({ name, ready }) => (ready && name.startsWith(`${NAME}-`) ? [name] : []));
     await space.view.until('the unmanaged etcd is serving', () => pods().length === SIZE);
-    const gateway = createEtcdGateway(askInPlainText(testbed.access, space.namespace, testbed.signal));
+    const gateway = createEtcdGateway(plaintextRequester(testbed.access, space.namespace, testbed.signal));
     const before = await gateway.listMembers(`${NAME}-0`);
     const claims = [...space.view.claims()];
     const writer = await startWriter({ testbed, space, name: NAME });
@@ -66,7 +66,7 @@ e2eTest(
     await cluster.untilSettled({ size: SIZE });
     testbed.note(`settled ${seconds(performance.now() - startedMs)} after the annotation`);
     await writer.untilMore(20);
-    await assertSound(cluster, { size: SIZE, writer, warnings: WARNINGS });
+    await assertInvariants(cluster, { size: SIZE, writer, warnings: WARNINGS });
     assert.equal(cluster.status().clusterID, before.clusterId, 'the cluster ID is unchanged');
     const ids = (cluster.status().members ?? []).map(({ id }) => id).toSorted();
     assert.deepEqual(ids, before.members.map(({ id }) => id).toSorted(), 'the member IDs are unchanged');
@@ -81,11 +81,11 @@ async function scaleUpAndDown(cluster: TestCluster): Promise<void> {
     await cluster.edit({ size });
     await cluster.untilSettled({ size });
   }
-  await assertSound(cluster, { size: 3, warnings: WARNINGS });
+  await assertInvariants(cluster, { size: 3, warnings: WARNINGS });
 }
 
 async function untilReason(
-  cluster: { readonly space: Space; readonly status: TestCluster['status'] },
+  cluster: { readonly space: TestNamespace; readonly status: TestCluster['status'] },
   type: string,
   reason: string,
 ): Promise<void> {

@@ -1,16 +1,16 @@
 /** Enables etcd authentication, and checks that it keeps working through membership changes. */
 import assert from 'node:assert/strict';
-import { applyCluster, giveUserPassword } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
+import { applySecret } from './support/certificate-fixtures.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { assertRefused, etcdctl, REFUSED, saidToCertificate } from './support/etcdctl.ts';
-import { assertSound } from './support/oracle.ts';
+import { ACCESS_DENIED, assertDenied, etcdctl, etcdctlWithCertificate } from './support/etcdctl.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { replacePods } from './support/replace-pods.ts';
-import { untilReason } from './support/said.ts';
 import { seconds } from './support/seconds.ts';
 import { TLS } from './support/security-mode.ts';
-import { giveSecret } from './support/some-certificates.ts';
-import { READER, READER_SECRET, SHELF, WITH_USERS } from './support/some-users.ts';
+import { applyCluster, ensureUserPassword } from './support/test-cluster.ts';
+import { CERTIFICATE_USER, READER, READER_SECRET, WITH_USERS } from './support/user-fixtures.ts';
+import { untilReason } from './support/wait-for-condition.ts';
+import { startWriter } from './support/writer.ts';
 
 e2eTest(
   'authentication is enabled while clients write: roles are enforced, and scaling and member replacement work',
@@ -19,8 +19,8 @@ e2eTest(
     const { space } = testbed;
     const cluster = await applyCluster(testbed, { spec: { size: 3, security: TLS } });
     await cluster.untilSettled({ size: 3 });
-    await giveUserPassword(space, 'demo');
-    await giveSecret(space, READER_SECRET, { password: 'first' });
+    await ensureUserPassword(space, 'demo');
+    await applySecret(space, READER_SECRET, { password: 'first' });
     const writer = await startWriter(cluster);
     await writer.untilMore(50);
     await etcdctl(cluster, undefined, ['put', 'shop/item', '1']);
@@ -33,11 +33,17 @@ e2eTest(
     await writer.untilMore(20);
     const reader = `${READER}:first`;
     assert.equal(await etcdctl(cluster, reader, ['get', 'shop/item', '--print-value-only']), '1');
-    await assertRefused(cluster, reader, ['put', 'shop/item', '2']);
-    await assertRefused(cluster, reader, ['get', 'bench']);
-    await assertRefused(cluster, undefined, ['get', 'shop/item']);
-    assert.equal(await saidToCertificate(cluster, SHELF, ['get', 'shop/item', '--print-value-only']), '1');
-    assert.match(await saidToCertificate(cluster, SHELF, ['put', 'shop/item', '2']), REFUSED);
+    await assertDenied(cluster, reader, ['put', 'shop/item', '2']);
+    await assertDenied(cluster, reader, ['get', 'bench']);
+    await assertDenied(cluster, undefined, ['get', 'shop/item']);
+    assert.equal(
+      await etcdctlWithCertificate(cluster, CERTIFICATE_USER, ['get', 'shop/item', '--print-value-only']),
+      '1',
+    );
+    assert.match(
+      await etcdctlWithCertificate(cluster, CERTIFICATE_USER, ['put', 'shop/item', '2']),
+      ACCESS_DENIED,
+    );
 
     await writer.section('membership changes');
     for (const size of [5, 3]) {
@@ -49,7 +55,7 @@ e2eTest(
     await replacePods(cluster, ['demo-1'], { claims: true });
     testbed.note(`healed after ${seconds(await cluster.untilSettled({ size: 3 }))}`);
     await writer.untilMore(20);
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 3,
       writer,
       warnings: [{ about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /LostIdentity/ }],

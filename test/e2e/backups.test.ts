@@ -1,11 +1,11 @@
 /** Takes a backup with an EtcdBackup, checks the stored files, and restores the backup with an EtcdRestore. */
 import assert from 'node:assert/strict';
 import { parseManifest } from '../../src/catalog/manifest.ts';
-import { backUp, keysOf, put, readFile, restore } from './support/a-backup.ts';
-import { applyCluster, clusterOf, templateOf } from './support/a-cluster.ts';
+import { backUp, keysOf, put, readFile, restore } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import type { Space } from './support/ground.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
+import { applyCluster, clusterOf, templateOf } from './support/test-cluster.ts';
+import type { TestNamespace } from './support/testbed.ts';
 
 e2eTest(
   'a backup that is applied is stored encrypted, together with its manifest',
@@ -31,7 +31,7 @@ e2eTest(
     await space.kubectl.must(['delete', 'etcdbackup', 'before-lunch']);
     await untilGone(space, ['job', 'before-lunch-backup']);
     await readFile(cluster, file);
-    await assertSound(cluster, { size: 3 });
+    await assertInvariants(cluster, { size: 3 });
   },
 );
 
@@ -53,17 +53,17 @@ e2eTest(
     assert.deepEqual(await keysOf(cluster, 'shop/'), { 'shop/kept': 'yes' });
     const quarantined = ['demo-0', 'demo-1', 'demo-2'];
     const warnings = [{ about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /DataDiscarded/ }];
-    await assertSound(cluster, { size: 3, quarantined, warnings });
+    await assertInvariants(cluster, { size: 3, quarantined, warnings });
 
     const clusterTemplate = await templateOf(testbed, space, 'copy', { size: 1 });
     await restore(space, 'beside', { backupName: 'good', clusterName: 'copy', clusterTemplate });
     const copy = clusterOf(testbed, space, 'copy');
     await copy.untilSettled({ size: 1 });
     assert.deepEqual(await keysOf(copy, 'shop/'), { 'shop/kept': 'yes' });
-    await assertSound(copy, { size: 1, warnings });
+    await assertInvariants(copy, { size: 1, warnings });
   },
 );
 
-async function untilGone({ kubectl }: Space, resource: readonly string[]): Promise<void> {
+async function untilGone({ kubectl }: TestNamespace, resource: readonly string[]): Promise<void> {
   await kubectl.must(['wait', '--for=delete', '--timeout=60s', ...resource], { timeoutMs: 70_000 });
 }

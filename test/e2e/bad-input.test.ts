@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { CLUSTER_RULES } from '../../src/api/validation/cluster-rules.ts';
-import { applyCluster, manifestOf, type TestCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
+import { applyCluster, manifestOf, type TestCluster } from './support/test-cluster.ts';
+import { startWriter } from './support/writer.ts';
 
 type InvalidSpec = { readonly what: string; readonly spec: unknown; readonly remedy: string };
 
@@ -91,7 +91,7 @@ e2eTest(
       assert.ok(stderr.includes(ruleMessage('odd-size')), stderr);
     }
     await writer.untilMore(20);
-    await assertSound(cluster, { size: 1, writer });
+    await assertInvariants(cluster, { size: 1, writer });
   },
 );
 
@@ -119,7 +119,7 @@ e2eTest(
     testbed.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
-    await assertSound(cluster, { size: 3, version: 'v3.6.16', writer, warnings: PULL_WARNINGS });
+    await assertInvariants(cluster, { size: 3, version: 'v3.6.16', writer, warnings: PULL_WARNINGS });
   },
 );
 
@@ -147,7 +147,7 @@ e2eTest(
     await cluster.edit({ version: 'v3.6.16' });
     await cluster.untilSettled({ size: 3, version: 'v3.6.16' });
     testbed.note(`settled ${seconds(performance.now() - startedMs)} after the correction`);
-    await assertSound(cluster, { size: 3, version: 'v3.6.16', writer, warnings: PULL_WARNINGS });
+    await assertInvariants(cluster, { size: 3, version: 'v3.6.16', writer, warnings: PULL_WARNINGS });
   },
 );
 
@@ -163,7 +163,7 @@ e2eTest(
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
     const warnings = [{ about: 'Pod', reason: 'FailedScheduling' }];
-    await assertSound(cluster, { size: 1, writer, warnings });
+    await assertInvariants(cluster, { size: 1, writer, warnings });
   },
 );
 
@@ -184,7 +184,7 @@ e2eTest(
       { about: 'PersistentVolumeClaim', reason: 'ProvisioningFailed' },
       { about: 'Pod', reason: 'FailedScheduling' },
     ];
-    await assertSound(cluster, { size: 3, writer, warnings });
+    await assertInvariants(cluster, { size: 3, writer, warnings });
   },
 );
 
@@ -201,7 +201,7 @@ e2eTest(
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
     const warnings = [{ about: 'StatefulSet', reason: 'FailedCreate' }];
-    await assertSound(cluster, { size: 1, writer, warnings });
+    await assertInvariants(cluster, { size: 1, writer, warnings });
   },
 );
 

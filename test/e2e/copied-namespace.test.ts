@@ -3,13 +3,13 @@
  * volumes are copied.
  */
 import assert from 'node:assert/strict';
-import { keysOf, put } from './support/a-backup.ts';
-import { applyCluster, clusterOf } from './support/a-cluster.ts';
-import { BACKED_UP, followAdvice } from './support/a-restore.ts';
-import { startWriter } from './support/a-writer.ts';
+import { keysOf, put } from './support/backup-steps.ts';
 import { bareContainer, barePod } from './support/bare-pod.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import type { Ground, Space } from './support/ground.ts';
+import { BACKED_UP, followAdvice } from './support/restore-steps.ts';
+import { applyCluster, clusterOf } from './support/test-cluster.ts';
+import type { Testbed, TestNamespace } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const VOLUME = '/var/lib/etcd';
 const NODE = ['/usr/local/bin/node', '--eval'];
@@ -67,7 +67,11 @@ e2eTest(
   },
 );
 
-async function exportObjects(from: Space, to: Space, selection: readonly string[]): Promise<string> {
+async function exportObjects(
+  from: TestNamespace,
+  to: TestNamespace,
+  selection: readonly string[],
+): Promise<string> {
   const { items } = JSON.parse(await from.kubectl.must(['get', ...selection, '-o', 'json']));
   for (const item of items) {
     const { name, labels, annotations, finalizers } = item.metadata;
@@ -82,7 +86,12 @@ async function exportObjects(from: Space, to: Space, selection: readonly string[
   return JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
 }
 
-async function copyVolume({ facts }: Ground, from: Space, to: Space, pod: string): Promise<void> {
+async function copyVolume(
+  { facts }: Testbed,
+  from: TestNamespace,
+  to: TestNamespace,
+  pod: string,
+): Promise<void> {
   const files = await from.kubectl.must(['exec', pod, '-c', 'agent', '--', ...NODE, PACK]);
   const { metadata, spec } = JSON.parse(await from.kubectl.must(['get', 'pvc', `data-${pod}`, '-o', 'json']));
   const name = `unpack-${pod}`;

@@ -1,10 +1,10 @@
 /** Creates clusters and checks that they serve. */
 import assert from 'node:assert/strict';
-import { applyCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
+import { applyCluster } from './support/test-cluster.ts';
+import { startWriter } from './support/writer.ts';
 
 const AVAILABLE_SECONDS_MAX = 90;
 /** Seven members and their agents start slowly on two busy CPU cores. */
@@ -23,7 +23,7 @@ for (const size of [1, 3, 5, 7]) {
       testbed.note(`settled after ${seconds(performance.now() - startedMs)}`);
       const writer = await startWriter(cluster);
       await writer.untilMore(100);
-      await assertSound(cluster, { size, writer });
+      await assertInvariants(cluster, { size, writer });
     },
   );
 }
@@ -42,7 +42,7 @@ e2eTest(
     for (const [index, cluster] of clusters.entries()) {
       const writer = writers[index];
       await writer?.untilMore(50);
-      await assertSound(cluster, { size: 3, ...(writer === undefined ? {} : { writer }) });
+      await assertInvariants(cluster, { size: 3, ...(writer === undefined ? {} : { writer }) });
     }
   },
 );

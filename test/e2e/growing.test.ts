@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
-import { applyCluster, type TestCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import type { Ground } from './support/ground.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
+import { applyCluster, type TestCluster } from './support/test-cluster.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const DEFAULT_CLASS = 'storageclass.kubernetes.io/is-default-class';
 
@@ -50,7 +50,7 @@ e2eTest(
       assert.deepEqual(new Set(requested.values()), new Set(['8Gi']));
       await enlarge(cluster, [...requested.keys()]);
       await writer.untilMore(20);
-      await assertSound(cluster, { size: 3, writer });
+      await assertInvariants(cluster, { size: 3, writer });
       assert.deepEqual(
         cluster.pods().map(({ uid }) => uid),
         uids,
@@ -89,7 +89,7 @@ e2eTest(
 );
 
 /** Creates a copy of the default StorageClass that allows volume expansion. */
-async function createGrowingClass({ kubectl }: Ground, name: string): Promise<void> {
+async function createGrowingClass({ kubectl }: Testbed, name: string): Promise<void> {
   const list = await kubectl.must(['get', 'storageclass', '-o', 'json']);
   const { items } = v.parse(classesSchema, JSON.parse(list));
   const defaultClass =

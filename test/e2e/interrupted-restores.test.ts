@@ -1,11 +1,11 @@
 /** Tests restores and recoveries that lose their Job, are canceled, or run on ephemeral storage. */
 import assert from 'node:assert/strict';
-import { keysOf, put, restore } from './support/a-backup.ts';
-import { applyCluster } from './support/a-cluster.ts';
+import { keysOf, put, restore } from './support/backup-steps.ts';
+import { e2eTest } from './support/e2e-test.ts';
 import {
-  aBackedUpCluster,
   BACKED_UP,
   CURRENT,
+  createBackedUpCluster,
   followAdvice,
   holdBeforeCommit,
   jobPodOf,
@@ -13,8 +13,8 @@ import {
   loseQuorum,
   REPLACE,
   resultOf,
-} from './support/a-restore.ts';
-import { e2eTest } from './support/e2e-test.ts';
+} from './support/restore-steps.ts';
+import { applyCluster } from './support/test-cluster.ts';
 
 const DELETION = { timeoutMs: 200_000 };
 
@@ -41,7 +41,7 @@ e2eTest(
   'a restore completes although its Job is evicted after the members have stopped',
   { minutes: 8 },
   async (testbed) => {
-    const cluster = await aBackedUpCluster(testbed, { size: 1 });
+    const cluster = await createBackedUpCluster(testbed, { size: 1 });
     const { space } = cluster;
     await holdBeforeCommit(cluster, 'back');
     await space.view.until('the member has stopped', () => cluster.pods().length === 0);
@@ -56,7 +56,7 @@ e2eTest(
   'a restore that is canceled before its commit point brings back the previous data',
   { minutes: 8 },
   async (testbed) => {
-    const cluster = await aBackedUpCluster(testbed, { size: 3 });
+    const cluster = await createBackedUpCluster(testbed, { size: 3 });
     const { space } = cluster;
     const { clusterID } = cluster.status();
     await holdBeforeCommit(cluster, 'regretted');
@@ -74,7 +74,7 @@ e2eTest(
   'a write that the seed has acknowledged survives the deletion of the restore',
   { minutes: 8 },
   async (testbed) => {
-    const cluster = await aBackedUpCluster(testbed, { size: 3 });
+    const cluster = await createBackedUpCluster(testbed, { size: 3 });
     const { space } = cluster;
     await holdBeforeCommit(cluster, 'back');
     await space.view.until('the members have stopped', () => cluster.pods().length === 0);
@@ -96,7 +96,7 @@ e2eTest(
   'a restore that is canceled without a quorum does not block the next restore',
   { minutes: 10 },
   async (testbed) => {
-    const cluster = await aBackedUpCluster(testbed, { size: 3 });
+    const cluster = await createBackedUpCluster(testbed, { size: 3 });
     const { space } = cluster;
     await loseQuorum(cluster);
     await holdBeforeCommit(cluster, 'regretted');

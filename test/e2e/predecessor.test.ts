@@ -1,14 +1,14 @@
 /** A GitOps tool re-creates a lost cluster without its data, and the backup schedule continues. */
 
 import assert from 'node:assert/strict';
-import { applyBackup, beginRestore, keysOf, put } from './support/a-backup.ts';
-import type { TestCluster } from './support/a-cluster.ts';
-import { applyCluster } from './support/a-cluster.ts';
-import { REPLACE, resultOf } from './support/a-restore.ts';
+import { applyBackup, beginRestore, keysOf, put } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { eventView } from './support/event-view.ts';
 import { renewCertificates } from './support/program-pod.ts';
+import { REPLACE, resultOf } from './support/restore-steps.ts';
 import { openTerminal } from './support/terminal.ts';
+import type { TestCluster } from './support/test-cluster.ts';
+import { applyCluster } from './support/test-cluster.ts';
 
 const LONG = { timeoutMs: 130_000 };
 

@@ -1,13 +1,13 @@
 /** Kills processes and deletes Pods. The other members keep serving, and the affected member recovers automatically. */
 import assert from 'node:assert/strict';
-import { applyCluster, type TestCluster } from './support/a-cluster.ts';
-import { startWriter, type Writer } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import type { Ground } from './support/ground.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { replacePods } from './support/replace-pods.ts';
 import { seconds } from './support/seconds.ts';
-import { strike } from './support/strike.ts';
+import { signalContainer } from './support/signal-container.ts';
+import { applyCluster, type TestCluster } from './support/test-cluster.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startWriter, type Writer } from './support/writer.ts';
 
 for (const role of ['leader', 'follower'] as const) {
   for (const container of ['etcd', 'agent'] as const) {
@@ -17,7 +17,7 @@ for (const role of ['leader', 'follower'] as const) {
       async (testbed) => {
         const { cluster, writer, ids } = await startClusterWithWriter(testbed);
         const pod = podWithRole(cluster, role);
-        const { at } = await strike(cluster, pod, container);
+        const { at } = await signalContainer(cluster, pod, container);
         await cluster.space.view.until(`${container} of ${pod} has restarted`, () =>
           cluster.space.view
             .pod(pod)
@@ -28,7 +28,7 @@ for (const role of ['leader', 'follower'] as const) {
         await cluster.untilSettled({ size: 3 });
         testbed.note(`settled ${seconds(Date.now() - Date.parse(at))} after the kill at ${at}`);
         await writer.untilMore(20);
-        await assertSound(cluster, {
+        await assertInvariants(cluster, {
           size: 3,
           writer,
           restarts: { [`${pod}/${container}`]: 1 },
@@ -50,7 +50,7 @@ e2eTest(
     await cluster.untilSettled({ size: 3 });
     testbed.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
     await writer.untilMore(20);
-    await assertSound(cluster, { size: 3, writer });
+    await assertInvariants(cluster, { size: 3, writer });
     assert.deepEqual(memberIds(cluster), ids, 'the members are the same as before');
   },
 );
@@ -70,13 +70,13 @@ e2eTest(
     await writer.untilMore(20);
     // The cluster has no quorum while all Pods terminate, and the operator reports that.
     const warnings = [{ about: 'EtcdCluster/demo', reason: 'QuorumLost' }];
-    await assertSound(cluster, { size: 3, writer, warnings });
+    await assertInvariants(cluster, { size: 3, writer, warnings });
     assert.deepEqual(memberIds(cluster), ids, 'the members are the same as before');
   },
 );
 
 async function startClusterWithWriter(
-  testbed: Ground,
+  testbed: Testbed,
 ): Promise<{ readonly cluster: TestCluster; readonly writer: Writer; readonly ids: readonly string[] }> {
   const cluster = await applyCluster(testbed, { spec: { size: 3 } });
   await cluster.untilSettled({ size: 3 });

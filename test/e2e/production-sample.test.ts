@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { clusterOf } from './support/a-cluster.ts';
-import { giveS3Credentials, startS3Store } from './support/an-s3-store.ts';
 import { e2eTest } from './support/e2e-test.ts';
+import { applyS3Credentials, startS3Store } from './support/s3-store.ts';
 import { openTerminal } from './support/terminal.ts';
+import { clusterOf } from './support/test-cluster.ts';
 
 const SAMPLE = join(import.meta.dirname, '..', '..', 'manifests', 'samples', 'cluster-production.yaml');
 
@@ -44,7 +44,7 @@ e2eTest(
     const { kubectl, namespace } = space;
     const { cluster, backup } = loadSample(await startS3Store(testbed));
     const { name } = cluster.metadata;
-    await giveS3Credentials(space);
+    await applyS3Credentials(space);
     await kubectl.must(['apply', '-f', '-'], {
       input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [cluster, backup] }),
     });

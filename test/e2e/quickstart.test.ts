@@ -9,11 +9,11 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { clusterOf, type TestCluster } from './support/a-cluster.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import type { Ground } from './support/ground.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { openTerminal } from './support/terminal.ts';
+import { clusterOf, type TestCluster } from './support/test-cluster.ts';
+import type { Testbed } from './support/testbed.ts';
 
 const QUICKSTART = join(import.meta.dirname, '..', '..', 'docs', 'quickstart.md');
 const SKIPPED_SECTION = 'Before you begin';
@@ -54,7 +54,7 @@ e2eTest(
 
     const healed = await runSection('Watch the cluster heal');
     assert.ok(healed.includes('hello'), 'the key is intact');
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 3,
       warnings: [{ about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /LostIdentity/ }],
     });
@@ -88,7 +88,7 @@ function parseSections(page: string): Section[] {
 }
 
 /** Returns a function that runs each step in a shell, checks the documented output, and returns all lines of output. */
-function createStepRunner(ground: Ground): (steps: readonly Step[]) => Promise<readonly string[]> {
+function createStepRunner(ground: Testbed): (steps: readonly Step[]) => Promise<readonly string[]> {
   // The terminal puts its own `kubectl` wrapper first on the PATH, so the wrapper needs the full path of the real binary.
   const lookup = ['-c', 'command -v "$1"', 'sh', ground.facts.kubectl];
   const kubectl = execFileSync('/bin/sh', lookup, { encoding: 'utf8' }).trim();

@@ -1,12 +1,12 @@
 /** Recovery from quorum loss with the kubectl plugin. This test needs no control over the nodes. */
 import assert from 'node:assert/strict';
-import { keysOf, put } from './support/a-backup.ts';
-import { applyCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
+import { keysOf, put } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { replacePods } from './support/replace-pods.ts';
 import { openTerminal } from './support/terminal.ts';
+import { applyCluster } from './support/test-cluster.ts';
+import { startWriter } from './support/writer.ts';
 
 e2eTest(
   'kubectl etcd recover restores the quorum with every key after two of three volumes are lost',
@@ -39,7 +39,7 @@ e2eTest(
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
     const reasons = ['QuorumLost', 'DataLost', 'ClusterFailed', 'MemberNeedsHuman', 'MemberGivesUp'];
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 3,
       writer,
       quarantined: ['demo-0'],

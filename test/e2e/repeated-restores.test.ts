@@ -1,22 +1,22 @@
 /** Tests restores whose object, name or cluster has existed before. */
 import assert from 'node:assert/strict';
-import { backUp, beginRestore, keysOf, put, restore } from './support/a-backup.ts';
-import { clusterOf, type TestCluster, templateOf } from './support/a-cluster.ts';
-import { aBackedUpCluster, BACKED_UP, CURRENT, REPLACE, resultOf } from './support/a-restore.ts';
+import { backUp, beginRestore, keysOf, put, restore } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { answerOf, base64 } from './support/etcd-ask.ts';
+import { base64, callEtcd } from './support/etcd-request.ts';
+import { BACKED_UP, CURRENT, createBackedUpCluster, REPLACE, resultOf } from './support/restore-steps.ts';
 import { TLS, withAuth } from './support/security-mode.ts';
 import { openTerminal } from './support/terminal.ts';
+import { clusterOf, type TestCluster, templateOf } from './support/test-cluster.ts';
 
 async function revisionOf(cluster: TestCluster): Promise<number> {
-  return Number(JSON.parse(await answerOf(cluster, '/v3/kv/range', { key: base64('x') })).header.revision);
+  return Number(JSON.parse(await callEtcd(cluster, '/v3/kv/range', { key: base64('x') })).header.revision);
 }
 
 e2eTest(
   'a re-created restore does not run again, and a second one raises the revision',
   { minutes: 10 },
   async (testbed) => {
-    const cluster = await aBackedUpCluster(testbed, { size: 1 });
+    const cluster = await createBackedUpCluster(testbed, { size: 1 });
     const { space } = cluster;
     await restore(space, 'undo', REPLACE);
     await put(cluster, 'shop/later', 'yes');
@@ -38,7 +38,7 @@ e2eTest(
 );
 
 e2eTest('spec.recovery does not replace a cluster that has a quorum', { minutes: 6 }, async (testbed) => {
-  const cluster = await aBackedUpCluster(testbed, { size: 1 });
+  const cluster = await createBackedUpCluster(testbed, { size: 1 });
   await cluster.edit({ recovery: { generation: 2, from: 'Backup', backupName: 'good' } });
   assert.equal(await resultOf(cluster.space, 'demo-recovery-g2'), 'Failed QuorumServes');
   await cluster.space.kubectl.must(['delete', 'etcdrestore', 'demo-recovery-g2']);
@@ -52,7 +52,7 @@ e2eTest(
   'a New restore onto old volumes serves the backup, and its name cannot be reused for another backup',
   { minutes: 10 },
   async (testbed) => {
-    const cluster = await aBackedUpCluster(testbed, { size: 1, security: {} });
+    const cluster = await createBackedUpCluster(testbed, { size: 1, security: {} });
     const { space } = cluster;
     await backUp(cluster, 'newer');
     await space.kubectl.must(['delete', 'etcdcluster', 'demo']);
@@ -79,7 +79,7 @@ e2eTest(
   'a backup with users does not lock clients out of a cluster without users',
   { minutes: 10 },
   async (testbed) => {
-    const { space } = await aBackedUpCluster(testbed, { size: 1, security: withAuth('demo') });
+    const { space } = await createBackedUpCluster(testbed, { size: 1, security: withAuth('demo') });
     const newCluster = (name: string, security: object) => ({
       backupName: 'good',
       clusterName: name,

@@ -1,12 +1,12 @@
 /** Rolls volumes back to a copy that was taken while their members were serving, as a disk snapshot would (F15). */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { keysOf, put, untilPhase } from './support/a-backup.ts';
-import { applyCluster, type TestCluster } from './support/a-cluster.ts';
+import { keysOf, put, untilPhase } from './support/backup-steps.ts';
 import { bareContainer, barePod } from './support/bare-pod.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { replacePods } from './support/replace-pods.ts';
+import { applyCluster, type TestCluster } from './support/test-cluster.ts';
 
 const KEYS = 20;
 const VOLUME = '/var/lib/etcd';
@@ -21,7 +21,7 @@ e2eTest(
   async (testbed) => {
     const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await rollBack(cluster, ['demo-1']);
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 3,
       quarantined: ['demo-1'],
       warnings: [
@@ -60,7 +60,7 @@ e2eTest(
     assert.equal(spawnSync('sh', ['-c', command]).status, 0, command);
     await cluster.space.view.until('a new cluster is formed', () => cluster.status().generation === 2);
     await untilPhase(cluster.space, 'etcdrestore', 'demo-recovery-g2', 'Completed');
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 3,
       quarantined: ['demo-0', 'demo-1', 'demo-2'],
       warnings: [

@@ -1,13 +1,13 @@
 /** Rolls out changes of the Pod template and the etcd version while clients write. */
 import assert from 'node:assert/strict';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { applyCluster, type SpecPatch, type TestCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import type { WarningPattern } from './support/expected-warning.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
+import { applyCluster, type SpecPatch, type TestCluster } from './support/test-cluster.ts';
 import { watchReplacements } from './support/watch-replacements.ts';
+import { startWriter } from './support/writer.ts';
 
 const ROLL_MS_MAX = 180_000;
 
@@ -34,7 +34,7 @@ for (const { what, spec } of CHANGES) {
       await writer.section('rolling');
       await roll(cluster, spec);
       await writer.untilMore(20);
-      await assertSound(cluster, { size: 3, writer });
+      await assertInvariants(cluster, { size: 3, writer });
     },
   );
 }
@@ -62,7 +62,7 @@ for (const [from, to] of [
       );
       await cluster.edit({ version: to });
       await writer.untilMore(20);
-      await assertSound(cluster, { size: 3, version: to, writer, warnings: [BLOCKED] });
+      await assertInvariants(cluster, { size: 3, version: to, writer, warnings: [BLOCKED] });
     },
   );
 }
@@ -82,7 +82,7 @@ e2eTest(
     await roll(cluster, { version: 'v3.7.3' }, 'v3.7.3');
     await writer.section('after');
     await writer.untilMore(20);
-    await assertSound(cluster, { size: 3, version: 'v3.7.3', writer, warnings: [BLOCKED] });
+    await assertInvariants(cluster, { size: 3, version: 'v3.7.3', writer, warnings: [BLOCKED] });
   },
 );
 

@@ -1,11 +1,11 @@
 /** Scales clusters, also while an earlier scaling operation is in progress. */
 import assert from 'node:assert/strict';
-import { applyCluster, type TestCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import type { WarningPattern } from './support/expected-warning.ts';
-import { assertMembers, assertSound } from './support/oracle.ts';
+import { assertInvariants, assertMembers } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
+import { applyCluster, type TestCluster } from './support/test-cluster.ts';
+import { startWriter } from './support/writer.ts';
 
 const ROUNDS = 3;
 const STAGES = [3, 5, 3, 1, 0, 3] as const;
@@ -52,7 +52,7 @@ e2eTest(
     const quarantined = ['demo-1', 'demo-2', 'demo-3', 'demo-4'];
     // etcd exits if it starts with the data of a removed member, and the kubelet backs off.
     const warnings = [REJOINED, { about: 'Pod', reason: 'BackOff', message: /container etcd/ }];
-    await assertSound(cluster, { size: 3, writer, quarantined, warnings });
+    await assertInvariants(cluster, { size: 3, writer, quarantined, warnings });
   },
 );
 
@@ -79,7 +79,7 @@ e2eTest(
     );
     const tookMs = await scaleTo(cluster, 3);
     testbed.note(`at 3 after ${seconds(tookMs)}`);
-    await assertSound(cluster, { size: 3, writer, warnings: REVERSAL_WARNINGS });
+    await assertInvariants(cluster, { size: 3, writer, warnings: REVERSAL_WARNINGS });
   },
 );
 
@@ -99,7 +99,7 @@ e2eTest(
     const quarantined = ['demo-1', 'demo-2'];
     // etcd exits if it starts with the data of a removed member, and the kubelet backs off.
     const warnings = [REJOINED, { about: 'Pod', reason: 'BackOff', message: /container etcd/ }];
-    await assertSound(cluster, { size: 3, writer, quarantined, warnings });
+    await assertInvariants(cluster, { size: 3, writer, quarantined, warnings });
   },
 );
 
@@ -122,7 +122,7 @@ e2eTest(
       testbed.note(`at ${size} after ${seconds(await cluster.untilSettled({ size }))}`);
     }
     await view.until('one volume is left', () => [...view.claims().keys()].join() === 'data-demo-0');
-    await assertSound(cluster, { size: 1, writer });
+    await assertInvariants(cluster, { size: 1, writer });
   },
 );
 

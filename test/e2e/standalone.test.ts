@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startWriter } from './support/a-writer.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { askInPlainText } from './support/etcd-ask.ts';
 import { createEtcdGateway } from './support/etcd-gateway.ts';
-import type { Ground } from './support/ground.ts';
+import { plaintextRequester } from './support/etcd-request.ts';
 import { seconds } from './support/seconds.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startWriter } from './support/writer.ts';
 
 const MANIFESTS = join(import.meta.dirname, '..', '..', 'manifests', 'standalone');
 const TEMPLATE = join(MANIFESTS, 'formation.gotemplate');
@@ -45,7 +45,7 @@ e2eTest(
 /**
  * Waits until exactly `size` Pods exist and are ready. Then checks that each member lists exactly these Pods as voters.
  */
-async function untilMembers({ space, access, signal }: Ground, size: number): Promise<void> {
+async function untilMembers({ space, access, signal }: Testbed, size: number): Promise<void> {
   const expected = Array.from({ length: size }, (_, ordinal) => `${NAME}-${ordinal}`);
   await space.view.until(`${size} Pods are ready`, () => {
     const pods = space.view.pods(NAME);
@@ -54,7 +54,7 @@ async function untilMembers({ space, access, signal }: Ground, size: number): Pr
       pods.every(({ ready, deleting }) => ready && !deleting)
     );
   });
-  const gateway = createEtcdGateway(askInPlainText(access, space.namespace, signal));
+  const gateway = createEtcdGateway(plaintextRequester(access, space.namespace, signal));
   for (const pod of expected) {
     const { members } = await gateway.listMembers(pod);
     assert.deepEqual(members.map(({ name }) => name).toSorted(), expected, `the member list of ${pod}`);

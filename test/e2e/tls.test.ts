@@ -1,46 +1,49 @@
 /** Runs the lifecycle of a cluster over TLS, with each source of certificates. */
 import { readFileSync } from 'node:fs';
 import type { SecuritySpec } from '../../src/api/types/security-spec.ts';
-import { applyCluster, type TestCluster } from './support/a-cluster.ts';
-import { startWriter, type Writer } from './support/a-writer.ts';
+import {
+  applyCertificates,
+  applySecret,
+  membersLeaf,
+  newCa,
+  USER_PROVIDED_TLS,
+} from './support/certificate-fixtures.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import type { Ground } from './support/ground.ts';
-import { assertSound } from './support/oracle.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { replacePods } from './support/replace-pods.ts';
-import { untilReason } from './support/said.ts';
 import { seconds } from './support/seconds.ts';
 import { TLS } from './support/security-mode.ts';
-import { GIVEN, giveCertificates, giveSecret, membersLeaf, newCa } from './support/some-certificates.ts';
+import { applyCluster, type TestCluster } from './support/test-cluster.ts';
+import type { Testbed } from './support/testbed.ts';
+import { untilReason } from './support/wait-for-condition.ts';
+import { startWriter, type Writer } from './support/writer.ts';
 
 const FROM = 'v3.6.16';
 const TO = 'v3.7.3';
 
 /** Creates the objects that a certificate source needs, and returns its security settings. */
-type Source = (testbed: Ground) => Promise<SecuritySpec>;
+type Source = (testbed: Testbed) => Promise<SecuritySpec>;
 
 const SOURCES: Readonly<Record<string, Source>> = {
   'from the operator': async () => TLS,
   'from user-provided Secrets': async ({ space }) => {
     const ca = await newCa('given');
-    await giveCertificates(space, await membersLeaf(space, ca), ca.certificate);
-    return GIVEN;
+    await applyCertificates(space, await membersLeaf(space, ca), ca.certificate);
+    return USER_PROVIDED_TLS;
   },
   'from a user-provided CA': async ({ space }) => {
     const { certificate, key } = await newCa('given');
-    await giveSecret(space, 'own-ca', { 'ca.crt': certificate, 'tls.key': key });
+    await applySecret(space, 'own-ca', { 'ca.crt': certificate, 'tls.key': key });
     return { tls: { enabled: true, caSecret: 'own-ca' } };
   },
   'from a fake cert-manager': async ({ space, kubectl }) => {
-    const definition = readFileSync(
-      new URL('../support/cert-manager-stand-in.yaml', import.meta.url),
-      'utf8',
-    );
+    const definition = readFileSync(new URL('../support/fake-cert-manager.yaml', import.meta.url), 'utf8');
     await kubectl.must(['apply', '--server-side', '-f', '-'], { input: definition });
     await kubectl.must(['wait', '--for=condition=Established', 'crd/certificates.cert-manager.io']);
     const ca = await newCa('issuer');
     const { certificate, key } = await membersLeaf(space, ca);
     for (const name of ['demo-server-issued', 'demo-peer-issued']) {
-      await giveSecret(space, name, {
+      await applySecret(space, name, {
         'tls.crt': certificate,
         'tls.key': key,
         'ca.crt': ca.certificate,
@@ -66,7 +69,7 @@ for (const [what, prepare] of Object.entries(SOURCES)) {
       const writer = await startWriter(cluster);
       await writer.untilMore(20);
       await runLifecycle(cluster, writer);
-      await assertSound(cluster, {
+      await assertInvariants(cluster, {
         size: 3,
         version: TO,
         writer,

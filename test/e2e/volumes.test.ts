@@ -1,18 +1,18 @@
 /** Tests volumes that are lost, and volumes that outlive their cluster. */
 import assert from 'node:assert/strict';
 import type { Condition } from '../../src/api/types/kubernetes.ts';
-import { applyCluster, type TestCluster } from './support/a-cluster.ts';
-import { startWriter } from './support/a-writer.ts';
+import { assertNoChanges } from './support/assert-no-changes.ts';
 import { e2eTest } from './support/e2e-test.ts';
-import { gatewayOf } from './support/etcd-ask.ts';
 import type { MemberList } from './support/etcd-gateway.ts';
+import { gatewayOf } from './support/etcd-request.ts';
 import type { WarningPattern } from './support/expected-warning.ts';
-import type { Seen } from './support/namespace-view.ts';
-import { assertNothingHappens } from './support/nothing-happens.ts';
-import { assertSound } from './support/oracle.ts';
+import type { ObservedChange } from './support/namespace-view.ts';
+import { assertInvariants } from './support/oracle.ts';
 import { renewCertificates } from './support/program-pod.ts';
 import { replacePods } from './support/replace-pods.ts';
 import { seconds } from './support/seconds.ts';
+import { applyCluster, type TestCluster } from './support/test-cluster.ts';
+import { startWriter } from './support/writer.ts';
 
 for (const role of ['leader', 'follower'] as const) {
   e2eTest(
@@ -34,7 +34,7 @@ for (const role of ['leader', 'follower'] as const) {
       await cluster.untilSettled({ size: 3 });
       testbed.note(`settled ${seconds(performance.now() - startedMs)} after the deletion`);
       await writer.untilMore(20);
-      await assertSound(cluster, {
+      await assertInvariants(cluster, {
         size: 3,
         writer,
         warnings: [{ about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /LostIdentity/ }],
@@ -79,9 +79,9 @@ e2eTest(
     const calls = destructiveLines(cluster);
     // The operator records the survivor's applied index when its Pod becomes unready. The formation record is compared
     // below.
-    const isAppliedIndexUpdate = ({ kind, change }: Seen): boolean =>
+    const isAppliedIndexUpdate = ({ kind, change }: ObservedChange): boolean =>
       kind === 'ConfigMap' && change === 'changed';
-    await assertNothingHappens(
+    await assertNoChanges(
       testbed,
       cluster.space,
       QUIET_MS,
@@ -121,7 +121,7 @@ e2eTest(
     }
     assert.match(blocked.message, /etcd\.etcd\.io\/adopt=true.*etcd\.etcd\.io\/discard=true/);
     testbed.note(`status: ${second.status().message}`);
-    await assertNothingHappens(testbed, space, QUIET_MS, touchesMembers);
+    await assertNoChanges(testbed, space, QUIET_MS, touchesMembers);
     assert.equal(space.view.record('demo')?.phase, 'Blocked');
     assert.deepEqual([...space.view.claims()], claims, 'volumes after the second apply');
     assert.notEqual(second.status().clusterID, clusterID);
@@ -152,7 +152,7 @@ e2eTest(
     testbed.note(`settled ${seconds(performance.now() - startedMs)} after the annotation`);
     assert.equal(second.status().clusterID, clusterID, 'the cluster ID is unchanged');
     await writer.untilMore(20);
-    await assertSound(second, { size: 3, writer, warnings: BLOCKED });
+    await assertInvariants(second, { size: 3, writer, warnings: BLOCKED });
   },
 );
 
@@ -170,7 +170,7 @@ e2eTest(
     testbed.note(`settled ${seconds(performance.now() - startedMs)} after the annotation`);
     assert.notEqual(second.status().clusterID, clusterID, 'the cluster ID is new');
     const writer = await startWriter(second);
-    await assertSound(second, {
+    await assertInvariants(second, {
       size: 3,
       writer,
       quarantined: ['demo-0', 'demo-1', 'demo-2'],
@@ -240,6 +240,6 @@ function destructiveLines({ space }: TestCluster): readonly string[] {
  * Returns whether a change affects the formation record or a PVC, which could make the loss worse. Pod changes are
  * harmless.
  */
-function touchesMembers({ kind, name }: Seen): boolean {
+function touchesMembers({ kind, name }: ObservedChange): boolean {
   return kind === 'ConfigMap' ? name === 'demo-formation' : kind === 'PersistentVolumeClaim';
 }

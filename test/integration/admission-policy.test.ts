@@ -16,7 +16,7 @@ import {
   START_TIMEOUT_MS,
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
-import { anObject, create, messageOf } from './own-objects.ts';
+import { anObject, create, messageOf } from './custom-resources.ts';
 import { assertVerdict, messageIn, NAMED_CASES, prepareCases } from './request-verdicts.ts';
 
 const ADMISSION = '/apis/admissionregistration.k8s.io/v1';

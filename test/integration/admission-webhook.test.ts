@@ -20,8 +20,14 @@ import {
   valueAt,
 } from '../support/real-api-server-client.ts';
 import { installKindsWithoutRules, START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
-import { anObject, create, messageOf, pathOf } from './own-objects.ts';
-import { assertSays, assertVerdict, messageIn, NAMED_CASES, prepareCases } from './request-verdicts.ts';
+import { anObject, create, messageOf, pathOf } from './custom-resources.ts';
+import {
+  assertRuleMessage,
+  assertVerdict,
+  messageIn,
+  NAMED_CASES,
+  prepareCases,
+} from './request-verdicts.ts';
 
 const OPERATORS = 'operators';
 const NAME = 'quorate-operator';
@@ -144,7 +150,7 @@ function assertSameVerdict(
     assert.equal(answer.status, accepted, messageOf(answer));
   } else {
     assert.equal(answer.status, 422, messageOf(answer));
-    assertSays(answer, messageIn(kind, breaks));
+    assertRuleMessage(answer, messageIn(kind, breaks));
   }
 }
 

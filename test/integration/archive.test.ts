@@ -30,8 +30,8 @@ import {
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
 import { seededRandom } from '../support/test-seed.ts';
-import { credentialsOf } from './kube-client-kit.ts';
-import { create, pathOf } from './own-objects.ts';
+import { create, pathOf } from './custom-resources.ts';
+import { credentialsOf } from './kube-client-fixture.ts';
 
 const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
 const BACKUPS = '/apis/etcd.etcd.io/v1alpha1/namespaces/default/etcdbackups';

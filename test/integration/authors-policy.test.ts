@@ -9,7 +9,7 @@ import {
   START_TIMEOUT_MS,
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
-import { anObject, collectionOf, messageOf } from './own-objects.ts';
+import { anObject, collectionOf, messageOf } from './custom-resources.ts';
 
 const namespace = 'shop';
 const ADMISSION = '/apis/admissionregistration.k8s.io/v1';

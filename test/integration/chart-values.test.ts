@@ -14,16 +14,16 @@ import { HELM } from '../../scripts/tools/go-tools.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { conditionOf, START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
 import { applyManifest } from './apply-manifest.ts';
+import { messageOf } from './custom-resources.ts';
 import { kubeconfigFor } from './operator-config.ts';
-import { anOperatorGround, createCluster, untilObject } from './operator-kit.ts';
-import { messageOf } from './own-objects.ts';
+import { createCluster, setUpOperatorTestbed, untilObject } from './operator-fixture.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 /** A loopback address that no other test uses. */
 const HOST = '127.91.19.1';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 let helm = '';
 
 type Values = Readonly<Record<string, unknown>>;

@@ -12,7 +12,7 @@ import {
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
 import { ACCEPTED } from './accepted-manifests.ts';
-import { API, anObject, collectionOf, create, messageOf, PLURALS, pathOf } from './own-objects.ts';
+import { API, anObject, collectionOf, create, messageOf, PLURALS, pathOf } from './custom-resources.ts';
 
 const MANIFESTS = join(import.meta.dirname, 'manifests');
 

@@ -12,9 +12,9 @@ import { LEASE } from '../../src/adapters/kube/resource-type.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { seededRandom } from '../support/test-seed.ts';
-import { aRealServer, credentialsOf } from './kube-client-kit.ts';
+import { credentialsOf, setUpRealServer } from './kube-client-fixture.ts';
 
-const real = aRealServer();
+const real = setUpRealServer();
 const TIMES = { leaseDurationMs: 3_000, renewDeadlineMs: 2_000, retryPeriodMs: 200, renewPeriodMs: 500 };
 
 /** A participant in the leader election on the real API server. */

@@ -7,9 +7,15 @@ import { createReflector, type Reflector } from '../../src/adapters/controller-r
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { seededRandom } from '../support/test-seed.ts';
-import { aConfigMap, aRealServer, backingEtcdOf, CONFIG_MAP, type ObjectApi } from './kube-client-kit.ts';
+import {
+  aConfigMap,
+  backingEtcdOf,
+  CONFIG_MAP,
+  type ObjectApi,
+  setUpRealServer,
+} from './kube-client-fixture.ts';
 
-const real = aRealServer();
+const real = setUpRealServer();
 
 /** A reflector of the ConfigMaps in a namespace, and a mirror that is built only from its change callbacks. */
 type Followed = {

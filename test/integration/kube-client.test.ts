@@ -13,10 +13,10 @@ import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts
 import { systemClock } from '../../src/runtime/clock.ts';
 import { itMeetsRecordContract } from '../adapters/controller-runtime/election/record-client-contract.ts';
 import { seededRandom } from '../support/test-seed.ts';
-import { aConfigMap, aRealServer, CONFIG_MAP, credentialsOf, NAMESPACE } from './kube-client-kit.ts';
+import { aConfigMap, CONFIG_MAP, credentialsOf, NAMESPACE, setUpRealServer } from './kube-client-fixture.ts';
 
 const STATEFUL_SET: ResourceType = { apiVersion: 'apps/v1', kind: 'StatefulSet', plural: 'statefulsets' };
-const real = aRealServer();
+const real = setUpRealServer();
 
 function done<T>(outcome: Outcome<T>): T {
   assert.ok(outcome.kind === 'done', JSON.stringify(outcome));

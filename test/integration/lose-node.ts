@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import type { RealApiClient } from '../support/real-api-server-client.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import { createCluster, type OperatorGround } from './operator-kit.ts';
-import { messageOf } from './own-objects.ts';
+import { messageOf } from './custom-resources.ts';
+import { createCluster, type OperatorTestbed } from './operator-fixture.ts';
 import { untilDeleted } from './until-deleted.ts';
 
 const HOSTNAME = 'kubernetes.io/hostname';
 const MERGE = { contentType: 'application/merge-patch+json' };
 
 /** Marks the node that has a member's volume as out of service, and waits until the operator deletes the PVC. */
-export async function loseNode(testbed: OperatorGround, namespace: string): Promise<void> {
+export async function loseNode(testbed: OperatorTestbed, namespace: string): Promise<void> {
   const cluster = await createCluster(testbed, namespace, 'far', { size: 3 });
   await cluster.untilSettled();
   const client = testbed.client();

@@ -14,16 +14,16 @@ import { dataIn } from '../../src/operator/tls/secret-contents.ts';
 import { SECRET, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   conditionOf,
   createCluster,
-  type PlayedCluster,
+  setUpOperatorTestbed,
   startOperator,
   untilObject,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
 const DAY_MS = 86_400_000;
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 
 /** Creates a cluster without Pods. The operator gets as far as creating the StatefulSet. */
 async function createClusterWithoutPods(
@@ -31,7 +31,7 @@ async function createClusterWithoutPods(
   name: string,
   spec: EtcdClusterSpec,
   prepare: (namespace: string) => Promise<void> = async () => {},
-): Promise<PlayedCluster> {
+): Promise<ClusterHandle> {
   await startOperator(t, testbed).ready;
   const namespace = await testbed.namespace();
   await prepare(namespace);
@@ -59,7 +59,7 @@ async function textsOf(
   return dataIn(secret.value);
 }
 
-async function untilSet({ namespace }: PlayedCluster): Promise<string> {
+async function untilSet({ namespace }: ClusterHandle): Promise<string> {
   const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
   return JSON.stringify(await untilObject(testbed.client(), sets, 'the StatefulSet', () => true));
 }

@@ -6,22 +6,22 @@ import { ownerReferenceOf } from '../../src/resources/object-metadata.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { type ApiCall, isWrite, textOf } from '../support/watched-object-api.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   claimsOf,
   conditionOf,
   createCluster,
   eventsOf,
   membersIn,
   objectsOf,
-  type PlayedCluster,
   pathIn,
   podsOf,
+  setUpOperatorTestbed,
   startOperator,
   untilNone,
   untilObject,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 
 /** The objects of a cluster named demo. */
 const OBJECTS = [
@@ -241,7 +241,7 @@ describe('the formation record of an earlier cluster with the same name', () => 
   });
 });
 
-async function untilNoObjects(cluster: PlayedCluster): Promise<void> {
+async function untilNoObjects(cluster: ClusterHandle): Promise<void> {
   for (const type of APPLIED_KINDS) {
     await untilNone(testbed, type, cluster);
   }

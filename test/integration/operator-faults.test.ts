@@ -3,22 +3,22 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import { backingEtcdOf } from './kube-client-kit.ts';
+import { backingEtcdOf } from './kube-client-fixture.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   conditionOf,
   createCluster,
+  emitWarning,
   eventsOf,
-  type PlayedCluster,
   pathIn,
   podsOf,
+  setUpOperatorTestbed,
   startOperator,
   untilEvent,
   untilObject,
-  warnOf,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 
 describe('an API server that is killed and comes back', () => {
   it('during the creation of five clusters delays them without failing any or duplicating an Event', async (t) => {
@@ -146,7 +146,7 @@ describe('a rejection by Kubernetes', () => {
     const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
     const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
     const set = await untilObject(testbed.client(), sets, 'the StatefulSet', () => true);
-    await warnOf(
+    await emitWarning(
       testbed,
       STATEFUL_SET,
       set,
@@ -219,7 +219,7 @@ describe('a spec whose certificates are unavailable', () => {
   });
 });
 
-async function generationOf(cluster: PlayedCluster): Promise<unknown> {
+async function generationOf(cluster: ClusterHandle): Promise<unknown> {
   const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
   return valueAt(body, 'metadata.generation');
 }

@@ -4,9 +4,15 @@ import { describe, it } from 'node:test';
 import { POD, resourcePath } from '../../src/adapters/kube/resource-type.ts';
 import { APPLIED_KINDS, CLAIM, SECRET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import { anOperatorGround, createCluster, listAt, startOperator, untilObject } from './operator-kit.ts';
+import {
+  createCluster,
+  listAt,
+  setUpOperatorTestbed,
+  startOperator,
+  untilObject,
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';
 
 /**

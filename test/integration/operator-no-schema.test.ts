@@ -4,10 +4,10 @@ import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import { anOperatorGround, conditionOf, listAt, startOperator, untilObject } from './operator-kit.ts';
-import { API, anObject, create, messageOf } from './own-objects.ts';
+import { API, anObject, create, messageOf } from './custom-resources.ts';
+import { conditionOf, listAt, setUpOperatorTestbed, startOperator, untilObject } from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 const DEFINITION = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/etcdclusters.etcd.etcd.io';
 /** The API server applies a changed CRD within about a second. */
 const IN_FORCE_MS_MAX = 20_000;

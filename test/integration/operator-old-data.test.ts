@@ -2,26 +2,26 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
-import { PlayedEtcd } from '../support/played-etcd.ts';
+import { FakeEtcdMembership } from '../support/fake-etcd-membership.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { isWrite } from '../support/watched-object-api.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   claimsOf,
   conditionOf,
   createCluster,
   membersIn,
   objectsOf,
-  type PlayedCluster,
   pathIn,
   podsOf,
+  setUpOperatorTestbed,
   startOperator,
   untilNextSecond,
   untilNone,
   untilObject,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 
 /** Creates and deletes a cluster, which leaves its volumes and data behind. Returns its cluster ID. */
 async function leaveVolumes(namespace: string, size: number): Promise<unknown> {
@@ -128,7 +128,7 @@ describe('a cluster with preexisting volumes', () => {
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '8Gi' } } };
     const made = await client.send('POST', claims, { metadata: { name: 'data-demo-0' }, spec });
     assert.equal(made.status, 201);
-    const etcd = new PlayedEtcd('demo-0');
+    const etcd = new FakeEtcdMembership('demo-0');
     const [member] = etcd.members;
     assert.ok(member !== undefined);
     played.volumes.set(String(valueAt(made.body, 'metadata.uid')), {
@@ -274,7 +274,7 @@ describe('a volume', () => {
   });
 });
 
-async function removeWithVolume(cluster: PlayedCluster, pod: string): Promise<void> {
+async function removeWithVolume(cluster: ClusterHandle, pod: string): Promise<void> {
   const claim = pathIn(cluster, CLAIM, `data-${pod}`);
   assert.equal((await testbed.client().send('DELETE', claim)).status, 200);
   const path = `/api/v1/namespaces/${cluster.namespace}/pods/${pod}`;

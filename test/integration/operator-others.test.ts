@@ -7,20 +7,20 @@ import { parseFormationRecord } from '../../src/model/formation-record.ts';
 import { APPLIED_KINDS, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   conditionOf,
   createCluster,
   membersIn,
   objectsOf,
-  type PlayedCluster,
   pathIn,
   podsOf,
+  setUpOperatorTestbed,
   startOperator,
   untilEvent,
   untilObject,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 const MERGE = { contentType: 'application/merge-patch+json' };
 
 function typeOf(kind: string): ResourceType {
@@ -87,7 +87,7 @@ describe('a NetworkPolicy that a user has written for a cluster', () => {
 });
 
 /** Acts as the garbage collector does after a deletion with `--cascade=orphan` (Kubernetes 1.34). */
-async function orphan(cluster: PlayedCluster): Promise<void> {
+async function orphan(cluster: ClusterHandle): Promise<void> {
   const client = testbed.client();
   for (const key of (await objectsOf(client, cluster)).keys()) {
     const [kind = '', name = ''] = key.split('/');
@@ -229,7 +229,7 @@ describe('an object that a user deletes', () => {
 });
 
 async function deleteAndAwait(
-  cluster: PlayedCluster,
+  cluster: ClusterHandle,
   type: ResourceType,
   name: string,
   uid: unknown,
@@ -246,7 +246,7 @@ async function deleteAndAwait(
   );
 }
 
-async function podUidsOf({ namespace }: PlayedCluster): Promise<readonly unknown[]> {
+async function podUidsOf({ namespace }: ClusterHandle): Promise<readonly unknown[]> {
   const { body } = await testbed.client().send('GET', `/api/v1/namespaces/${namespace}/pods`);
   const items = valueAt(body, 'items');
   return Array.isArray(items) ? items.map((item) => valueAt(item, 'metadata.uid')) : [];

@@ -6,26 +6,26 @@ import { describe, it } from 'node:test';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { type ApiCall, textOf, type WatchedApi } from '../support/watched-object-api.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   createCluster,
-  type OperatorGround,
-  type PlayedCluster,
+  type OperatorTestbed,
+  setUpOperatorTestbed,
   startOperator,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 
 /** The maximum number of rounds until the last Event is written and the status stops changing. */
 const ROUNDS_MAX = 10;
 
-const callsFor = ({ calls }: WatchedApi, { namespace }: PlayedCluster): readonly ApiCall[] =>
+const callsFor = ({ calls }: WatchedApi, { namespace }: ClusterHandle): readonly ApiCall[] =>
   calls.filter((call) => call.namespace === namespace);
 
 /**
  * Makes every agent repeat its report. Then creates another cluster, by which time the operator must have processed the
  * reports.
  */
-async function runRound(cluster: PlayedCluster, name: string): Promise<void> {
+async function runRound(cluster: ClusterHandle, name: string): Promise<void> {
   const played = testbed.played();
   const agents = ['demo-0', 'demo-1', 'demo-2'].map((pod) => played.agentServerOf(cluster.key, pod));
   const received = Promise.all(agents.map((agent) => agent?.nextRequest()));
@@ -36,7 +36,7 @@ async function runRound(cluster: PlayedCluster, name: string): Promise<void> {
   await elsewhere.untilSettled();
 }
 
-async function untilQuiet(watched: WatchedApi, cluster: PlayedCluster): Promise<void> {
+async function untilQuiet(watched: WatchedApi, cluster: ClusterHandle): Promise<void> {
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const before = callsFor(watched, cluster).length;
     await runRound(cluster, `settling-${round}`);
@@ -121,7 +121,7 @@ describe('an exception in the reconcile of one cluster', () => {
 
 /** Creates other clusters until `holds` returns true. */
 async function untilThrown(
-  environment: OperatorGround,
+  environment: OperatorTestbed,
   namespace: string,
   holds: () => boolean,
 ): Promise<void> {

@@ -4,29 +4,29 @@ import { describe, it } from 'node:test';
 import { STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   claimsOf,
   conditionOf,
   createCluster,
   eventsOf,
   membersIn,
-  type PlayedCluster,
   pathIn,
   podsOf,
+  setUpOperatorTestbed,
   startOperator,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 
 const resized = (size: number): object => ({ spec: { size } });
 
-async function replicasOf(cluster: PlayedCluster): Promise<unknown> {
+async function replicasOf(cluster: ClusterHandle): Promise<unknown> {
   const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
   return valueAt(body, 'spec.replicas');
 }
 
 /** Returns the membership changes of a cluster, such as `member left demo-2`. */
-function memberChangesOf({ key }: PlayedCluster): readonly string[] {
+function memberChangesOf({ key }: ClusterHandle): readonly string[] {
   return testbed
     .played()
     .facts.filter(({ cluster, what }) => cluster === key && what.startsWith('member'))

@@ -9,28 +9,28 @@ import { STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { isWrite } from '../support/watched-object-api.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   createCluster,
   eventsOf,
   membersIn,
-  type PlayedCluster,
   pathIn,
   podsOf,
+  setUpOperatorTestbed,
   startOperator,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround({ workers: 8 });
+const testbed = setUpOperatorTestbed({ workers: 8 });
 
 /** The number of concurrent operators. Each watches only its own namespace. */
 const CONCURRENCY = 6;
 
 type Scenario = {
   /** Creates the state that exists before the first operator starts. */
-  readonly prepare: (namespace: string) => Promise<PlayedCluster>;
+  readonly prepare: (namespace: string) => Promise<ClusterHandle>;
   /** Makes the change that the operator must apply. */
-  readonly change: (cluster: PlayedCluster) => Promise<unknown>;
-  readonly done: (cluster: PlayedCluster) => Promise<unknown>;
-  readonly verify: (cluster: PlayedCluster) => Promise<void>;
+  readonly change: (cluster: ClusterHandle) => Promise<unknown>;
+  readonly done: (cluster: ClusterHandle) => Promise<unknown>;
+  readonly verify: (cluster: ClusterHandle) => Promise<void>;
 };
 
 /**
@@ -66,7 +66,7 @@ async function run(t: TestContext, scenario: Scenario, killAt: number): Promise<
 }
 
 /** Asserts that no Event is duplicated. An Event may be lost with the killed operator. */
-async function assertUniqueEvents(cluster: PlayedCluster): Promise<void> {
+async function assertUniqueEvents(cluster: ClusterHandle): Promise<void> {
   const events = await eventsOf(testbed.client(), cluster);
   const texts = events.map(({ reason, message }) => `${reason}: ${message}`);
   assert.equal(new Set(texts).size, texts.length, texts.join('\n'));
@@ -91,7 +91,7 @@ async function killEverywhere(t: TestContext, scenario: Scenario): Promise<void>
   await Promise.all(workers);
 }
 
-async function createSettledCluster(t: TestContext, namespace: string, size: number): Promise<PlayedCluster> {
+async function createSettledCluster(t: TestContext, namespace: string, size: number): Promise<ClusterHandle> {
   const cluster = await createCluster(testbed, namespace, 'demo', { size });
   const operator = startOperator(t, testbed, { namespaces: [namespace] });
   await cluster.untilSettled();
@@ -99,12 +99,12 @@ async function createSettledCluster(t: TestContext, namespace: string, size: num
   return cluster;
 }
 
-async function generationOfSet(cluster: PlayedCluster): Promise<unknown> {
+async function generationOfSet(cluster: ClusterHandle): Promise<unknown> {
   const { body } = await testbed.client().send('GET', pathIn(cluster, STATEFUL_SET, cluster.name));
   return valueAt(body, 'metadata.generation');
 }
 
-const terminationsOf = ({ key }: PlayedCluster) =>
+const terminationsOf = ({ key }: ClusterHandle) =>
   testbed.played().facts.filter(({ cluster, what }) => cluster === key && what === 'pod ends');
 
 describe('an operator that is killed at each of its writes and restarted', () => {

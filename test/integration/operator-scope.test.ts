@@ -7,18 +7,18 @@ import { parse, parseAllDocuments } from 'yaml';
 import { runOperator } from '../../src/operator/main.ts';
 import { pause } from '../../src/runtime/abort.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
+import { API } from './custom-resources.ts';
 import { configWith, kubeconfigFor } from './operator-config.ts';
 import {
-  anOperatorGround,
   conditionOf,
   createCluster,
   membersIn,
+  setUpOperatorTestbed,
   startOperator,
   untilObject,
-} from './operator-kit.ts';
-import { API } from './own-objects.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
 /** Returns the RBAC rules that the chart grants to the operator. */

@@ -4,20 +4,20 @@ import { describe, it } from 'node:test';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
-  anOperatorGround,
+  type ClusterHandle,
   createCluster,
+  emitWarning,
   listAt,
   membersIn,
-  type PlayedCluster,
   pathIn,
+  setUpOperatorTestbed,
   startOperator,
   untilNextSecond,
   untilNone,
   untilObject,
-  warnOf,
-} from './operator-kit.ts';
+} from './operator-fixture.ts';
 
-const testbed = anOperatorGround({
+const testbed = setUpOperatorTestbed({
   hasClass: (name) => name === 'standard',
   canPullImage: (image) => !image.includes('nowhere'),
 });
@@ -28,7 +28,7 @@ const ofClass = (storageClassName: string, size = '1Gi') => ({
 });
 
 /** Emits the Warning of the PersistentVolume controller for each PVC (Kubernetes 1.34). */
-async function warnAboutPvcs(cluster: PlayedCluster, message: string): Promise<void> {
+async function warnAboutPvcs(cluster: ClusterHandle, message: string): Promise<void> {
   const path = `/api/v1/namespaces/${cluster.namespace}/persistentvolumeclaims`;
   for (const ordinal of [0, 1, 2]) {
     const name = `data-demo-${ordinal}`;
@@ -38,11 +38,11 @@ async function warnAboutPvcs(cluster: PlayedCluster, message: string): Promise<v
       'the PVC',
       (each) => valueAt(each, 'metadata.name') === name,
     );
-    await warnOf(testbed, CLAIM, claim, 'ProvisioningFailed', message);
+    await emitWarning(testbed, CLAIM, claim, 'ProvisioningFailed', message);
   }
 }
 
-async function classesOf({ namespace }: PlayedCluster): Promise<readonly unknown[]> {
+async function classesOf({ namespace }: ClusterHandle): Promise<readonly unknown[]> {
   const claims = await listAt(testbed.client(), `/api/v1/namespaces/${namespace}/persistentvolumeclaims`);
   return claims.map((claim) => valueAt(claim, 'spec.storageClassName'));
 }
@@ -51,7 +51,7 @@ const reportsMissingClass = (each: unknown): boolean =>
   /storageclass\.storage\.k8s\.io "standrad" not found/.test(String(valueAt(each, 'status.message')));
 
 /** Deletes the cluster and waits until its name can be reused. The PVCs remain. */
-async function removeAll(cluster: PlayedCluster): Promise<void> {
+async function removeAll(cluster: ClusterHandle): Promise<void> {
   await cluster.until('there', (each) => valueAt(each, 'status.currentReplicas') === 3);
   await cluster.remove();
   await cluster.gone();

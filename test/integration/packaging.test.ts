@@ -20,16 +20,16 @@ import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { openWebhook } from '../../src/operator/webhook/open-webhook.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { captureLog } from '../support/captured-log.ts';
-import { isLetThrough, type NetworkPod } from '../support/network-verdict.ts';
+import { isTrafficAllowed, type NetworkPod } from '../support/network-policy-evaluator.ts';
 import { type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import {
   type ServerWithKinds,
   START_TIMEOUT_MS,
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
-import { riskyRights } from '../support/risky-rights.ts';
+import { findRiskyPermissions } from '../support/risky-permissions.ts';
 import { applyManifest } from './apply-manifest.ts';
-import { collectionOf, messageOf, PLURALS } from './own-objects.ts';
+import { collectionOf, messageOf, PLURALS } from './custom-resources.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** Includes the time to build Helm on first use. */
@@ -139,7 +139,7 @@ describe('the chart', () => {
 
   for (const [name, options] of Object.entries(CHART_VARIANTS)) {
     it(`grants no access to all Secrets, no wildcard and no privilege escalation: ${name}`, async () => {
-      assert.deepEqual(riskyRights(await render(options)), []);
+      assert.deepEqual(findRiskyPermissions(await render(options)), []);
     });
   }
 
@@ -216,7 +216,7 @@ describe('the chart', () => {
     };
     const other: NetworkPod = { namespace: 'one', labels: {} };
     const open = (from: NetworkPod, to: NetworkPod, candidates: readonly number[]): readonly number[] =>
-      candidates.filter((port) => isLetThrough(policies, from, to, port));
+      candidates.filter((port) => isTrafficAllowed(policies, from, to, port));
     const names = [53, 5353];
     const known = [...Object.values(PORTS), 22, ...names, 443, 6443];
     const members = [PORTS.client, PORTS.agent, PORTS.agentTls];

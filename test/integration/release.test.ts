@@ -24,7 +24,7 @@ import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
 import { commitAll, commitCopy } from '../support/committed-copy.ts';
 import { serveHttp } from '../support/http-origin.ts';
 import { readImageLayout } from '../support/image-layout.ts';
-import { temporaryFolder } from '../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../support/local-cluster-fixture.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const VERSION = '12.3.4-rc.5';

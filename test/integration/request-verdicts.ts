@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { KIND_RULES, type KindName } from '../../src/api/validation/kind-rules.ts';
 import { REQUEST_CASES, type RequestCase } from '../api/request-cases.ts';
 import { type RealApiAnswer, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
-import { anObject, create, messageOf, pathOf } from './own-objects.ts';
+import { anObject, create, messageOf, pathOf } from './custom-resources.ts';
 
 /** A case with a unique object name, so that all cases can be prepared at once. */
 export type NamedCase = RequestCase & { readonly name: string };
@@ -30,12 +30,12 @@ export async function assertVerdict(api: RealApiClient, each: NamedCase): Promis
     assert.ok(answer.status < 300, messageOf(answer));
   } else {
     assert.equal(answer.status, 422, messageOf(answer));
-    assertSays(answer, messageIn(each.kind, each.breaks));
+    assertRuleMessage(answer, messageIn(each.kind, each.breaks));
   }
 }
 
 /** Asserts that the response ends with the rule's message. The preceding text names the policy or the webhook. */
-export function assertSays(answer: RealApiAnswer, message: string): void {
+export function assertRuleMessage(answer: RealApiAnswer, message: string): void {
   assert.equal(messageOf(answer).slice(-message.length), message);
 }
 

@@ -11,7 +11,14 @@ import { after, before, describe, it } from 'node:test';
 import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
 import { decide } from '../../src/agent/decide/decide.ts';
 import { parseFormationRecord } from '../../src/model/formation-record.ts';
-import { aMemberView, aSelf, emptyVolume, NAMES, recorded, unformed } from '../support/a-member-view.ts';
+import {
+  aMemberView,
+  aSelf,
+  emptyVolume,
+  NAMES,
+  recorded,
+  unformed,
+} from '../support/member-view-fixture.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
 import { createRealApiClient, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';

@@ -27,7 +27,7 @@ import {
   START_TIMEOUT_MS,
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
-import { anObject, create, messageOf, pathOf } from './own-objects.ts';
+import { anObject, create, messageOf, pathOf } from './custom-resources.ts';
 
 let server: ServerWithKinds;
 before(

@@ -10,7 +10,7 @@ import { it } from 'node:test';
 import { ALERTS } from '../../scripts/monitoring/alerts.ts';
 import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
 import { kubeconfigFor } from './operator-config.ts';
-import { anOperatorGround, createCluster, startOperator, untilObject } from './operator-kit.ts';
+import { createCluster, setUpOperatorTestbed, startOperator, untilObject } from './operator-fixture.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const KUBECTL_DIRECTORY = kubernetesBinDirectory();
@@ -23,7 +23,7 @@ const MUTATING = /^kubectl (patch|delete|create)\b/;
 /** These plugin commands need a running etcd, so the test checks only that they exist. */
 const NEEDS_ETCD = /^kubectl etcd (shell|defrag)\b/;
 
-const testbed = anOperatorGround();
+const testbed = setUpOperatorTestbed();
 
 /** Returns each distinct command of the runbooks and alerts, with its placeholders replaced. */
 function collectCommands(namespace: string): readonly string[] {

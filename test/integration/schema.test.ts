@@ -11,7 +11,7 @@ import {
   START_TIMEOUT_MS,
   startServerWithKinds,
 } from '../support/real-api-server-kinds.ts';
-import { anObject, create, messageOf } from './own-objects.ts';
+import { anObject, create, messageOf } from './custom-resources.ts';
 
 let server: ServerWithKinds;
 before(

@@ -24,9 +24,9 @@ import { createApiStore } from '../../src/playground/local/api-store.ts';
 import { startControlServer } from '../../src/playground/local/control-server.ts';
 import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import type { HttpServerTimeouts } from '../../src/runtime/bounded-server.ts';
-import { aManualClock } from '../support/a-clock.ts';
-import { aSelf } from '../support/a-member-view.ts';
 import { captureLog } from '../support/captured-log.ts';
+import { aManualClock } from '../support/manual-clock.ts';
+import { aSelf } from '../support/member-view-fixture.ts';
 
 export type OpenListener = {
   /** Connects as an authorized client. With TLS, resolves after the mutual handshake. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { extraEntryOf } from '../../src/model/etcd-extra-args.ts';
 import { type EtcdOptions, parseEtcdOptions } from '../../src/model/etcd-options.ts';
-import { versionOf } from '../support/a-render-input.ts';
 import fc from '../support/fast-check.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 
 const V35 = versionOf('3.5.35');
 const V36 = versionOf('3.6.16');

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatFormationRecord, parseFormationRecord, tokenOf } from '../../src/model/formation-record.ts';
-import { formed, forming, unformed } from '../support/a-member-view.ts';
-import { almost, anyJson, aRecord, isIn } from '../support/arbitraries.ts';
+import { anyJson, aRecord, isIn, withOneFieldChanged } from '../support/arbitraries.ts';
 import fc from '../support/fast-check.ts';
+import { formed, forming, unformed } from '../support/member-view-fixture.ts';
 
 describe('a formation record', () => {
   it('is read back as it was written', () => {
@@ -25,7 +25,7 @@ describe('a formation record', () => {
 
   it('is either invalid or read as written if one field has an arbitrary value', () => {
     fc.assert(
-      fc.property(aRecord.chain(almost), (written) => {
+      fc.property(aRecord.chain(withOneFieldChanged), (written) => {
         const parsed = parseFormationRecord(JSON.stringify(written));
         assert.ok('invalid' in parsed || isIn(written, parsed));
       }),

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatMarker, type Marker, type MarkerIntent, parseMarker } from '../../src/model/marker.ts';
-import { aMarker, memberId } from '../support/a-member-view.ts';
-import { almost, anEtcdId, anyJson, isIn } from '../support/arbitraries.ts';
+import { anEtcdId, anyJson, isIn, withOneFieldChanged } from '../support/arbitraries.ts';
 import fc from '../support/fast-check.ts';
+import { aMarker, memberId } from '../support/member-view-fixture.ts';
 
 const intent: fc.Arbitrary<MarkerIntent> = fc.oneof(
   fc.constant<MarkerIntent>({ kind: 'none' }),
@@ -43,7 +43,7 @@ describe('a marker', () => {
 
   it('is either invalid or read as written if one field has an arbitrary value', () => {
     fc.assert(
-      fc.property(marker.chain(almost), (written) => {
+      fc.property(marker.chain(withOneFieldChanged), (written) => {
         const parsed = parseMarker(JSON.stringify(written));
         assert.ok('invalid' in parsed || isIn(written, parsed));
       }),

@@ -10,9 +10,9 @@ import {
   quorumOf,
   votersOf,
 } from '../../src/model/member.ts';
-import { aMember, anUnstartedLearner } from '../support/a-member-view.ts';
 import { anEtcdId } from '../support/arbitraries.ts';
 import fc from '../support/fast-check.ts';
+import { aMember, anUnstartedLearner } from '../support/member-view-fixture.ts';
 
 describe('an etcd ID', () => {
   it('is the same from hexadecimal, decimal and integer, over all 64 bits', () => {

@@ -11,8 +11,8 @@ import {
   ordinalOfPodName,
   peerUrlOf,
 } from '../../src/model/naming.ts';
-import { NAMES } from '../support/a-member-view.ts';
 import fc from '../support/fast-check.ts';
+import { NAMES } from '../support/member-view-fixture.ts';
 
 const ON_ONE_MACHINE = { ...NAMES, hostTemplate: '127.80.0.1{ordinal}' };
 const ordinals = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import { type DefragCandidate, planDefrag } from '../../src/model/plan-defrag.ts';
-import { aMember, memberId, running } from '../support/a-member-view.ts';
+import { aMember, memberId, running } from '../support/member-view-fixture.ts';
 
 const IN_PLACE = { freeRatio: 0.3, restarts: false };
 const RESTARTING = { freeRatio: 0.3, restarts: true };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatFormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
 import { formatMarker, parseMarker } from '../../src/model/marker.ts';
-import { aMarker, formed, unformed } from '../support/a-member-view.ts';
+import { aMarker, formed, unformed } from '../support/member-view-fixture.ts';
 
 describe('overwriting data from a newer release', () => {
   it('keeps unknown fields of a record, and drops the fields of the previous phase', () => {

@@ -15,8 +15,8 @@ import { readCluster } from '../../src/resources/read/read-cluster.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import { aStatefulSetOptions, someSettings } from '../resources/resolved-spec-fixture.ts';
 import { anySpec } from '../resources/spec-arbitraries.ts';
-import { aNewCluster, anObservedCluster, SETTINGS } from '../support/an-observed-cluster.ts';
 import fc from '../support/fast-check.ts';
+import { aNewCluster, anObservedCluster, SETTINGS } from '../support/observed-cluster-fixture.ts';
 import { anyOf, installedSchema } from '../support/schema-arbitrary.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 

@@ -16,11 +16,11 @@ import { createRestoreController } from '../../src/operator/restore/controller.t
 import { CONFIG_MAP } from '../../src/resources/kinds.ts';
 import { createLogger } from '../../src/runtime/logger.ts';
 import { someSettings } from '../resources/resolved-spec-fixture.ts';
-import { aManualClock } from '../support/a-clock.ts';
-import { CLUSTER } from '../support/a-member-view.ts';
-import { anAgentStatus } from '../support/an-agent-status.ts';
-import { aRow } from '../support/an-observed-cluster.ts';
-import type { Asked } from '../support/any-answers.ts';
+import { anAgentStatus } from '../support/agent-status-fixture.ts';
+import { aManualClock } from '../support/manual-clock.ts';
+import { CLUSTER } from '../support/member-view-fixture.ts';
+import { aRow } from '../support/observed-cluster-fixture.ts';
+import type { RecordedRequest } from '../support/recording-transport.ts';
 import { resourceInPath } from '../support/resource-in-path.ts';
 import { aClusterObjectSet, type ClusterObjectSet, viewsOf } from './cluster-objects-fixture.ts';
 
@@ -103,15 +103,15 @@ const SITUATIONS: readonly Situation[] = [
 ];
 
 /** Returns every request that a newly started operator makes in these situations. */
-export async function recordBackupAndRestoreRequests(): Promise<readonly Asked[]> {
-  const asked: Asked[] = [];
+export async function recordBackupAndRestoreRequests(): Promise<readonly RecordedRequest[]> {
+  const asked: RecordedRequest[] = [];
   for (const situation of SITUATIONS) {
     await recordRequests(situation, asked);
   }
   return asked;
 }
 
-async function recordRequests(situation: Situation, asked: Asked[]): Promise<void> {
+async function recordRequests(situation: Situation, asked: RecordedRequest[]): Promise<void> {
   const api = createHttpObjectApi({ transport: answeringAs(situation, asked), fieldManager: 'quorate' });
   const clock = aManualClock(NOW_MS);
   const { world } = situation;
@@ -176,7 +176,7 @@ async function recordRequests(situation: Situation, asked: Asked[]): Promise<voi
   await ended;
 }
 
-function answeringAs(situation: Situation, asked: Asked[]): ApiTransport {
+function answeringAs(situation: Situation, asked: RecordedRequest[]): ApiTransport {
   return {
     exchange: async (request) => {
       const answer = answerTo(request, situation);

@@ -19,8 +19,8 @@ import { readCluster } from '../../src/resources/read/read-cluster.ts';
 import { TLS_ANNOTATION } from '../../src/resources/tls-mode.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete.ts';
 import { anySpec } from '../resources/spec-arbitraries.ts';
-import { blocked, formed, unformed } from '../support/a-member-view.ts';
 import fc from '../support/fast-check.ts';
+import { blocked, formed, unformed } from '../support/member-view-fixture.ts';
 import { anyOf, installedSchema } from '../support/schema-arbitrary.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 

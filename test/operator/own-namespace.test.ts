@@ -36,13 +36,18 @@ import { PORTS } from '../../src/resources/ports.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete.ts';
 import type { HttpClient } from '../../src/runtime/http-client.ts';
 import { someSettings } from '../resources/resolved-spec-fixture.ts';
-import { aManualClock } from '../support/a-clock.ts';
-import { blocked, formed } from '../support/a-member-view.ts';
-import { anAgentStatus } from '../support/an-agent-status.ts';
-import { aRow } from '../support/an-observed-cluster.ts';
-import { type Asked, answering, anyFates, type Fate } from '../support/any-answers.ts';
+import { anAgentStatus } from '../support/agent-status-fixture.ts';
 import { captureLog } from '../support/captured-log.ts';
 import fc from '../support/fast-check.ts';
+import { aManualClock } from '../support/manual-clock.ts';
+import { blocked, formed } from '../support/member-view-fixture.ts';
+import { aRow } from '../support/observed-cluster-fixture.ts';
+import {
+  anyRequestOutcomes,
+  aRecordingTransport,
+  type RecordedRequest,
+  type RequestOutcome,
+} from '../support/recording-transport.ts';
 import { resourceInPath } from '../support/resource-in-path.ts';
 import { recordBackupAndRestoreRequests } from './backup-restore-requests.ts';
 import {
@@ -94,14 +99,17 @@ const metadataIn = ({ name, cluster }: ClusterObjectSet) => ({
 async function requestsOf(
   world: ClusterObjectSet,
   other: ClusterObjectSet,
-  fates: readonly Fate[],
-): Promise<readonly Asked[]> {
-  const asked: Asked[] = [];
+  fates: readonly RequestOutcome[],
+): Promise<readonly RecordedRequest[]> {
+  const asked: RecordedRequest[] = [];
   const key = `${world.namespace}/${world.name}`;
   const metadata = metadataIn(world);
-  const api = createHttpObjectApi({ transport: answering(fates, metadata, asked), fieldManager: 'quorate' });
+  const api = createHttpObjectApi({
+    transport: aRecordingTransport(fates, metadata, asked),
+    fieldManager: 'quorate',
+  });
   const done = createHttpObjectApi({
-    transport: answering(['done'], metadata, asked),
+    transport: aRecordingTransport(['done'], metadata, asked),
     fieldManager: 'quorate',
   });
   const clock = aManualClock(NOW_MS);
@@ -121,9 +129,9 @@ async function requestsOf(
 }
 
 /** Returns the list and watch requests of a newly started operator. */
-async function startupRequests(): Promise<readonly Asked[]> {
-  const asked: Asked[] = [];
-  const transport = answering(['done'], {}, asked);
+async function startupRequests(): Promise<readonly RecordedRequest[]> {
+  const asked: RecordedRequest[] = [];
+  const transport = aRecordingTransport(['done'], {}, asked);
   const api = createHttpObjectApi({ transport, fieldManager: 'quorate' });
   const stop = new AbortController();
   const options = {
@@ -203,7 +211,7 @@ function namespacesIn(value: unknown): readonly unknown[] {
 const VERBS = { GET: 'get', POST: 'create', PUT: 'update', PATCH: 'patch', DELETE: 'delete' } as const;
 
 /** Returns the RBAC permissions that a request needs. An apply that creates an object also needs `create`. */
-function callsOf({ method, path, status }: Asked): readonly Call[] {
+function callsOf({ method, path, status }: RecordedRequest): readonly Call[] {
   const { group, resource: plain, subresource, name } = resourceInPath(path);
   const resource = subresource === undefined ? plain : `${plain}/${subresource}`;
   const isCollection = name === undefined && method === 'GET';
@@ -232,7 +240,7 @@ const DELETING = { size: 3, version: '3.6.16', storage: { retentionPolicy: { whe
 const NOTHING = { pods: 0, claims: 0, hasSet: false, record: undefined };
 
 /** Together, these examples trigger every kind of request, regardless of the generated cases. */
-const EXAMPLES: [ClusterObjectSet, ClusterObjectSet, Fate[]][] = [
+const EXAMPLES: [ClusterObjectSet, ClusterObjectSet, RequestOutcome[]][] = [
   [aClusterObjectSet({ revision: 'r2', hasPolicy: true }), aClusterObjectSet(), ['done']],
   [aClusterObjectSet({ arePodsUp: false }), aClusterObjectSet(), ['done']],
   [aClusterObjectSet({ spec: DELETING, claims: 4, volumesToDelete: '3' }), aClusterObjectSet(), ['done']],
@@ -272,23 +280,28 @@ const EXAMPLES: [ClusterObjectSet, ClusterObjectSet, Fate[]][] = [
 ];
 
 describe('a reconcile of a cluster', () => {
-  const made: Asked[] = [];
+  const made: RecordedRequest[] = [];
 
   it('reads and writes nothing outside of the cluster’s namespace', async () => {
     await fc.assert(
-      fc.asyncProperty(anyClusterObjectSet, anyClusterObjectSet, anyFates, async (world, other, fates) => {
-        for (const each of await requestsOf(world, other, fates)) {
-          const { method, path, body } = each;
-          assert.equal(resourceInPath(path).namespace, world.namespace, `${method} ${path}`);
-          const named = body === undefined ? [] : namespacesIn(JSON.parse(body));
-          assert.deepEqual(
-            named.filter((namespace) => namespace !== world.namespace),
-            [],
-            `${method} ${path}: ${body}`,
-          );
-          made.push(each);
-        }
-      }),
+      fc.asyncProperty(
+        anyClusterObjectSet,
+        anyClusterObjectSet,
+        anyRequestOutcomes,
+        async (world, other, fates) => {
+          for (const each of await requestsOf(world, other, fates)) {
+            const { method, path, body } = each;
+            assert.equal(resourceInPath(path).namespace, world.namespace, `${method} ${path}`);
+            const named = body === undefined ? [] : namespacesIn(JSON.parse(body));
+            assert.deepEqual(
+              named.filter((namespace) => namespace !== world.namespace),
+              [],
+              `${method} ${path}: ${body}`,
+            );
+            made.push(each);
+          }
+        },
+      ),
       { numRuns: 300, examples: EXAMPLES },
     );
   });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { dependencyFindings } from '../../scripts/supply/dependency-findings.ts';
 import { type LockedPackage, parseLockFile, readLockFile } from '../../scripts/supply/lock-file.ts';
-import { aLockedPackage } from '../support/a-locked-package.ts';
+import { aLockedPackage } from '../support/locked-package-fixture.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const textOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');

@@ -5,7 +5,7 @@ import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, w
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { folderOfPrograms } from '../support/folder-of-programs.ts';
+import { createPathDirectory } from '../support/path-directory.ts';
 
 const LAUNCHERS = join(import.meta.dirname, '..', '..', 'bin');
 /** Each program of the package, with the bundle that it runs and the arguments that it prepends. */
@@ -27,7 +27,7 @@ function install(t: TestContext, nodes: Nodes): { readonly program: string; read
   for (const name of Object.keys(PROGRAMS)) {
     copyFileSync(join(LAUNCHERS, name), join(dirname(program), name));
   }
-  const path = folderOfPrograms(join(folder, 'PATH'), ['sh', 'readlink', 'dirname']);
+  const path = createPathDirectory(join(folder, 'PATH'), ['sh', 'readlink', 'dirname']);
   for (const [place, version] of Object.entries(nodes)) {
     const node = join(folder, place, 'node');
     mkdirSync(dirname(node), { recursive: true });

@@ -11,7 +11,7 @@ import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
 import { findViolatedRule } from '../../src/api/validation/rule.ts';
 import { runDoctorChecks } from '../../src/plugin/diagnose/doctor-checks.ts';
 import { quotaBytesOf } from '../../src/resources/diagnosis/spec-patches.ts';
-import { anExamination } from '../support/an-observation.ts';
+import { anExamination } from '../support/examination-fixture.ts';
 
 const SAMPLE = join(import.meta.dirname, '..', '..', 'manifests', 'samples', 'cluster-production.yaml');
 const OBJECTS = parseAllDocuments(readFileSync(SAMPLE, 'utf8')).map((document) => document.toJS());

@@ -7,7 +7,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { INSTALL_FILE } from '../../scripts/chart/render-install.ts';
 import { agentRole, agentRoleBinding } from '../../src/resources/agent-role.ts';
 import { aResolvedSpec, TLS } from '../resources/resolved-spec-fixture.ts';
-import { riskyRights } from '../support/risky-rights.ts';
+import { findRiskyPermissions } from '../support/risky-permissions.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const documentsIn = (path: string): readonly unknown[] =>
@@ -33,13 +33,13 @@ describe('RBAC permissions', () => {
     it(`in ${path} include no wildcard, no privilege escalation, and no cluster-wide access to Secrets`, () => {
       const documents = documentsIn(path);
       assert.ok(documents.some((each) => String(Object(each).kind).endsWith('Role')));
-      assert.deepEqual(riskyRights(documents), []);
+      assert.deepEqual(findRiskyPermissions(documents), []);
     });
   }
 
   it("of a cluster's agents are not risky, with or without TLS", () => {
     for (const resolved of [aResolvedSpec(), aResolvedSpec({}, {}, {}, TLS)]) {
-      assert.deepEqual(riskyRights([agentRole(resolved), agentRoleBinding(resolved)]), []);
+      assert.deepEqual(findRiskyPermissions([agentRole(resolved), agentRoleBinding(resolved)]), []);
     }
   });
 
@@ -48,10 +48,10 @@ describe('RBAC permissions', () => {
       roleOf('ClusterRole', rulesIn('operator-rules.yaml')),
       bindingOf('ClusterRoleBinding'),
     ];
-    assert.deepEqual(riskyRights(everywhere), []);
-    assert.deepEqual(riskyRights([roleOf('ClusterRole', rulesIn('secrets-rules.yaml'))]), []);
+    assert.deepEqual(findRiskyPermissions(everywhere), []);
+    assert.deepEqual(findRiskyPermissions([roleOf('ClusterRole', rulesIn('secrets-rules.yaml'))]), []);
     const nodes = [roleOf('ClusterRole', rulesIn('node-rules.yaml')), bindingOf('ClusterRoleBinding')];
-    assert.deepEqual(riskyRights(nodes), []);
+    assert.deepEqual(findRiskyPermissions(nodes), []);
   });
 });
 
@@ -72,28 +72,31 @@ describe('a risky permission', () => {
   ];
   for (const [what, rule] of cases) {
     it(`is found: ${what} in ${JSON.stringify(rule)}`, () => {
-      assert.deepEqual(riskyRights([roleOf('Role', [good, { ...good, ...rule }])]), [`Role r: ${what}`]);
+      assert.deepEqual(findRiskyPermissions([roleOf('Role', [good, { ...good, ...rule }])]), [
+        `Role r: ${what}`,
+      ]);
     });
   }
 
   it('is found: access to Secrets in a ClusterRole with a ClusterRoleBinding, but not with a RoleBinding', () => {
     const role = roleOf('ClusterRole', [{ ...good, resources: ['secrets'] }]);
-    assert.deepEqual(riskyRights([role, bindingOf('ClusterRoleBinding')]), [
+    assert.deepEqual(findRiskyPermissions([role, bindingOf('ClusterRoleBinding')]), [
       'ClusterRole r: Secrets of every namespace',
     ]);
-    assert.deepEqual(riskyRights([role, bindingOf('RoleBinding')]), []);
+    assert.deepEqual(findRiskyPermissions([role, bindingOf('RoleBinding')]), []);
   });
 
   it('is found: access to Secrets in an aggregated user-facing role', () => {
     const labels = { 'rbac.authorization.k8s.io/aggregate-to-view': 'true' };
     const rules = [{ ...good, resources: ['secrets'] }];
-    assert.deepEqual(riskyRights([{ kind: 'ClusterRole', metadata: { name: 'r', labels }, rules }]), [
-      'ClusterRole r: Secrets of every namespace',
-    ]);
+    assert.deepEqual(
+      findRiskyPermissions([{ kind: 'ClusterRole', metadata: { name: 'r', labels }, rules }]),
+      ['ClusterRole r: Secrets of every namespace'],
+    );
   });
 
   it('is found: a binding to a built-in Kubernetes role', () => {
-    assert.deepEqual(riskyRights([bindingOf('ClusterRoleBinding', 'cluster-admin')]), [
+    assert.deepEqual(findRiskyPermissions([bindingOf('ClusterRoleBinding', 'cluster-admin')]), [
       'ClusterRoleBinding b: a role that is not among these',
     ]);
   });

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { licenseFindings, licenseList } from '../../scripts/supply/licenses.ts';
 import { readLockFile } from '../../scripts/supply/lock-file.ts';
 import { noticesOf } from '../../scripts/supply/notices.ts';
-import { aLockedPackage } from '../support/a-locked-package.ts';
+import { aLockedPackage } from '../support/locked-package-fixture.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const SHIPPED = readLockFile(ROOT).filter(({ isDevelopment }) => !isDevelopment);

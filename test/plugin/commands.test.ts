@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { parse } from 'yaml';
-import { ago } from '../support/an-observation.ts';
+import { ago } from '../support/examination-fixture.ts';
 import { serveHttp } from '../support/http-origin.ts';
-import { kubeconfigOf } from '../support/kubeconfig-of.ts';
+import { kubeconfigOf } from '../support/kubeconfig-fixture.ts';
 import { type Outcome, runProgram } from '../support/run-program.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../src/plugin/main.ts');

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { kubeconfigOf } from '../support/kubeconfig-of.ts';
+import { kubeconfigOf } from '../support/kubeconfig-fixture.ts';
 import { runProgram } from '../support/run-program.ts';
 import { serveScriptedApi } from '../support/scripted-api-server.ts';
 

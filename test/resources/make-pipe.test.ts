@@ -7,7 +7,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { agentSidecar, pipeInitContainer } from '../../src/resources/agent-container.ts';
 import { GATE_PATH } from '../../src/resources/paths.ts';
-import { aGate } from '../support/a-gate.ts';
+import { aGate } from '../support/gate-fixture.ts';
 import { aResolvedSpec, someSettings } from './resolved-spec-fixture.ts';
 
 const PIPE_CONTAINER = pipeInitContainer(someSettings(), { own: undefined, etcd: undefined });

@@ -11,7 +11,7 @@ import { podTemplate } from '../../src/resources/pod-template.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import fc from '../support/fast-check.ts';
-import { isLetThrough, type NetworkPod } from '../support/network-verdict.ts';
+import { isTrafficAllowed, type NetworkPod } from '../support/network-policy-evaluator.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { aResolvedSpec, TLS } from './resolved-spec-fixture.ts';
 
@@ -76,7 +76,7 @@ const ALL_PORTS = [...Object.values(PORTS), 22];
 
 function reachedBy(client: NetworkPod, resolved: ResolvedSpec): readonly number[] {
   const policy = networkPolicy(resolved);
-  return ALL_PORTS.filter((port) => isLetThrough([policy], client, memberOf(resolved), port));
+  return ALL_PORTS.filter((port) => isTrafficAllowed([policy], client, memberOf(resolved), port));
 }
 
 const sorted = (ports: readonly number[]): readonly number[] => ports.toSorted();
@@ -129,7 +129,7 @@ describe('the NetworkPolicy of a cluster', () => {
       'a member of a cluster with the same name in another namespace',
       'any other Pod',
     ] as const) {
-      assert.ok(isLetThrough([policy], PODS['any other Pod'], PODS[other], PORTS.peer), other);
+      assert.ok(isTrafficAllowed([policy], PODS['any other Pod'], PODS[other], PORTS.peer), other);
     }
   });
 });

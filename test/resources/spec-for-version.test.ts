@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { specForVersion } from '../../src/resources/spec-for-version.ts';
-import { versionOf } from '../support/a-render-input.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
 
 describe('the spec of a cluster whose upgrade might be held back', () => {
   const image = 'registry.example/etcd@sha256:new';

@@ -3,7 +3,7 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ensureDirectory } from '../../src/runtime/ensure-directory.ts';
-import { temporaryFolder } from '../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../support/local-cluster-fixture.ts';
 
 const MODE = 0o700;
 

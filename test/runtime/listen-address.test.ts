@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { it } from 'node:test';
 import { listenAt, parseListenAddress } from '../../src/runtime/listen-address.ts';
-import { NO_SIX_ON_LOOPBACK } from '../support/six-on-loopback.ts';
+import { NO_IPV6_LOOPBACK } from '../support/ipv6-loopback.ts';
 
 it('a listen address requires a port, and brackets around an IPv6 address', () => {
   assert.deepEqual(parseListenAddress('[::1]:8080'), { host: '::1', port: 8080 });
@@ -14,7 +14,7 @@ it('a listen address requires a port, and brackets around an IPv6 address', () =
 });
 
 for (const host of ['0.0.0.0', '::']) {
-  it(`a server on ${host} is reachable over IPv4 and IPv6`, { skip: NO_SIX_ON_LOOPBACK }, async (t) => {
+  it(`a server on ${host} is reachable over IPv4 and IPv6`, { skip: NO_IPV6_LOOPBACK }, async (t) => {
     const server = createServer((_, response) => response.end('here'));
     t.after(() => server.close());
     await listenAt(server, { host, port: 0 });

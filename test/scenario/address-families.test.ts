@@ -8,10 +8,11 @@ import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { type AddressBlock, podAddressOf } from '../../src/playground/local/cluster-layout.ts';
 import { urlHostOf } from '../../src/runtime/ip-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
-import { aNameServer } from './support/name-server.ts';
-import { NO_NAMESPACES } from './support/own-namespaces.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
+import { NO_NAMESPACES } from './support/linux-namespaces.ts';
+import { startNameServer } from './support/name-server.ts';
 import {
   HAS_POD_NETWORKS,
   inPodNetwork,
@@ -20,8 +21,7 @@ import {
   type PodNetwork,
   runWithPodNetworks,
 } from './support/pod-networks.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { idsByName, untilWhole } from './support/until-whole.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const DAY_MS = 86_400_000;
 const ALL = [0, 1, 2, 3];
@@ -37,18 +37,18 @@ if (!HAS_POD_NETWORKS) {
     const version = TRIED_ETCD_VERSIONS[index % TRIED_ETCD_VERSIONS.length] ?? '';
     test(`${families}: the cluster forms, scales up, loses a disk and scales down to one member (${version})`, async (t) => {
       const scenario = await startClusterIn(t, network, version);
-      const formed = await untilWhole(scenario, 3);
+      const formed = await waitUntilHealthy(scenario, 3);
       assert.ok(formed.every(({ peerUrls }) => peerUrls[0]?.startsWith('https://demo-')));
       const before = idsByName(formed);
-      const writer = aWriter(scenario);
+      const writer = startWriter(scenario);
       await writer.waitForWrites(20);
       await assertProbesSucceed(network);
       scenario.local().scale(4);
-      await untilWhole(scenario, 4);
+      await waitUntilHealthy(scenario, 4);
       await scenario.local().wipeVolume(1);
-      assert.notEqual(idsByName(await untilWhole(scenario, 4)).get('demo-1'), before.get('demo-1'));
+      assert.notEqual(idsByName(await waitUntilHealthy(scenario, 4)).get('demo-1'), before.get('demo-1'));
       scenario.local().scale(1);
-      await assertSound(scenario, {
+      await assertInvariants(scenario, {
         voters: 1,
         writers: [writer],
         calls: { add: 4, promote: 4, remove: 4 },
@@ -59,10 +59,10 @@ if (!HAS_POD_NETWORKS) {
 
 /** Starts a three-member cluster whose members find each other through DNS and authenticate each other with TLS. */
 async function startClusterIn(t: TestContext, network: PodNetwork, version: string): Promise<Scenario> {
-  const dns = await aNameServer(t, { address: NAME_SERVER_OF_PODS, port: 53 });
+  const dns = await startNameServer(t, { address: NAME_SERVER_OF_PODS, port: 53 });
   const options = inPodNetwork(t, network);
   const agentEnv = { ...options.agentEnv, ...dns.agentEnv, ...(await peerTls(t)) };
-  const scenario = await aCluster(t, { ...options, size: 3, version, agentEnv });
+  const scenario = await startCluster(t, { ...options, size: 3, version, agentEnv });
   const addresses = ALL.map((ordinal) => [ordinal, addressesIn(network.published, ordinal)]);
   dns.publish(scenario, Object.fromEntries(addresses));
   return scenario;

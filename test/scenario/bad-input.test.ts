@@ -6,20 +6,20 @@ import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { PORTS, pathsOf, podAddressOf } from '../../src/playground/local/cluster-layout.ts';
-import { aCluster, makeFolder } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { makeFolder, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants, countCalls } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
-import { whileDown } from './support/hold-down.ts';
-import { assertSound, countCalls } from './support/universal-oracle.ts';
-import { idsByName, untilWhole } from './support/until-whole.ts';
+import { whileDown } from './support/suspend-member.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const FORMED = { add: 2, promote: 2 } as const;
 
 test('a member keeps its ID and data while another process listens on one of its etcd ports', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { journal } = scenario;
-  const before = idsByName(await untilWhole(scenario, 3));
-  const writer = aWriter(scenario);
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
+  const writer = startWriter(scenario);
   const { done: removedBefore } = countCalls(scenario, 'remove');
   const host = podAddressOf(scenario.local().template.block, 1);
   const occupant = createServer((socket) => socket.destroy());
@@ -30,14 +30,14 @@ test('a member keeps its ID and data while another process listens on one of its
   assert.equal(countCalls(scenario, 'remove').done, removedBefore);
   occupant.close();
   await once(occupant, 'close');
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED, etcdExits: 2 });
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: FORMED, etcdExits: 2 });
 });
 
 test('an unreadable formation record does not stop running members or prevent their restart', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  const before = idsByName(await untilWhole(scenario, 3));
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 3 });
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
+  const writer = startWriter(scenario);
   const record = await readFormation(scenario);
   for (const text of ['{"phase":', '{"phase":"Sealed"}', undefined]) {
     await writeFormation(scenario, text);
@@ -45,11 +45,11 @@ test('an unreadable formation record does not stop running members or prevent th
       scenario.kill(ordinal, 'agent');
       scenario.kill(ordinal, 'etcd');
     }
-    assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
+    assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
   }
   await writeFormation(scenario, record);
   await writer.waitForWrites(20);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: FORMED });
 });
 
 test('F21: the agent reports a volume that has become read-only, and waits for it', {
@@ -64,13 +64,13 @@ test('F21: the agent reports a volume that has become read-only, and waits for i
   });
   mkdirSync(pathsOf(folder).volumes, { recursive: true });
   symlinkSync(volume, pathsOf(folder).volumeOf(1));
-  const scenario = await aCluster(t, { size: 3, folder });
-  const before = idsByName(await untilWhole(scenario, 3));
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 3, folder });
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
+  const writer = startWriter(scenario);
   await whileDown(scenario, 1, () => execFileSync('mount', ['-o', 'remount,ro', volume]));
   await scenario.journal.waitForLine(1, { reason: 'VolumeUnreadable' }, 0);
   await writer.waitForWrites(20);
   execFileSync('mount', ['-o', 'remount,rw', volume]);
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: FORMED });
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { networkInterfaces } from 'node:os';
 import { test } from 'node:test';
 import { BUNDLE, runProgram } from '../support/run-program.ts';
-import { NO_NAMESPACES, runInNamespaces } from './support/own-namespaces.ts';
+import { NO_NAMESPACES, runInNamespaces } from './support/linux-namespaces.ts';
 
 const VARIABLE = 'QUORATE_SCENARIO_SIX_ALONE';
 /** The setup that the playground's documentation describes. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryFolder } from '../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../support/local-cluster-fixture.ts';
 import { BUNDLE, runProgram, startProgram } from '../support/run-program.ts';
 
 test('the demo writes its JSON report, prints its table and leaves no files behind', async (t) => {

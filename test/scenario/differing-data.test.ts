@@ -6,25 +6,25 @@ import { test } from 'node:test';
 import { readMetrics } from '../../src/adapters/etcd/boot-status.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { PORTS } from '../../src/resources/ports.ts';
+import { until } from '../support/poll-until.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { until } from '../support/until-given.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
-import { whileDown } from './support/hold-down.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
 import { idOf, leaderUrl } from './support/move-leader.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { confirmedList, untilWhole } from './support/until-whole.ts';
+import { whileDown } from './support/suspend-member.ts';
+import { confirmedList, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 for (const version of ['3.6.16', '3.7.3'] as const) {
   test(`a member with silently corrupted data is detected at startup and replaced (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version });
-    await untilWhole(scenario, 3);
+    const scenario = await startCluster(t, { size: 3, version });
+    await waitUntilHealthy(scenario, 3);
     await scenario.clients.of(scenario.clientUrl(0)).put('honest').value(ORIGINAL_VALUE);
-    const writer = aWriter(scenario);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     await whileDown(scenario, 1, () => corruptValue(scenario, 1));
     await scenario.journal.waitForLine(1, { decision: 'set-data-aside', reason: 'DataUnusable' });
-    await assertSound(scenario, {
+    await assertInvariants(scenario, {
       voters: 3,
       writers: [writer],
       calls: { add: 3, promote: 3, remove: 1 },
@@ -36,9 +36,9 @@ for (const version of ['3.6.16', '3.7.3'] as const) {
 
 for (const version of ['3.5.35', '3.6.16'] as const) {
   test(`a member whose data differs after a start without quorum is detected and rejoins as a new member (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version });
+    const scenario = await startCluster(t, { size: 3, version });
     const { journal } = scenario;
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
     await scenario.clients.of(scenario.clientUrl(0)).put('honest').value(ORIGINAL_VALUE);
     await scenario.clients.of(scenario.clientUrl(2)).get('honest').string();
     await scenario.stop();
@@ -46,7 +46,7 @@ for (const version of ['3.5.35', '3.6.16'] as const) {
     await scenario.start();
     await journal.waitForLine(undefined, { decision: 'remove-orphan', reason: 'HashMismatch' });
     await journal.waitForLine(2, { decision: 'set-data-aside', reason: 'RemovedData' });
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
     for (const ordinal of [0, 1, 2]) {
       assert.equal(
         await scenario.clients.of(scenario.clientUrl(ordinal)).get('honest').string(),
@@ -58,19 +58,19 @@ for (const version of ['3.5.35', '3.6.16'] as const) {
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`after etcd raises a CORRUPT alarm, the member rejoins as a new member and the alarm is disarmed (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version });
-    await untilWhole(scenario, 3);
+    const scenario = await startCluster(t, { size: 3, version });
+    await waitUntilHealthy(scenario, 3);
     await scenario.clients.of(scenario.clientUrl(0)).put('honest').value(ORIGINAL_VALUE);
     // No client writes during the corruption, because etcd would move the modified pages and crash.
     await until(async () => readFileSync(databaseOf(scenario, 2)).includes(ORIGINAL_VALUE));
     corruptValue(scenario, 2);
-    const writer = aWriter(scenario);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     await raiseCorruption(scenario, 2);
     await scenario.journal.waitForLine(undefined, { decision: 'remove-orphan', reason: 'HashMismatch' });
     await scenario.journal.waitForLine(undefined, { decision: 'disarm-corrupt-alarm' });
     await writer.waitForWrites(20);
-    await assertSound(scenario, {
+    await assertInvariants(scenario, {
       voters: 3,
       writers: [writer],
       calls: { add: 3, promote: 3, remove: 1 },
@@ -86,8 +86,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
       corruptionChecks: 'AfterCompaction',
       extraArgs: { 'compact-hash-check-time': '1s' },
     };
-    const scenario = await aCluster(t, { size: 3, version, etcdOptions });
-    await untilWhole(scenario, 3);
+    const scenario = await startCluster(t, { size: 3, version, etcdOptions });
+    await waitUntilHealthy(scenario, 3);
     const client = scenario.clients.of(scenario.clientUrl(0));
     const { header } = await client.put('honest').value(ORIGINAL_VALUE);
     await until(async () => readFileSync(databaseOf(scenario, 2)).includes(ORIGINAL_VALUE));

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const NO_NEW_CALLS = { add: 2, promote: 2 };
 
@@ -15,9 +15,9 @@ for (const [before, after] of [
   ['3.7.3', '3.6.16'],
 ] as const) {
   test(`F51: a member that is downgraded from ${before} to ${after} keeps its data, and serves again after the upgrade`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version: before });
-    await untilWhole(scenario, 3);
-    const writer = aWriter(scenario);
+    const scenario = await startCluster(t, { size: 3, version: before });
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     await scenario.local().setEtcdVersion(after, t.signal);
     await scenario.local().deletePod(2);
@@ -25,9 +25,9 @@ for (const [before, after] of [
     await writer.waitForWrites(20);
     await scenario.local().setEtcdVersion(before, t.signal);
     await scenario.local().deletePod(2);
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
     assertNothingQuarantined(scenario);
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: NO_NEW_CALLS, etcdExits: 3 });
+    await assertInvariants(scenario, { voters: 3, writers: [writer], calls: NO_NEW_CALLS, etcdExits: 3 });
   });
 }
 
@@ -35,7 +35,7 @@ test('F19: an etcd that runs out of memory at every start keeps its data, and se
   // etcd maps its entire quota at once, so it reads its configuration and then exits when it opens its database.
   const limitedEtcd = join(temporaryFolder(t), 'etcd');
   let isMemoryLimited = false;
-  const scenario = await aCluster(t, {
+  const scenario = await startCluster(t, {
     size: 3,
     etcdPath: (installed) => {
       writeFileSync(limitedEtcd, `#!/bin/sh\nulimit -v ${MEMORY_KB}\nexec ${installed} "$@"\n`, {
@@ -44,8 +44,8 @@ test('F19: an etcd that runs out of memory at every start keeps its data, and se
       return isMemoryLimited ? limitedEtcd : installed;
     },
   });
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   const { etcdVersion } = scenario.local().template;
   isMemoryLimited = true;
@@ -55,9 +55,9 @@ test('F19: an etcd that runs out of memory at every start keeps its data, and se
   isMemoryLimited = false;
   await scenario.local().setEtcdVersion(etcdVersion, t.signal);
   await scenario.local().deletePod(2);
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   assertNothingQuarantined(scenario);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: NO_NEW_CALLS, etcdExits: 10 });
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: NO_NEW_CALLS, etcdExits: 10 });
 });
 
 /** Enough virtual memory for the program, but too little to map a database of up to 10 GB. */

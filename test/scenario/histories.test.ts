@@ -7,18 +7,18 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { createRandom } from '../../src/playground/demo/random.ts';
+import { applyFaultBurst } from './histories/apply-faults.ts';
 import { checkHistory } from './histories/check-history.ts';
 import { startClients } from './histories/clients.ts';
-import { startCuttableNetwork } from './histories/cuttable-network.ts';
-import { askLastWords } from './histories/last-words.ts';
+import { describeFaultBurst, drawFaultBurst, type FaultBurst, SIZE_MAX } from './histories/fault-burst.ts';
+import { runFinalOperations } from './histories/final-operations.ts';
+import { injectAnomalies } from './histories/inject-anomalies.ts';
 import type { Operation } from './histories/operation.ts';
-import { plantWrongs } from './histories/plant-wrongs.ts';
-import { describeStorm, drawStorm, SIZE_MAX, type Storm } from './histories/storm.ts';
-import { unleash } from './histories/strike.ts';
-import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { confirmedList, untilWhole } from './support/until-whole.ts';
+import { startPartitionableNetwork } from './histories/partitionable-network.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
+import { confirmedList, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /** This seed selects etcd 3.6. The shards and `make soak` use other seeds. */
 const DEFAULT_SEED = 208;
@@ -34,16 +34,18 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
     process.stdout.write(
       `etcd ${version}, faults of seed ${seed}; to repeat this run: make soak SEED=${seed}\n`,
     );
-    const bursts: Storm[] = [];
+    const bursts: FaultBurst[] = [];
     try {
       const history = await runUnderFaults(t, version, seed, bursts);
       const explanation = await assertLinearizable(t, history);
       process.stdout.write(`${explanation}, under ${bursts.length} bursts of faults\n`);
     } catch (error) {
       if (error instanceof Error) {
-        error.message = [`seed ${seed}, bursts of faults:`, ...bursts.map(describeStorm), error.message].join(
-          '\n',
-        );
+        error.message = [
+          `seed ${seed}, bursts of faults:`,
+          ...bursts.map(describeFaultBurst),
+          error.message,
+        ].join('\n');
       }
       throw error;
     }
@@ -55,25 +57,25 @@ async function runUnderFaults(
   t: TestContext,
   version: string,
   seed: number,
-  bursts: Storm[],
+  bursts: FaultBurst[],
 ): Promise<readonly Operation[]> {
-  await using network = await startCuttableNetwork(SIZE_MAX);
-  const scenario = await aCluster(t, { size: INITIAL_SIZE, version, agentEnv: network.agentEnv });
+  await using network = await startPartitionableNetwork(SIZE_MAX);
+  const scenario = await startCluster(t, { size: INITIAL_SIZE, version, agentEnv: network.agentEnv });
   network.forwardTo(scenario);
-  await untilWhole(scenario, INITIAL_SIZE);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, INITIAL_SIZE);
+  const writer = startWriter(scenario);
   const clients = startClients(scenario, seed);
   const random = createRandom(seed);
   let size = INITIAL_SIZE;
   for (const startedMs = performance.now(); performance.now() - startedMs < RUN_MS; ) {
-    const burst = drawStorm(random, size);
+    const burst = drawFaultBurst(random, size);
     bursts.push(burst);
-    await unleash(scenario, network, burst);
+    await applyFaultBurst(scenario, network, burst);
     size = await waitForRecovery(scenario, burst);
   }
   await clients.stop();
-  await askLastWords(scenario, clients);
-  await assertSound(scenario, { voters: size, writers: [writer], etcdExits: Number.POSITIVE_INFINITY });
+  await runFinalOperations(scenario, clients);
+  await assertInvariants(scenario, { voters: size, writers: [writer], etcdExits: Number.POSITIVE_INFINITY });
   return clients.stop();
 }
 
@@ -87,9 +89,9 @@ const RECOVERY_MS_MAX = 90_000;
  * Waits until the cluster is healthy, and returns its size. A scale-down while a remaining member is unavailable may
  * lose the quorum; scaling back to the largest size must always restore it. No other failure is tolerated.
  */
-async function waitForRecovery(scenario: Scenario, { size, largest }: Storm): Promise<number> {
+async function waitForRecovery(scenario: Scenario, { size, largest }: FaultBurst): Promise<number> {
   try {
-    await untilWhole(scenario, size, RECOVERY_MS_MAX);
+    await waitUntilHealthy(scenario, size, RECOVERY_MS_MAX);
     return size;
   } catch (error) {
     if (size === largest || (await hasQuorum(scenario))) {
@@ -98,7 +100,7 @@ async function waitForRecovery(scenario: Scenario, { size, largest }: Storm): Pr
   }
   process.stdout.write(`no quorum at size ${size}; scaling back to ${largest}\n`);
   scenario.local().scale(largest);
-  await untilWhole(scenario, largest, RECOVERY_MS_MAX);
+  await waitUntilHealthy(scenario, largest, RECOVERY_MS_MAX);
   return largest;
 }
 
@@ -112,7 +114,7 @@ async function assertLinearizable(t: TestContext, history: readonly Operation[])
   const folder = temporaryFolder(t);
   const verdict = await checkHistory(history, { folder, name: 'history' }, t.signal);
   assert.ok(verdict.isLinearizable, verdict.explanation);
-  for (const [anomaly, changed] of plantWrongs(history)) {
+  for (const [anomaly, changed] of injectAnomalies(history)) {
     const { isLinearizable } = await checkHistory(changed, { folder, name: anomaly }, t.signal);
     assert.ok(!isLinearizable, `the checker did not detect the injected anomaly: ${anomaly}`);
   }

@@ -13,20 +13,20 @@ import { makeGate } from '../../src/playground/local/make-gate.ts';
 import { agentCommand } from '../../src/playground/local/pod-commands.ts';
 import { randomAddressSeed } from '../support/loopback-address.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aCluster, makeFolder, type Scenario, temporaryFolder } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { makeFolder, type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { assertInvariants, callsMade, freshStarts } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
-import { freezeAtStart, holdDown, whileDown } from './support/hold-down.ts';
-import { assertSound, callsMade, freshStarts } from './support/universal-oracle.ts';
-import { idsByName, untilWhole } from './support/until-whole.ts';
-import { forgetCluster, quarantined } from './support/volumes.ts';
+import { freezeAtStart, suspendMember, whileDown } from './support/suspend-member.ts';
+import { deleteClusterObjects, quarantined } from './support/volumes.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 test('F11: a lost volume and a lagging member never form a quorum, so no acknowledged write is lost', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { journal } = scenario;
-  await untilWhole(scenario, 3);
-  holdDown(scenario, 2);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 3);
+  suspendMember(scenario, 2);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(50);
   await writer.stop();
   scenario.kill(2, 'agent');
@@ -42,29 +42,37 @@ test('F11: a lost volume and a lagging member never form a quorum, so no acknowl
   await journal.until('etcd 2 has no quorum', () => journal.statuses.get(2)?.decision.reason !== 'OwnData');
   assert.equal(callsMade(scenario, 'remove'), 0);
   zero.resume();
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
+  await assertInvariants(scenario, {
+    voters: 3,
+    writers: [writer],
+    calls: { add: 3, promote: 3, remove: 1 },
+  });
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`F12: a wiped member never votes under its old ID (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version });
-    const before = idsByName(await untilWhole(scenario, 3));
-    const writer = aWriter(scenario);
+    const scenario = await startCluster(t, { size: 3, version });
+    const before = idsByName(await waitUntilHealthy(scenario, 3));
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     await scenario.local().wipeVolume(1);
-    const after = idsByName(await untilWhole(scenario, 3));
+    const after = idsByName(await waitUntilHealthy(scenario, 3));
     assert.ok(![...before.values()].includes(after.get('demo-1') ?? before.get('demo-1') ?? assert.fail()));
     assert.equal(after.get('demo-0'), before.get('demo-0'));
     assert.equal(after.get('demo-2'), before.get('demo-2'));
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
+    await assertInvariants(scenario, {
+      voters: 3,
+      writers: [writer],
+      calls: { add: 3, promote: 3, remove: 1 },
+    });
   });
 }
 
 test('F13: after the loss of two of three volumes, nothing changes, the survivor keeps its data, and all agents report QuorumLost', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { journal } = scenario;
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   await writer.stop();
   await scenario.clients.of(scenario.clientUrl(0)).getAll().prefix('w/').keys();
@@ -86,9 +94,9 @@ test('F13: after the loss of two of three volumes, nothing changes, the survivor
 });
 
 test('F14: after the loss of every volume, no member starts an empty cluster, and all agents report PeersUnreachable', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { journal } = scenario;
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   const from = journal.lines.length;
   await Promise.all([0, 1, 2].map((ordinal) => scenario.local().wipeVolume(ordinal)));
   await journal.until('all agents report PeersUnreachable', () =>
@@ -100,26 +108,26 @@ test('F14: after the loss of every volume, no member starts an empty cluster, an
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`F15: rolling a volume back to an old copy loses no acknowledged write (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version });
+    const scenario = await startCluster(t, { size: 3, version });
     const { journal } = scenario;
     const { dataOf } = pathsOf(scenario.folder);
-    await untilWhole(scenario, 3);
-    const writer = aWriter(scenario);
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     const copy = join(temporaryFolder(t), 'copy');
     await whileDown(scenario, 2, () => cpSync(dataOf(2), copy, { recursive: true }));
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
     await writer.waitForWrites(200);
     await whileDown(scenario, 2, () => {
       rmSync(dataOf(2), { recursive: true });
       cpSync(copy, dataOf(2), { recursive: true });
     });
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
     const failed = journal.findLines(2, { reason: 'DataUnusable' }).length > 0;
     t.diagnostic(
       failed ? 'etcd rejected the old copy, and the member was replaced' : 'etcd caught up from the old copy',
     );
-    await assertSound(scenario, {
+    await assertInvariants(scenario, {
       voters: 3,
       writers: [writer],
       calls: failed ? { add: 3, promote: 3, remove: 1 } : { add: 2, promote: 2 },
@@ -129,10 +137,10 @@ for (const version of TRIED_ETCD_VERSIONS) {
 }
 
 test('F16: a second Pod with the same ordinal and a clone of the volume never starts etcd', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { template } = scenario.local();
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   const folder = temporaryFolder(t);
   cpSync(template.paths.volumeOf(1), join(folder, 'volume'), { recursive: true });
   mkdirSync(join(folder, 'run'));
@@ -165,20 +173,20 @@ test('F16: a second Pod with the same ordinal and a clone of the volume never st
   await writer.waitForWrites(50);
   assert.equal(scenario.journal.findLines(21, { decision: 'resume' }).length, 0);
   assert.equal(etcd.exitCode, null);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`F17: the retained data of a removed member is quarantined, and the Pod rejoins as a new member (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version });
-    await untilWhole(scenario, 3);
-    const writer = aWriter(scenario);
+    const scenario = await startCluster(t, { size: 3, version });
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     scenario.local().scale(1);
-    await untilWhole(scenario, 1);
+    await waitUntilHealthy(scenario, 1);
     const from = scenario.journal.lines.length;
     scenario.local().scale(3);
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
     for (const ordinal of [1, 2]) {
       assert.equal(
         scenario.journal.findLines(ordinal, { decision: 'set-data-aside', reason: 'RemovedData' }, from)
@@ -187,18 +195,22 @@ for (const version of TRIED_ETCD_VERSIONS) {
       );
       assert.equal(quarantined(scenario, ordinal).length, 1);
     }
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 4, promote: 4, remove: 2 } });
+    await assertInvariants(scenario, {
+      voters: 3,
+      writers: [writer],
+      calls: { add: 4, promote: 4, remove: 2 },
+    });
   });
 }
 
 test('F17: a removed member never starts with its old data, even if its peers do not respond in time', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { journal } = scenario;
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   scenario.local().scale(1);
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   const from = journal.lines.length;
   scenario.kill(0, 'etcd', 'SIGSTOP');
   scenario.local().scale(3);
@@ -210,40 +222,48 @@ test('F17: a removed member never starts with its old data, even if its peers do
     ),
   );
   scenario.kill(0, 'etcd', 'SIGCONT');
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   for (const ordinal of [1, 2]) {
     assert.equal(journal.findLines(ordinal, { decision: 'resume' }, from).length, 0);
     assert.equal(quarantined(scenario, ordinal).length, 1);
   }
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 4, promote: 4, remove: 2 } });
+  await assertInvariants(scenario, {
+    voters: 3,
+    writers: [writer],
+    calls: { add: 4, promote: 4, remove: 2 },
+  });
 });
 
 test('F17, F43: after a scale-down and hibernation, the remaining member resumes and the removed ones rejoin as new members', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  const before = idsByName(await untilWhole(scenario, 3));
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 3 });
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   for (const size of [1, 0]) {
     scenario.local().scale(size);
     await scenario.journal.until(`${size} Pods are left`, () => scenario.pods().length === size);
   }
   scenario.local().scale(3);
-  const after = idsByName(await untilWhole(scenario, 3));
+  const after = idsByName(await waitUntilHealthy(scenario, 3));
   assert.equal(after.get('demo-0'), before.get('demo-0'));
   assert.notEqual(after.get('demo-1'), before.get('demo-1'));
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 4, promote: 4, remove: 2 } });
+  await assertInvariants(scenario, {
+    voters: 3,
+    writers: [writer],
+    calls: { add: 4, promote: 4, remove: 2 },
+  });
 });
 
 test('F18: a new cluster on the volumes of a deleted cluster of the same name starts nothing until the user adopts them', async (t) => {
   const seed = randomAddressSeed();
-  const scenario = await aCluster(t, { size: 3, seed });
+  const scenario = await startCluster(t, { size: 3, seed });
   const { journal } = scenario;
-  const before = idsByName(await untilWhole(scenario, 3));
-  const writer = aWriter(scenario);
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   await writer.stop();
   await scenario.stop();
-  forgetCluster(scenario);
+  deleteClusterObjects(scenario);
   const from = journal.lines.length;
   await scenario.start();
   await journal.until('all agents report FormationBlocked', () =>
@@ -256,20 +276,20 @@ test('F18: a new cluster on the volumes of a deleted cluster of the same name st
   const { clusterUid, generation, maxLearners } = blocked;
   const adopted = { phase: 'Formed', clusterUid, generation, maxLearners, clusterId };
   await writeFormation(scenario, JSON.stringify(adopted));
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
 test('F18: in a formed cluster, the data of another cluster is quarantined instead of started', async (t) => {
-  const other = await aCluster(t, { size: 1 });
-  await untilWhole(other, 1);
+  const other = await startCluster(t, { size: 1 });
+  await waitUntilHealthy(other, 1);
   await other.stop();
-  const scenario = await aCluster(t, { size: 1 });
-  await untilWhole(scenario, 1);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 1 });
+  await waitUntilHealthy(scenario, 1);
+  const writer = startWriter(scenario);
   cpSync(pathsOf(other.folder).volumeOf(0), pathsOf(scenario.folder).volumeOf(1), { recursive: true });
   scenario.local().scale(2);
-  await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
+  await assertInvariants(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
   assert.equal(
     scenario.journal.findLines(1, { decision: 'set-data-aside', reason: 'ForeignData' }).length,
     1,
@@ -282,15 +302,15 @@ for (const [what, reason, damage] of [
   ['a WAL with a corrupt record', 'DataUnusable', (wal: string) => replaceIn(wal, 'value of w/', 'VALUE')],
 ] as const) {
   test(`F19: ${what} is quarantined, and the member is replaced, if a quorum serves`, async (t) => {
-    const scenario = await aCluster(t, { size: 3 });
-    const before = idsByName(await untilWhole(scenario, 3));
-    const writer = aWriter(scenario);
+    const scenario = await startCluster(t, { size: 3 });
+    const before = idsByName(await waitUntilHealthy(scenario, 3));
+    const writer = startWriter(scenario);
     await writer.waitForWrites(50);
     await whileDown(scenario, 1, () => damage(onlyWal(scenario, 1)));
     await scenario.journal.waitForLine(1, { decision: 'set-data-aside', reason });
-    assert.notEqual(idsByName(await untilWhole(scenario, 3)).get('demo-1'), before.get('demo-1'));
+    assert.notEqual(idsByName(await waitUntilHealthy(scenario, 3)).get('demo-1'), before.get('demo-1'));
     assert.equal(quarantined(scenario, 1).length, 1);
-    await assertSound(scenario, {
+    await assertInvariants(scenario, {
       voters: 3,
       writers: [writer],
       calls: { add: 3, promote: 3, remove: 1 },
@@ -299,10 +319,10 @@ for (const [what, reason, damage] of [
   });
 
   test(`F19: ${what} is never quarantined if it is the only copy`, async (t) => {
-    const scenario = await aCluster(t, { size: 1 });
+    const scenario = await startCluster(t, { size: 1 });
     const { journal } = scenario;
-    await untilWhole(scenario, 1);
-    const writer = aWriter(scenario);
+    await waitUntilHealthy(scenario, 1);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(50);
     await writer.stop();
     const kept = join(temporaryFolder(t), 'wal');
@@ -318,7 +338,7 @@ for (const [what, reason, damage] of [
     assert.equal(journal.findLines(0, { decision: 'set-data-aside' }).length, 0);
     assert.equal(quarantined(scenario, 0).length, 0);
     await whileDown(scenario, 0, () => cpSync(kept, onlyWal(scenario, 0)));
-    await assertSound(scenario, { voters: 1, writers: [writer], calls: {}, etcdExits: 20 });
+    await assertInvariants(scenario, { voters: 1, writers: [writer], calls: {}, etcdExits: 20 });
   });
 }
 
@@ -329,15 +349,15 @@ test('F21: lost+found and an empty data directory do not count as data', async (
   mkdirSync(join(dataOf(1), 'lost+found'), { recursive: true });
   mkdirSync(join(dataOf(2), 'member', 'wal'), { recursive: true });
   mkdirSync(join(dataOf(2), 'member', 'snap'), { recursive: true });
-  const scenario = await aCluster(t, { size: 3, folder });
-  await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
+  const scenario = await startCluster(t, { size: 3, folder });
+  await assertInvariants(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
 });
 
 test('F21: the agent waits for an unreadable volume, and does not treat it as empty', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { journal } = scenario;
-  const before = idsByName(await untilWhole(scenario, 3));
-  const writer = aWriter(scenario);
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
+  const writer = startWriter(scenario);
   const wal = join(pathsOf(scenario.folder).dataOf(1), 'member', 'wal');
   await whileDown(scenario, 1, () => {
     renameSync(wal, `${wal}.away`);
@@ -350,19 +370,19 @@ test('F21: the agent waits for an unreadable volume, and does not treat it as em
   await writer.waitForWrites(20);
   rmSync(wal);
   renameSync(`${wal}.away`, wal);
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
 test('F21: an invalid marker is quarantined, and the member keeps its ID and data', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  const before = idsByName(await untilWhole(scenario, 3));
+  const scenario = await startCluster(t, { size: 3 });
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
   const marker = join(pathsOf(scenario.folder).volumeOf(1), 'quorate.json');
   await whileDown(scenario, 1, () => writeFileSync(marker, '{"volumeId":'));
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
   await scenario.journal.until('the marker is valid again', () => isJson(marker));
   assert.equal(quarantined(scenario, 1).length, 1);
-  await assertSound(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
+  await assertInvariants(scenario, { voters: 3, calls: { add: 2, promote: 2 } });
 });
 
 function onlyWal(scenario: Scenario, ordinal: number): string {

@@ -9,8 +9,8 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { commitCopy } from '../support/committed-copy.ts';
-import { folderOfPrograms } from '../support/folder-of-programs.ts';
-import { temporaryFolder } from '../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../support/local-cluster-fixture.ts';
+import { createPathDirectory } from '../support/path-directory.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 /** For a git URL, npm installs 170 packages again, on a machine that may be busy. */
@@ -32,7 +32,7 @@ test('a git URL installs a quorate whose demo works, without make or a compiler'
   commitCopy(repository);
   const project = join(folder, 'project');
   mkdirSync(project);
-  const path = folderOfPrograms(join(folder, 'PATH'), [...FOR_GIT, 'env', 'node', 'npm']);
+  const path = createPathDirectory(join(folder, 'PATH'), [...FOR_GIT, 'env', 'node', 'npm']);
   await run(t, 'npm', ['install', '--prefix', project, `git+file://${repository}`], project, path);
   await checkInstalled(t, join(project, 'node_modules', '.bin', 'quorate'));
 });
@@ -47,7 +47,7 @@ async function checkInstalled(t: TestContext, program: string): Promise<void> {
     const [ours, theirs] = [ROOT, installed].map((root) => readFileSync(join(root, 'dist', 'bin', bundle)));
     assert.ok(ours?.equals(theirs ?? Buffer.alloc(0)), bundle);
   }
-  const path = folderOfPrograms(join(temporaryFolder(t), 'PATH'), ['sh', 'readlink', 'dirname', 'mkfifo']);
+  const path = createPathDirectory(join(temporaryFolder(t), 'PATH'), ['sh', 'readlink', 'dirname', 'mkfifo']);
   const { stdout } = await run(t, program, ['demo', '--size', '1', '--steps', 'form'], installed, path);
   assert.match(stdout, /^All checks passed\.$/m);
 }

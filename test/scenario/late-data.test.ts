@@ -9,13 +9,13 @@ import {
   parseFormationRecord,
 } from '../../src/model/formation-record.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
-import { aCluster, makeFolder, type Scenario } from './support/a-cluster.ts';
-import { aPlainEtcd, assertPlainKeys, type PlainEtcd } from './support/a-plain-etcd.ts';
+import { makeFolder, type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { freshStarts } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
-import { freezeAtStart } from './support/hold-down.ts';
-import { freshStarts } from './support/universal-oracle.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { freezeAtStart } from './support/suspend-member.ts';
+import { assertUnmanagedKeys, runUnmanagedEtcd, type UnmanagedEtcd } from './support/unmanaged-etcd.ts';
 import { quarantined } from './support/volumes.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /** The ordinal of the late member, and the directory on its volume that holds the unmanaged data. */
 const LATE = 2;
@@ -37,8 +37,8 @@ for (const version of ['3.5.35', '3.6.16', '3.7.3']) {
     assert.deepEqual(quarantined(scenario, LATE), []);
     assert.ok(existsSync(join(pathsOf(scenario.folder).volumeOf(LATE), PLACE, 'member', 'wal')));
     await adopt(scenario, unmanaged);
-    await untilWhole(scenario, 3);
-    await assertPlainKeys(scenario, unmanaged, LATE);
+    await waitUntilHealthy(scenario, 3);
+    await assertUnmanagedKeys(scenario, unmanaged, LATE);
   });
 }
 
@@ -49,7 +49,7 @@ test('F18: if the user forms the cluster without a late member, that member quar
     [0, 1].every((ordinal) => scenario.journal.statuses.get(ordinal)?.decision.stage === 'serving'),
   );
   late.resume();
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   const [place = '', ...others] = quarantined(scenario, LATE);
   assert.match(place, /-ForeignData$/);
   assert.deepEqual(others, []);
@@ -57,19 +57,19 @@ test('F18: if the user forms the cluster without a late member, that member quar
 
 type Late = {
   readonly scenario: Scenario;
-  readonly unmanaged: PlainEtcd;
+  readonly unmanaged: UnmanagedEtcd;
   readonly late: { readonly resume: () => void };
 };
 
 async function startWithLateMember(t: TestContext, version: string): Promise<Late> {
   const folder = makeFolder();
-  const unmanaged = await aPlainEtcd(t, version, pathsOf(folder).volumeOf(LATE), PLACE);
-  const scenario = await aCluster(t, { size: 3, version, folder });
+  const unmanaged = await runUnmanagedEtcd(t, version, pathsOf(folder).volumeOf(LATE), PLACE);
+  const scenario = await startCluster(t, { size: 3, version, folder });
   return { scenario, unmanaged, late: await freezeAtStart(scenario, LATE) };
 }
 
 /** Writes the formation record as a user does to adopt the data of an unmanaged etcd. */
-async function adopt(scenario: Scenario, { clusterId }: PlainEtcd): Promise<void> {
+async function adopt(scenario: Scenario, { clusterId }: UnmanagedEtcd): Promise<void> {
   const before = parseFormationRecord((await readFormation(scenario)) ?? '');
   assert.ok(!('invalid' in before));
   const { clusterUid } = before;

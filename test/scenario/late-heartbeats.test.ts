@@ -2,11 +2,11 @@
 import { test } from 'node:test';
 import { TIMEOUTS_MS } from '../../src/agent/decide/timeouts.ts';
 import { pause } from '../../src/runtime/abort.ts';
-import { aCluster } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
 import { moveLeaderTo } from './support/move-leader.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /** etcd counts a heartbeat as late after 200 ms, and followers start an election after 1 s. */
 const STOPPED_MS = 300;
@@ -17,11 +17,11 @@ test('a leader whose heartbeats are late transfers leadership and remains a vote
     process.env['QUORATE_SOAK'] === '1' ? false : 'the member must first lead for ten minutes; run make soak',
   timeout: 2 * TIMEOUTS_MS.leadership,
 }, async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  await untilWhole(scenario, 3);
+  const scenario = await startCluster(t, { size: 3 });
+  await waitUntilHealthy(scenario, 3);
   await moveLeaderTo(scenario, 1);
   await pause(TIMEOUTS_MS.leadership, t.signal);
-  const writer = aWriter(scenario);
+  const writer = startWriter(scenario);
   const stopStarving = new AbortController();
   const starving = starve(scenario.local().killContainer(1, 'etcd', 'SIGCONT'), stopStarving.signal);
   const sinceMs = performance.now();
@@ -36,7 +36,7 @@ test('a leader whose heartbeats are late transfers leadership and remains a vote
     stopStarving.abort();
     await starving;
   }
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
 
 /** Stops and continues a process repeatedly, which imitates an overloaded node. */

@@ -10,11 +10,11 @@ import { computeClusterStats } from '../../src/operator/cluster/status/cluster-s
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { pause } from '../../src/runtime/abort.ts';
-import { CLUSTER } from '../support/a-member-view.ts';
-import { anObservedCluster, heard } from '../support/an-observed-cluster.ts';
+import { CLUSTER } from '../support/member-view-fixture.ts';
 import { type Served, servedBy, unservedIn } from '../support/metrics-in-queries.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { anAgentReport, anObservedCluster } from '../support/observed-cluster-fixture.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const POD_LABELS = ['cluster', 'namespace', 'member', 'job'];
 const SIZE = 3;
@@ -37,7 +37,7 @@ async function readOperatorMetrics(t: TestContext, scenario: Scenario): Promise<
   for (let ordinal = 0; ordinal < SIZE; ordinal += 1) {
     const status = parseAgentStatus(JSON.parse(await read(t, scenario, ordinal, `${PORTS.agent}/status`)));
     assert.ok(!('invalid' in status));
-    const agent = heard({ ...status, etcd: { ...status.etcd, clusterId: CLUSTER } });
+    const agent = anAgentReport({ ...status, etcd: { ...status.etcd, clusterId: CLUSTER } });
     seen = seen.pod(ordinal, { uid: status.podUid, agent });
   }
   const metrics = createOperatorMetrics(() => 0);
@@ -67,8 +67,8 @@ async function readEtcdMetrics(t: TestContext, scenario: Scenario): Promise<stri
 }
 
 async function collectServedMetrics(t: TestContext): Promise<Served> {
-  const scenario = await aCluster(t, { size: SIZE });
-  await untilWhole(scenario, SIZE);
+  const scenario = await startCluster(t, { size: SIZE });
+  await waitUntilHealthy(scenario, SIZE);
   const archive = archiveMetricsOf({ ...NO_ARCHIVE, confirmedAtMs: 0 }, 1_000);
   return new Map([
     ['ALERTS', new Set(['alertname', 'alertstate', 'severity', ...POD_LABELS])],

@@ -3,33 +3,33 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { podAddressOf } from '../../src/playground/local/cluster-layout.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
-import { holdDown } from './support/hold-down.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants, countCalls, freshStarts } from './support/cluster-invariants.ts';
+import { NAME_SERVER_ADDRESS, runInDnsNamespace } from './support/dns-namespace.ts';
 import { hasFields } from './support/journal.ts';
-import { aNameServer, type NameServer, trueAddresses } from './support/name-server.ts';
-import { NAME_SERVER_ADDRESS, runWithOwnNames } from './support/own-names.ts';
-import { NO_NAMESPACES } from './support/own-namespaces.ts';
-import { assertSound, countCalls, freshStarts } from './support/universal-oracle.ts';
-import { idsByName, untilWhole } from './support/until-whole.ts';
+import { NO_NAMESPACES } from './support/linux-namespaces.ts';
+import { type NameServer, startNameServer, trueAddresses } from './support/name-server.ts';
+import { suspendMember } from './support/suspend-member.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const FORMED = { add: 2, promote: 2 } as const;
 const ALL = [0, 1, 2, 3, 4];
 
 if (NAME_SERVER_ADDRESS === undefined) {
   test('the scenarios pass with DNS names instead of addresses', { skip: NO_NAMESPACES }, (t) =>
-    runWithOwnNames(t, import.meta.filename),
+    runInDnsNamespace(t, import.meta.filename),
   );
 } else {
   for (const version of TRIED_ETCD_VERSIONS) {
     test(`members that use DNS names form a cluster and replace a lost volume (${version})`, async (t) => {
       const { scenario } = await startNamedCluster(t, 3, version);
-      const before = idsByName(await untilWhole(scenario, 3));
-      const writer = aWriter(scenario);
+      const before = idsByName(await waitUntilHealthy(scenario, 3));
+      const writer = startWriter(scenario);
       await writer.waitForWrites(20);
       await scenario.local().wipeVolume(1);
-      assert.notEqual(idsByName(await untilWhole(scenario, 3)).get('demo-1'), before.get('demo-1'));
-      await assertSound(scenario, {
+      assert.notEqual(idsByName(await waitUntilHealthy(scenario, 3)).get('demo-1'), before.get('demo-1'));
+      await assertInvariants(scenario, {
         voters: 3,
         writers: [writer],
         calls: { add: 3, promote: 3, remove: 1 },
@@ -39,8 +39,8 @@ if (NAME_SERVER_ADDRESS === undefined) {
 
   test('F6: without DNS, a Pod that lost its volume waits, and never starts a new cluster', async (t) => {
     const { scenario, dns } = await startNamedCluster(t, 3);
-    await untilWhole(scenario, 3);
-    const writer = aWriter(scenario);
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
     dns.setFault({ kind: 'silent' });
     const from = scenario.journal.lines.length;
     await scenario.local().wipeVolume(1);
@@ -48,14 +48,18 @@ if (NAME_SERVER_ADDRESS === undefined) {
     await writer.waitForWrites(100);
     assert.equal(freshStarts(scenario), 1);
     dns.setFault({ kind: 'none' });
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
+    await assertInvariants(scenario, {
+      voters: 3,
+      writers: [writer],
+      calls: { add: 3, promote: 3, remove: 1 },
+    });
   });
 
   test('F34: a joining member does not start while the name of a dead voter resolves to its own address', async (t) => {
     const { scenario, dns } = await startNamedCluster(t, 3);
     const { journal } = scenario;
-    await untilWhole(scenario, 3);
-    const writer = aWriter(scenario);
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
     const stop = journal.onLine(({ ordinal, line }) => {
       if (ordinal === 3 && hasFields(line, { membershipCall: 'MemberAdd', outcome: { kind: 'done' } })) {
         stop();
@@ -64,7 +68,7 @@ if (NAME_SERVER_ADDRESS === undefined) {
     });
     scenario.local().scale(4);
     await journal.until('member 3 is registered', () => countCalls(scenario, 'add').done === 3);
-    const down = holdDown(scenario, 2);
+    const down = suspendMember(scenario, 2);
     const { block } = scenario.local().template;
     dns.publish(scenario, { ...trueAddresses(scenario, [0, 1, 3]), 2: podAddressOf(block, 3) });
     scenario.kill(3, 'agent', 'SIGCONT');
@@ -73,27 +77,27 @@ if (NAME_SERVER_ADDRESS === undefined) {
     assert.equal(journal.findLines(3, { decision: 'start-joined' }).length, 0);
     dns.publish(scenario, trueAddresses(scenario, ALL));
     down.resume();
-    await assertSound(scenario, { voters: 4, writers: [writer], calls: { add: 3, promote: 3 } });
+    await assertInvariants(scenario, { voters: 4, writers: [writer], calls: { add: 3, promote: 3 } });
   });
 
   test('F57: a member whose name temporarily resolves to another member recovers when DNS is correct again', async (t) => {
     const { scenario, dns } = await startNamedCluster(t, 3);
-    const before = idsByName(await untilWhole(scenario, 3));
-    const writer = aWriter(scenario);
+    const before = idsByName(await waitUntilHealthy(scenario, 3));
+    const writer = startWriter(scenario);
     const { block } = scenario.local().template;
     dns.publish(scenario, { ...trueAddresses(scenario, [0, 1]), 2: podAddressOf(block, 1) });
     scenario.kill(2, 'etcd');
     await writer.waitForWrites(200);
     dns.publish(scenario, trueAddresses(scenario, ALL));
-    assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });
+    assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
+    await assertInvariants(scenario, { voters: 3, writers: [writer], calls: FORMED });
   });
 
   test('F58: without DNS, members keep serving, and a restarted agent finds its own etcd', async (t) => {
     const { scenario, dns } = await startNamedCluster(t, 3);
     const { journal } = scenario;
-    const before = idsByName(await untilWhole(scenario, 3));
-    const writer = aWriter(scenario);
+    const before = idsByName(await waitUntilHealthy(scenario, 3));
+    const writer = startWriter(scenario);
     dns.setFault({ kind: 'silent' });
     const from = journal.lines.length;
     for (const ordinal of [0, 1, 2]) {
@@ -105,8 +109,8 @@ if (NAME_SERVER_ADDRESS === undefined) {
     }
     await writer.waitForWrites(200);
     dns.setFault({ kind: 'none' });
-    assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: FORMED });
+    assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
+    await assertInvariants(scenario, { voters: 3, writers: [writer], calls: FORMED });
   });
 }
 
@@ -116,9 +120,9 @@ async function startNamedCluster(
   size: number,
   version = '3.6.16',
 ): Promise<{ readonly scenario: Scenario; readonly dns: NameServer }> {
-  const dns = await aNameServer(t, { address: NAME_SERVER_ADDRESS ?? '', port: 53 });
+  const dns = await startNameServer(t, { address: NAME_SERVER_ADDRESS ?? '', port: 53 });
   const agentEnv = { ...dns.agentEnv, QUORATE_HOST_TEMPLATE: '{fqdn}' };
-  const scenario = await aCluster(t, { size, version, agentEnv });
+  const scenario = await startCluster(t, { size, version, agentEnv });
   dns.publish(scenario, trueAddresses(scenario, ALL));
   return { scenario, dns };
 }

@@ -16,13 +16,13 @@ import { peerUrlOf } from '../../src/model/naming.ts';
 import type { ApiFault } from '../../src/playground/local/api-fault.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { randomAddressSeed } from '../support/loopback-address.ts';
-import { aCluster, makeFolder, type Scenario } from './support/a-cluster.ts';
-import { aPlainEtcd, assertPlainKeys } from './support/a-plain-etcd.ts';
-import { aWriter, type Writer } from './support/acknowledged-writer.ts';
+import { startWriter, type Writer } from './support/acknowledged-writer.ts';
+import { makeFolder, type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { idsByName, untilWhole } from './support/until-whole.ts';
-import { forgetCluster, quarantined } from './support/volumes.ts';
+import { assertUnmanagedKeys, runUnmanagedEtcd } from './support/unmanaged-etcd.ts';
+import { deleteClusterObjects, quarantined } from './support/volumes.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const ORDINALS = [0, 1, 2];
 
@@ -40,8 +40,8 @@ test('F18: a cluster re-created on old volumes changes nothing, and resumes with
   const { clusterId, generation, maxLearners } = first;
   assert.ok(generation !== null && maxLearners !== null);
   await writeRecord(scenario, { phase: 'Formed', clusterUid, generation, maxLearners, clusterId });
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), before);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
   await journal.until('every marker records the new cluster UID', () =>
     ORDINALS.every((ordinal) => readMarker(scenario, ordinal).clusterUid === clusterUid),
   );
@@ -70,7 +70,7 @@ test('F18: if the user discards old data, every member quarantines its data and 
     maxLearners,
     discarding: true,
   });
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   for (const ordinal of ORDINALS) {
     const lines = journal.findLines(ordinal, { decision: 'set-data-aside', reason: 'DataDiscarded' }, from);
     assert.equal(lines.length, 1);
@@ -93,7 +93,7 @@ test('F18: if the user discards old data, every member quarantines its data and 
   const record = parseFormationRecord((await readFormation(scenario)) ?? '');
   assert.ok(!('invalid' in record) && record.phase === 'Formed');
   assert.ok(!('discarding' in record));
-  await assertSound(scenario, {
+  await assertInvariants(scenario, {
     voters: 3,
     writers: [await writeAndStop(scenario, 'v')],
     calls: { add: 4, promote: 4 },
@@ -109,8 +109,8 @@ for (const { version, place, size } of [
 ] as const) {
   test(`unmanaged etcd data at ${place} is adopted at size ${size}, gets a new peer URL, and scales up (${version})`, async (t) => {
     const folder = makeFolder();
-    const unmanaged = await aPlainEtcd(t, version, pathsOf(folder).volumeOf(0), place);
-    const scenario = await aCluster(t, { size, version, folder });
+    const unmanaged = await runUnmanagedEtcd(t, version, pathsOf(folder).volumeOf(0), place);
+    const scenario = await startCluster(t, { size, version, folder });
     const { journal } = scenario;
     const { clusterUid } = await waitUntilBlocked(scenario, [0]);
     const { clusterId } = unmanaged;
@@ -123,11 +123,11 @@ for (const { version, place, size } of [
     assertUntouched(scenario, 0);
     assert.ok(!existsSync(pathsOf(folder).dataOf(0)));
     await writeRecord(scenario, { phase: 'Formed', clusterUid, generation: 1, maxLearners: 1, clusterId });
-    await untilWhole(scenario, size);
-    await assertPlainKeys(scenario, unmanaged, 0);
+    await waitUntilHealthy(scenario, size);
+    await assertUnmanagedKeys(scenario, unmanaged, 0);
     await journal.until('the peer URL is corrected', () => countUrlUpdates(scenario) > 0);
     scenario.local().scale(3);
-    const members = await untilWhole(scenario, 3);
+    const members = await waitUntilHealthy(scenario, 3);
     assert.equal(idsByName(members).get('demo-0'), unmanaged.memberId);
     const { names } = scenario.local().template;
     assert.deepEqual(
@@ -135,14 +135,14 @@ for (const { version, place, size } of [
       new Set(ORDINALS.map((ordinal) => peerUrlOf(names, ordinal))),
     );
     const writer = await writeAndStop(scenario, 'w');
-    await assertSound(scenario, {
+    await assertInvariants(scenario, {
       voters: 3,
       writers: [writer],
       calls: { add: 2, promote: 2 },
       freshStarts: 0,
     });
     for (const ordinal of ORDINALS) {
-      await assertPlainKeys(scenario, unmanaged, ordinal);
+      await assertUnmanagedKeys(scenario, unmanaged, ordinal);
     }
     assert.equal(countUrlUpdates(scenario), 1);
     assert.equal(journal.findLines(undefined, { decision: 'set-data-aside' }).length, 0);
@@ -167,14 +167,14 @@ async function recreateCluster(
   apiFault: ApiFault = { kind: 'none' },
 ): Promise<RecreatedCluster> {
   const seed = randomAddressSeed();
-  const scenario = await aCluster(t, { size: 3, seed });
+  const scenario = await startCluster(t, { size: 3, seed });
   const { journal } = scenario;
-  const before = idsByName(await untilWhole(scenario, 3));
+  const before = idsByName(await waitUntilHealthy(scenario, 3));
   const writer = await writeAndStop(scenario, 'w');
   const data = ORDINALS.map((ordinal) => journal.statuses.get(ordinal)?.data ?? null);
   assert.ok(data.every((each) => each !== null));
   await scenario.stop();
-  forgetCluster(scenario);
+  deleteClusterObjects(scenario);
   const from = journal.lines.length;
   await scenario.start({ apiFault });
   return { scenario, writer, before, data, from };
@@ -182,7 +182,7 @@ async function recreateCluster(
 
 /** Returns a stopped writer that has some acknowledged writes. */
 async function writeAndStop(scenario: Scenario, prefix: string): Promise<Writer> {
-  const writer = aWriter(scenario, prefix);
+  const writer = startWriter(scenario, prefix);
   await writer.waitForWrites(20);
   await writer.stop();
   return writer;

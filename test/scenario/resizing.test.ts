@@ -1,17 +1,17 @@
 /** A local cluster reaches a new size in steps that keep a quorum, regardless of its previous state. */
 import { test } from 'node:test';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { aWriter, type Writer } from './support/acknowledged-writer.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { startWriter, type Writer } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const CALLS = { add: 2, promote: 2, remove: 2 };
 
 async function startClusterWithWrites(t: Scenario['t'], version?: string): Promise<[Scenario, Writer]> {
-  const scenario = await aCluster(t, { size: 3, ...(version === undefined ? {} : { version }) });
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 3, ...(version === undefined ? {} : { version }) });
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   return [scenario, writer];
 }
@@ -22,7 +22,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     scenario.local().resize(0);
     await scenario.journal.until('all Pods are gone', () => scenario.pods().length === 0);
     scenario.local().resize(1);
-    await assertSound(scenario, { voters: 1, writers: [writer], calls: CALLS });
+    await assertInvariants(scenario, { voters: 1, writers: [writer], calls: CALLS });
   });
 }
 
@@ -30,7 +30,7 @@ test('F41: a three-member cluster that is stopped and started with size 1 scales
   const [scenario, writer] = await startClusterWithWrites(t);
   await scenario.stop();
   await scenario.start({ size: 1 });
-  await assertSound(scenario, { voters: 1, writers: [writer], calls: CALLS });
+  await assertInvariants(scenario, { voters: 1, writers: [writer], calls: CALLS });
 });
 
 test('F41: a scale-down from 3 to 1 completes after a power failure and keeps every write', async (t) => {
@@ -41,5 +41,5 @@ test('F41: a scale-down from 3 to 1 completes after a power failure and keeps ev
   );
   await scenario.stop();
   await scenario.start();
-  await assertSound(scenario, { voters: 1, writers: [writer], calls: CALLS });
+  await assertInvariants(scenario, { voters: 1, writers: [writer], calls: CALLS });
 });

@@ -17,19 +17,19 @@ import { formatRestoreSource, RESTORE_KEY, type RestoreSource } from '../../src/
 import { formatRollbackRecord, RETURN_KEY } from '../../src/model/rollback-record.ts';
 import { etcdutlOf } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
-import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';
+import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
 import { saveSnapshot } from './support/save-snapshot.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { idsByName, untilWhole } from './support/until-whole.ts';
 import { quarantined } from './support/volumes.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const ORDINALS = [0, 1, 2];
 const PORT = 2384;
 
 test('a restored cluster forms from the data of its seed, and the previous data is quarantined', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  await untilWhole(scenario, 3);
+  const scenario = await startCluster(t, { size: 3 });
+  await waitUntilHealthy(scenario, 3);
   const client = (): ReturnType<Scenario['clients']['of']> => scenario.clients.of(scenario.clientUrl(0));
   const watcher = await client().watch().prefix('app/').create();
   const seen: number[] = [];
@@ -50,7 +50,7 @@ test('a restored cluster forms from the data of its seed, and the previous data 
   // Record the correct digest, as the operator does after the Job that serves the data has restarted.
   await writeFormation(scenario, await readFormation(scenario), entries);
 
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   const keys = await client().getAll().prefix('app/').strings();
   assert.deepEqual(keys, { 'app/kept': 'yes' });
   // Watches are canceled, so clients must list again. The revision that they then see has not decreased.
@@ -65,24 +65,24 @@ test('a restored cluster forms from the data of its seed, and the previous data 
   }
   // An agent logs the field `generation` only when it has installed restored data.
   assert.equal(journal.findLines(undefined, { generation }).length, 1);
-  await assertSound(scenario, { voters: 3, calls: { add: 4, promote: 4 }, clusterIds: 2 });
+  await assertInvariants(scenario, { voters: 3, calls: { add: 4, promote: 4 }, clusterIds: 2 });
 });
 
 test('a rolled-back restore returns to the same cluster with all its keys', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  const members = idsByName(await untilWhole(scenario, 3));
+  const scenario = await startCluster(t, { size: 3 });
+  const members = idsByName(await waitUntilHealthy(scenario, 3));
   const client = (): ReturnType<Scenario['clients']['of']> => scenario.clients.of(scenario.clientUrl(0));
   const snapshot = await saveSnapshot(t, scenario);
   const { header } = await client().put('app/later').value('kept');
   const replaced = await replaceData(t, scenario, snapshot);
   await Promise.all(ORDINALS.map((ordinal) => scenario.local().deletePod(ordinal)));
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   assert.equal(await client().get('app/later').string(), null);
   await client().put('app/restored').value('rolled back');
 
   await rollBack(scenario, replaced);
 
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), members);
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), members);
   const keys = await client().getAll().prefix('app/').strings();
   assert.deepEqual(keys, { 'app/later': 'kept' });
   const next = await client().put('app/next').value('after the rollback');
@@ -94,12 +94,12 @@ test('a rolled-back restore returns to the same cluster with all its keys', asyn
       'the restored data is quarantined',
     );
   }
-  await assertSound(scenario, { voters: 3, calls: { add: 4, promote: 4 }, clusterIds: 2 });
+  await assertInvariants(scenario, { voters: 3, calls: { add: 4, promote: 4 }, clusterIds: 2 });
 });
 
 test('a restore is rolled back although one member never observed the restore', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  const members = idsByName(await untilWhole(scenario, 3));
+  const scenario = await startCluster(t, { size: 3 });
+  const members = idsByName(await waitUntilHealthy(scenario, 3));
   const { journal } = scenario;
   const snapshot = await saveSnapshot(t, scenario);
   await scenario.clients.of(scenario.clientUrl(0)).put('app/later').value('kept');
@@ -118,15 +118,15 @@ test('a restore is rolled back although one member never observed the restore', 
 
   await rollBack(scenario, replaced);
 
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), members);
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), members);
   // The marker of member 2 has the first generation until the member restarts.
   await scenario.local().deletePod(2);
   await journal.waitForLine(2, { decision: 'write-marker', reason: 'DataTakenBack' }, 0);
-  assert.deepEqual(idsByName(await untilWhole(scenario, 3)), members);
+  assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), members);
   assert.deepEqual(quarantined(scenario, 2), []);
   const keys = await scenario.clients.of(scenario.clientUrl(2)).getAll().prefix('app/').strings();
   assert.deepEqual(keys, { 'app/later': 'kept' });
-  await assertSound(scenario, { voters: 3, calls: { add: 3, promote: 3 }, clusterIds: 2 });
+  await assertInvariants(scenario, { voters: 3, calls: { add: 3, promote: 3 }, clusterIds: 2 });
 });
 
 type Replaced = {

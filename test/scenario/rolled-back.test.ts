@@ -6,28 +6,28 @@ import { test } from 'node:test';
 import { APPLIED_KEY, formatAppliedIndexRecord } from '../../src/model/applied-index-record.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aCluster, type Scenario, temporaryFolder } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
-import { freezeAtStart, holdDown, whileDown } from './support/hold-down.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { freezeAtStart, suspendMember, whileDown } from './support/suspend-member.ts';
 import { quarantined } from './support/volumes.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /** An agent's applied index is up to one second old, and a change does not end a long poll, so the test polls. */
 const POLL_MS = 250;
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`F15: a rolled-back volume and a lagging member never form a quorum (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version });
+    const scenario = await startCluster(t, { size: 3, version });
     const { journal } = scenario;
     const data = pathsOf(scenario.folder).dataOf(1);
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
     const copy = join(temporaryFolder(t), 'copy');
     await whileDown(scenario, 1, () => cpSync(data, copy, { recursive: true }));
-    await untilWhole(scenario, 3);
-    holdDown(scenario, 2);
-    const writer = aWriter(scenario);
+    await waitUntilHealthy(scenario, 3);
+    suspendMember(scenario, 2);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(50);
     await writer.stop();
     await recordAppliedIndex(scenario, 50, t.signal);
@@ -41,7 +41,11 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await journal.waitForLine(1, { decision: 'wait', reason: 'QuorumLost' }, fromLine);
     await journal.waitForLine(2, { reason: 'QuorumLost' }, fromLine);
     zero.resume();
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 3, promote: 3, remove: 1 } });
+    await assertInvariants(scenario, {
+      voters: 3,
+      writers: [writer],
+      calls: { add: 3, promote: 3, remove: 1 },
+    });
     assert.deepEqual(journal.findLines(1, { decision: 'resume' }, fromLine), []);
     assert.match(quarantined(scenario, 1).join(' '), /^\S+-DataRolledBack$/);
   });

@@ -7,12 +7,12 @@ import { test } from 'node:test';
 import { decimalOf, type EtcdId } from '../../src/model/member.ts';
 import { memberNameOf } from '../../src/model/naming.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
-import { holdDown, untilEtcdRestarted } from './support/hold-down.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
 import { idOf, leaderUrl } from './support/move-leader.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { confirmedList, untilWhole } from './support/until-whole.ts';
+import { suspendMember, waitForEtcdRestart } from './support/suspend-member.ts';
+import { confirmedList, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /**
  * The Kubernetes default, which gives the preStop hook 28 s. A joining member may keep its client port closed for 7 s.
@@ -21,15 +21,15 @@ const GRACE_SECONDS = 30;
 
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`F41: a scale-down from 3 to 1 keeps every write if the remaining member is a learner (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version, graceSeconds: GRACE_SECONDS });
-    await untilWhole(scenario, 3);
-    const writer = aWriter(scenario);
+    const scenario = await startCluster(t, { size: 3, version, graceSeconds: GRACE_SECONDS });
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     const learner = await holdAsLearner(scenario, 0);
     scenario.local().scale(1);
     await scenario.journal.waitForLine(1, { verdict: 'look-again', reason: 'LastVoter' }, 0);
     learner.resume();
-    await assertSound(scenario, {
+    await assertInvariants(scenario, {
       voters: 1,
       writers: [writer],
       calls: { add: 3, promote: 3, remove: 3 },
@@ -37,14 +37,14 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 
   test(`F12, F41: a scale-down from 3 to 1 completes if the remaining member has just lost its disk (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 3, version, graceSeconds: GRACE_SECONDS });
-    await untilWhole(scenario, 3);
-    const writer = aWriter(scenario);
+    const scenario = await startCluster(t, { size: 3, version, graceSeconds: GRACE_SECONDS });
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     const emptied = scenario.local().wipeVolume(0);
     scenario.local().scale(1);
     await emptied;
-    await assertSound(scenario, {
+    await assertInvariants(scenario, {
       voters: 1,
       writers: [writer],
       calls: { add: 3, promote: 3, remove: 3 },
@@ -52,9 +52,9 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 
   test(`F41: the last voter recovers although the agent that removed the other voter died after the call (${version})`, async (t) => {
-    const scenario = await aCluster(t, { size: 2, version, graceSeconds: 4 });
+    const scenario = await startCluster(t, { size: 2, version, graceSeconds: 4 });
     const { journal } = scenario;
-    const members = await untilWhole(scenario, 2);
+    const members = await waitUntilHealthy(scenario, 2);
     scenario.kill(1, 'agent', 'SIGSTOP');
     await removeWithoutFlush(scenario, idOf(scenario, members, 1));
     const from = journal.lines.length;
@@ -63,7 +63,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     // The next decision shows that the action of the previous decision has completed.
     await journal.waitForLine(0, { decision: 'settled' }, from);
     scenario.kill(0, 'etcd');
-    await assertSound(scenario, { voters: 1, calls: { add: 1, promote: 1 }, etcdExits: 1 });
+    await assertInvariants(scenario, { voters: 1, calls: { add: 1, promote: 1 }, etcdExits: 1 });
   });
 }
 
@@ -71,54 +71,66 @@ for (const version of TRIED_ETCD_VERSIONS) {
 const DOWN_MS = 16_000;
 
 test('F41: a scale-down from 2 to 1 completes if the remaining member is down for over half of the grace period', async (t) => {
-  const scenario = await aCluster(t, { size: 2, graceSeconds: GRACE_SECONDS });
-  await untilWhole(scenario, 2);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 2, graceSeconds: GRACE_SECONDS });
+  await waitUntilHealthy(scenario, 2);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
-  const down = holdDown(scenario, 0);
+  const down = suspendMember(scenario, 0);
   scenario.local().scale(1);
   await waitForDuration(scenario, DOWN_MS);
   down.resume();
-  await assertSound(scenario, { voters: 1, writers: [writer], calls: { add: 1, promote: 1, remove: 1 } });
+  await assertInvariants(scenario, {
+    voters: 1,
+    writers: [writer],
+    calls: { add: 1, promote: 1, remove: 1 },
+  });
 });
 
 /** Long enough for several API requests to fail. */
 const API_OUTAGE_MS = 4_000;
 
 test('F41, F84: a scale-down from 2 to 1 completes if the API is unreachable for several seconds', async (t) => {
-  const scenario = await aCluster(t, { size: 2 });
-  await untilWhole(scenario, 2);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 2 });
+  await waitUntilHealthy(scenario, 2);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   scenario.local().setApiFault({ kind: 'unreachable' });
   scenario.local().scale(1);
   await scenario.journal.waitForLine(1, { verdict: 'look-again', reason: 'IntentUnknown' }, 0);
   await waitForDuration(scenario, API_OUTAGE_MS);
   scenario.local().setApiFault({ kind: 'none' });
-  await assertSound(scenario, { voters: 1, writers: [writer], calls: { add: 1, promote: 1, remove: 1 } });
+  await assertInvariants(scenario, {
+    voters: 1,
+    writers: [writer],
+    calls: { add: 1, promote: 1, remove: 1 },
+  });
 });
 
 test('F41: a scale-down from 2 to 1 completes if the leaving member is restarting: etcd starts in order to leave', async (t) => {
-  const scenario = await aCluster(t, { size: 2 });
-  await untilWhole(scenario, 2);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 2 });
+  await waitUntilHealthy(scenario, 2);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   const from = scenario.journal.events.length;
-  const down = holdDown(scenario, 1);
-  await untilEtcdRestarted(scenario, 1, from);
+  const down = suspendMember(scenario, 1);
+  await waitForEtcdRestart(scenario, 1, from);
   scenario.local().scale(1);
   await scenario.journal.until('the preStop hook is called', () =>
     scenario.journal.events.some((event) => event.kind === 'pre-stop-called'),
   );
   down.resume();
-  await assertSound(scenario, { voters: 1, writers: [writer], calls: { add: 1, promote: 1, remove: 1 } });
+  await assertInvariants(scenario, {
+    voters: 1,
+    writers: [writer],
+    calls: { add: 1, promote: 1, remove: 1 },
+  });
 });
 
 test('F41: a learner whose Pod is being deleted is not promoted before the Pod is re-created', async (t) => {
-  const scenario = await aCluster(t, { size: 1 });
+  const scenario = await startCluster(t, { size: 1 });
   const { journal } = scenario;
-  await untilWhole(scenario, 1);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 1);
+  const writer = startWriter(scenario);
   scenario.local().scale(2);
   const learner = await freezeAsLearner(scenario, 1, 0);
   const deleted = scenario.local().deletePod(1);
@@ -130,14 +142,14 @@ test('F41: a learner whose Pod is being deleted is not promoted before the Pod i
     promoted.filter(({ atMs }) => atMs <= gone.atMs),
     [],
   );
-  await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
+  await assertInvariants(scenario, { voters: 2, writers: [writer], calls: { add: 1, promote: 1 } });
 });
 
 test('F41: after a scale-down without preStop hooks, the size that the agent reports restores the quorum', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
+  const scenario = await startCluster(t, { size: 3 });
   const { journal } = scenario;
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(20);
   for (const ordinal of [1, 2]) {
     scenario.kill(ordinal, 'agent');
@@ -146,7 +158,11 @@ test('F41: after a scale-down without preStop hooks, the size that the agent rep
   const reportsSize = (): boolean => /\bat least 2\b/.test(journal.statuses.get(0)?.decision.message ?? '');
   await journal.until('the remaining agent reports the required size', reportsSize);
   scenario.local().scale(2);
-  await assertSound(scenario, { voters: 2, writers: [writer], calls: { add: 2, promote: 2, remove: 1 } });
+  await assertInvariants(scenario, {
+    voters: 2,
+    writers: [writer],
+    calls: { add: 2, promote: 2, remove: 1 },
+  });
 });
 
 /** Removes a member without writing an entry afterward, like an agent that is killed right after the call. */

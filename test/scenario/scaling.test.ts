@@ -2,31 +2,31 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvent } from '../../src/playground/local/cluster-event.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
-import { assertSound, countCalls } from './support/universal-oracle.ts';
-import { idsByName, untilWhole } from './support/until-whole.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants, countCalls } from './support/cluster-invariants.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 test('F25: the cluster scales from 1 to 9 in three overlapping size changes', async (t) => {
-  const scenario = await aCluster(t, { size: 1 });
+  const scenario = await startCluster(t, { size: 1 });
   const { journal } = scenario;
-  await untilWhole(scenario, 1);
-  const writer = aWriter(scenario);
+  await waitUntilHealthy(scenario, 1);
+  const writer = startWriter(scenario);
   scenario.local().scale(3);
   await journal.waitForLine(undefined, { membershipCall: 'MemberAdd' });
   scenario.local().scale(5);
   await journal.waitForLine(undefined, { decision: 'start-joined' });
   scenario.local().scale(9);
-  await untilWhole(scenario, 9, 180_000);
-  await assertSound(scenario, { voters: 9, writers: [writer], calls: { add: 8, promote: 8 } });
+  await waitUntilHealthy(scenario, 9, 180_000);
+  await assertInvariants(scenario, { voters: 9, writers: [writer], calls: { add: 8, promote: 8 } });
 });
 
 for (const when of ['pre-stop-called', 'pre-stop-returned'] as const) {
   test(`F46: a scale-down from 5 to 3 that is canceled at ${when} returns to 5 members`, async (t) => {
-    const scenario = await aCluster(t, { size: 5 });
+    const scenario = await startCluster(t, { size: 5 });
     const { journal } = scenario;
-    const before = idsByName(await untilWhole(scenario, 5));
-    const writer = aWriter(scenario);
+    const before = idsByName(await waitUntilHealthy(scenario, 5));
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     scenario.local().scale(3);
     await journal.until(when, () => journal.events.some((event) => event.kind === when));
@@ -36,45 +36,53 @@ for (const when of ['pre-stop-called', 'pre-stop-returned'] as const) {
         journal.events.filter((event) => event.kind === kind).length;
       return count('pod-gone') === count('pod-deleting');
     });
-    const after = idsByName(await untilWhole(scenario, 5));
+    const after = idsByName(await waitUntilHealthy(scenario, 5));
     for (const name of ['demo-0', 'demo-1', 'demo-2']) {
       assert.equal(after.get(name), before.get(name));
     }
     const { done: removed } = countCalls(scenario, 'remove');
     const calls = { add: 4 + removed, promote: 4 + removed, remove: 2 };
-    await assertSound(scenario, { voters: 5, writers: [writer], calls });
+    await assertInvariants(scenario, { voters: 5, writers: [writer], calls });
   });
 }
 
 test('F46: a scale-up from 1 to 5 that is canceled while members join returns to 1 member', async (t) => {
-  const scenario = await aCluster(t, { size: 1 });
-  await untilWhole(scenario, 1);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 1 });
+  await waitUntilHealthy(scenario, 1);
+  const writer = startWriter(scenario);
   scenario.local().scale(5);
   await scenario.journal.waitForLine(undefined, { decision: 'start-joined' });
   scenario.local().scale(1);
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   const { done: added } = countCalls(scenario, 'add');
-  await assertSound(scenario, { voters: 1, writers: [writer], calls: { add: 4, promote: 4, remove: added } });
+  await assertInvariants(scenario, {
+    voters: 1,
+    writers: [writer],
+    calls: { add: 4, promote: 4, remove: added },
+  });
 });
 
 test('F48: the membership follows any size that is set through the scale subresource', async (t) => {
-  const scenario = await aCluster(t, { size: 1, version: '3.7.3' });
-  await untilWhole(scenario, 1);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 1, version: '3.7.3' });
+  await waitUntilHealthy(scenario, 1);
+  const writer = startWriter(scenario);
   for (const size of [5, 2, 4]) {
     await kubectlScale(scenario, size);
-    await untilWhole(scenario, size);
+    await waitUntilHealthy(scenario, size);
   }
-  await assertSound(scenario, { voters: 4, writers: [writer], calls: { add: 6, promote: 6, remove: 3 } });
+  await assertInvariants(scenario, {
+    voters: 4,
+    writers: [writer],
+    calls: { add: 6, promote: 6, remove: 3 },
+  });
 });
 
 for (const fault of [{ kind: 'unreachable' }, { kind: 'stale-reads' }] as const) {
   test(`F39, F84: a scale-down during an API fault (${fault.kind}) completes when the API is back`, async (t) => {
-    const scenario = await aCluster(t, { size: 5 });
+    const scenario = await startCluster(t, { size: 5 });
     const { journal } = scenario;
-    await untilWhole(scenario, 5);
-    const writer = aWriter(scenario);
+    await waitUntilHealthy(scenario, 5);
+    const writer = startWriter(scenario);
     await writer.waitForWrites(20);
     scenario.local().setApiFault(fault);
     scenario.local().scale(3);
@@ -85,17 +93,25 @@ for (const fault of [{ kind: 'unreachable' }, { kind: 'stale-reads' }] as const)
       'no member is removed while the desired size is unknown',
     );
     scenario.local().setApiFault({ kind: 'none' });
-    await assertSound(scenario, { voters: 3, writers: [writer], calls: { add: 4, promote: 4, remove: 2 } });
+    await assertInvariants(scenario, {
+      voters: 3,
+      writers: [writer],
+      calls: { add: 4, promote: 4, remove: 2 },
+    });
   });
 }
 
 test('F58: a scale-down does not need DNS', async (t) => {
-  const scenario = await aCluster(t, { size: 3 });
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 3 });
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   scenario.local().setDnsFault({ kind: 'silent' });
   scenario.local().scale(1);
-  await assertSound(scenario, { voters: 1, writers: [writer], calls: { add: 2, promote: 2, remove: 2 } });
+  await assertInvariants(scenario, {
+    voters: 1,
+    writers: [writer],
+    calls: { add: 2, promote: 2, remove: 2 },
+  });
 });
 
 /** Patches the scale subresource as `kubectl scale` does, which bypasses the manager of the StatefulSet. */

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/space-budget.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { aFolderOfSmallDisks, NO_SMALL_DISKS } from './support/small-disks.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
+import { makeFolderWithSmallDisks, NO_SMALL_DISKS } from './support/small-disks.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /** Close to the maximum size of a request. */
 const LARGE = 'x'.repeat(930_000);
@@ -24,7 +24,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await assertKeysExist(scenario, acknowledged);
     await deleteAndCompact(scenario);
     await assertWritable(scenario);
-    await assertSound(scenario, { voters: 3, calls: FORMED });
+    await assertInvariants(scenario, { voters: 3, calls: FORMED });
   });
 
   test(`F62: on the smallest volumes, etcd ${version} rejects writes if its WAL grows faster than old segments are purged`, {
@@ -35,29 +35,29 @@ for (const version of TRIED_ETCD_VERSIONS) {
     assert.match(rejection, NOSPACE);
     await scenario.journal.waitForLine(undefined, { decision: 'raise-space-alarm' }, 0);
     await assertWritable(scenario);
-    await assertSound(scenario, { voters: 3, calls: FORMED });
+    await assertInvariants(scenario, { voters: 3, calls: FORMED });
   });
 }
 
 test('F63: a database that is already too large for its volume keeps its current quota', async (t) => {
-  const scenario = await aCluster(t, { size: 1 });
-  await untilWhole(scenario, 1);
+  const scenario = await startCluster(t, { size: 1 });
+  await waitUntilHealthy(scenario, 1);
   const database = scenario.clients.of(scenario.clientUrl(0));
   for (let number = 0; number * LARGE.length < 2 * quotaFitting(VOLUME_BYTES_MIN); number++) {
     await database.put(`large/${number}`).value(LARGE);
   }
   await scenario.stop();
   await scenario.start({ agentEnv: { QUORATE_VOLUME_BYTES: String(VOLUME_BYTES_MIN) } });
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   await scenario.clients.of(scenario.clientUrl(0)).put('small').value('again');
-  await assertSound(scenario, { voters: 1, calls: { add: 0, promote: 0 } });
+  await assertInvariants(scenario, { voters: 1, calls: { add: 0, promote: 0 } });
 });
 
 async function startSmallCluster(t: Scenario['t'], version: string): Promise<Scenario> {
-  const folder = aFolderOfSmallDisks(t, String(VOLUME_BYTES_MIN), [0, 1, 2]);
+  const folder = makeFolderWithSmallDisks(t, String(VOLUME_BYTES_MIN), [0, 1, 2]);
   const agentEnv = { QUORATE_VOLUME_BYTES: String(VOLUME_BYTES_MIN) };
-  const scenario = await aCluster(t, { size: 3, version, folder, agentEnv });
-  await untilWhole(scenario, 3);
+  const scenario = await startCluster(t, { size: 3, version, folder, agentEnv });
+  await waitUntilHealthy(scenario, 3);
   return scenario;
 }
 

@@ -5,9 +5,9 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { PORTS, podAddressOf } from '../../src/playground/local/cluster-layout.ts';
-import { aCluster, type Scenario } from './support/a-cluster.ts';
-import { whileDown } from './support/hold-down.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { whileDown } from './support/suspend-member.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 async function probe({ local, t }: Scenario): Promise<number> {
   const host = podAddressOf(local().template.block, 0);
@@ -17,8 +17,8 @@ async function probe({ local, t }: Scenario): Promise<number> {
 }
 
 test('F68: the startup probe fails while etcd waits at the gate, even if the previous etcd had started', async (t) => {
-  const scenario = await aCluster(t, { size: 1 });
-  await untilWhole(scenario, 1);
+  const scenario = await startCluster(t, { size: 1 });
+  await waitUntilHealthy(scenario, 1);
   assert.equal(await probe(scenario), 200);
   const occupant = createServer((socket) => socket.destroy());
   t.after(() => occupant.close());
@@ -27,13 +27,13 @@ test('F68: the startup probe fails while etcd waits at the gate, even if the pre
   await scenario.journal.waitForLine(0, { reason: 'PortTaken' });
   assert.equal(await probe(scenario), 503);
   occupant.close();
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   assert.equal(await probe(scenario), 200);
 });
 
 test('the startup probe succeeds if authentication was enabled manually and etcd rejects the agent', async (t) => {
-  const scenario = await aCluster(t, { size: 1 });
-  await untilWhole(scenario, 1);
+  const scenario = await startCluster(t, { size: 1 });
+  await waitUntilHealthy(scenario, 1);
   const etcd = scenario.clients.of(scenario.clientUrl(0));
   await etcd.role('root').create();
   await (await etcd.user('root').create('secret')).addRole('root');

@@ -7,15 +7,15 @@ import { readLogTail } from '../../src/adapters/etcd/wal-tail.ts';
 import { formatFormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
 import { parseMarker } from '../../src/model/marker.ts';
 import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
-import { aCluster, makeFolder, type Scenario, temporaryFolder } from './support/a-cluster.ts';
-import { aPlainEtcd, assertPlainKeys } from './support/a-plain-etcd.ts';
-import { aWriter } from './support/acknowledged-writer.ts';
+import { startWriter } from './support/acknowledged-writer.ts';
 import { changeVersionAtOnce, rollVersion } from './support/change-version.ts';
+import { makeFolder, type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { assertInvariants } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
-import { whileDown } from './support/hold-down.ts';
-import { assertSound } from './support/universal-oracle.ts';
-import { untilWhole } from './support/until-whole.ts';
+import { whileDown } from './support/suspend-member.ts';
+import { assertUnmanagedKeys, runUnmanagedEtcd } from './support/unmanaged-etcd.ts';
 import { quarantined } from './support/volumes.ts';
+import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const KEYS = { one: '1', two: '2', three: '3' };
 const NO_CALLS = { add: 0, promote: 0 };
@@ -23,12 +23,12 @@ const TWO_JOINS = { add: 2, promote: 2 };
 const QUARANTINE = { decision: 'set-data-aside' };
 
 test('one member with three keys upgrades from 3.5 through 3.6 to 3.7 without a crash', async (t) => {
-  const scenario = await aCluster(t, { size: 1, version: '3.5.35' });
-  await untilWhole(scenario, 1);
+  const scenario = await startCluster(t, { size: 1, version: '3.5.35' });
+  await waitUntilHealthy(scenario, 1);
   await putKeys(scenario);
   assert.ok(await isLogOld(scenario, 0));
   await changeVersionAtOnce(scenario, '3.6.16');
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   await waitForCleanMark(scenario, 0, 6);
   assert.match(
     messagesOf(scenario, 0, { decision: 'resume' }).at(-1) ?? '',
@@ -39,22 +39,22 @@ test('one member with three keys upgrades from 3.5 through 3.6 to 3.7 without a 
     'the snapshot exists as soon as the member serves, even in an idle cluster',
   );
   await changeVersionAtOnce(scenario, '3.7.3');
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   await waitForCleanMark(scenario, 0, 7);
   await assertKeys(scenario, 0);
-  await assertSound(scenario, { voters: 1, calls: NO_CALLS });
+  await assertInvariants(scenario, { voters: 1, calls: NO_CALLS });
   assert.equal(scenario.journal.findLines(undefined, QUARANTINE).length, 0);
 });
 
 test('only the start that cleans the WAL uses a different snapshot count', async (t) => {
   const etcdOptions = { snapshotCount: 7_777 };
-  const scenario = await aCluster(t, { size: 1, version: '3.5.35', etcdOptions });
-  await untilWhole(scenario, 1);
+  const scenario = await startCluster(t, { size: 1, version: '3.5.35', etcdOptions });
+  await waitUntilHealthy(scenario, 1);
   await changeVersionAtOnce(scenario, '3.6.16');
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   await waitForCleanMark(scenario, 0, 6);
   await scenario.local().deletePod(0);
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   const log = readFileSync(pathsOf(scenario.folder).logOf(0, 'etcd'), 'utf8');
   const counts = [...log.matchAll(/"snapshot-count":([0-9]+)/g)].map(([, count]) => Number(count));
   const [first, cleaning = 0, ...later] = [...new Set(counts)];
@@ -62,15 +62,15 @@ test('only the start that cleans the WAL uses a different snapshot count', async
   assert.ok(cleaning < 100);
   assert.deepEqual(later, []);
   assert.equal(counts.at(-1), 7_777);
-  await assertSound(scenario, { voters: 1, calls: NO_CALLS, writers: [] });
+  await assertInvariants(scenario, { voters: 1, calls: NO_CALLS, writers: [] });
 });
 
 test('three members upgrade one at a time from 3.5 through 3.6 to 3.7 while a client writes', {
   timeout: 240_000,
 }, async (t) => {
-  const scenario = await aCluster(t, { size: 3, version: '3.5.35' });
-  await untilWhole(scenario, 3);
-  const writer = aWriter(scenario);
+  const scenario = await startCluster(t, { size: 3, version: '3.5.35' });
+  await waitUntilHealthy(scenario, 3);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(50);
   await rollVersion(scenario, '3.6.16');
   for (const ordinal of scenario.pods()) {
@@ -82,16 +82,16 @@ test('three members upgrade one at a time from 3.5 through 3.6 to 3.7 while a cl
     await waitForCleanMark(scenario, ordinal, 7);
   }
   await writer.waitForWrites(50);
-  await assertSound(scenario, { voters: 3, writers: [writer], calls: TWO_JOINS });
+  await assertInvariants(scenario, { voters: 3, writers: [writer], calls: TWO_JOINS });
   assert.equal(scenario.journal.findLines(undefined, QUARANTINE).length, 0);
 });
 
 test('etcd 3.7 is not started on a 3.5 WAL that an unmanaged 3.6 left, and going back to 3.6 cleans the WAL', async (t) => {
   const folder = makeFolder();
   const volume = pathsOf(folder).volumeOf(0);
-  await aPlainEtcd(t, '3.5.35', volume, 'default.etcd');
-  const unmanaged = await aPlainEtcd(t, '3.6.16', volume, 'default.etcd');
-  const scenario = await aCluster(t, { size: 1, version: '3.7.3', folder });
+  await runUnmanagedEtcd(t, '3.5.35', volume, 'default.etcd');
+  const unmanaged = await runUnmanagedEtcd(t, '3.6.16', volume, 'default.etcd');
+  const scenario = await startCluster(t, { size: 1, version: '3.7.3', folder });
   const { journal } = scenario;
   await adopt(scenario);
   await journal.until('the agent reports DataTooOld', () => reasonOf(scenario, 0) === 'DataTooOld');
@@ -101,31 +101,31 @@ test('etcd 3.7 is not started on a 3.5 WAL that an unmanaged 3.6 left, and going
   assert.equal(journal.statuses.get(0)?.log, 'old');
   await scenario.local().setEtcdVersion('3.6.16', t.signal);
   await scenario.local().deletePod(0);
-  await untilWhole(scenario, 1);
+  await waitUntilHealthy(scenario, 1);
   await waitForCleanMark(scenario, 0, 6);
-  await assertPlainKeys(scenario, unmanaged, 0);
+  await assertUnmanagedKeys(scenario, unmanaged, 0);
   await scenario.local().setEtcdVersion('3.7.3', t.signal);
   await scenario.local().deletePod(0);
-  await untilWhole(scenario, 1);
-  await assertPlainKeys(scenario, unmanaged, 0);
+  await waitUntilHealthy(scenario, 1);
+  await assertUnmanagedKeys(scenario, unmanaged, 0);
   assert.equal(journal.findLines(undefined, QUARANTINE).length, 0);
-  await assertSound(scenario, { voters: 1, calls: NO_CALLS, freshStarts: 0 });
+  await assertInvariants(scenario, { voters: 1, calls: NO_CALLS, freshStarts: 0 });
 });
 
 test('a 3.7 member whose WAL is too old rejoins as a new member if a 3.7 leader serves', {
   timeout: 240_000,
 }, async (t) => {
-  const scenario = await aCluster(t, { size: 3, version: '3.5.35' });
-  await untilWhole(scenario, 3);
+  const scenario = await startCluster(t, { size: 3, version: '3.5.35' });
+  await waitUntilHealthy(scenario, 3);
   const data = pathsOf(scenario.folder).dataOf(2);
   const kept = join(temporaryFolder(t), 'data');
   await whileDown(scenario, 2, () => cpSync(data, kept, { recursive: true }));
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   for (const version of ['3.6.16', '3.7.3']) {
     await changeVersionAtOnce(scenario, version);
-    await untilWhole(scenario, 3);
+    await waitUntilHealthy(scenario, 3);
   }
-  const writer = aWriter(scenario);
+  const writer = startWriter(scenario);
   await writer.waitForWrites(50);
   await whileDown(scenario, 2, () => {
     rmSync(data, { recursive: true });
@@ -133,9 +133,9 @@ test('a 3.7 member whose WAL is too old rejoins as a new member if a 3.7 leader 
     rmSync(join(pathsOf(scenario.folder).volumeOf(2), 'quorate.json'));
   });
   await scenario.journal.waitForLine(2, { ...QUARANTINE, reason: 'DataTooOld' }, 0);
-  await untilWhole(scenario, 3);
+  await waitUntilHealthy(scenario, 3);
   assert.match(quarantined(scenario, 2)[0] ?? '', /-DataTooOld$/);
-  await assertSound(scenario, {
+  await assertInvariants(scenario, {
     voters: 3,
     writers: [writer],
     calls: { add: 3, promote: 3, remove: 1 },

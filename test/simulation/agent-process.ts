@@ -6,17 +6,17 @@ import { createAddressBook } from '../../src/agent/observe/address-book.ts';
 import { Waker } from '../../src/agent/waker.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../src/model/etcd-options.ts';
 import { hostOf } from '../../src/model/naming.ts';
-import { notedRules } from './agent-grounds.ts';
+import { recordingRules } from './agent-decisions.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { agentStep, createAgentClock } from './agent-time.ts';
-import { note } from './base-world.ts';
+import { writeTrace } from './base-world.ts';
 import type { Pod } from './kube-state.ts';
 import { killEtcd } from './kubelet.ts';
 import { createClusterApi } from './port-api.ts';
+import { createResolver } from './port-dns.ts';
 import { createBootStatusApi, createMaintenanceApi, createPeerHttp } from './port-etcd.ts';
 import { createGate } from './port-gate.ts';
 import { createMemberApi, type SimulatedMemberApi } from './port-membership.ts';
-import { createResolver } from './port-names.ts';
 import { createAgentHttp } from './port-siblings.ts';
 import { createVolumeStore } from './port-volume.ts';
 import { fetchBackup } from './restored-data.ts';
@@ -72,7 +72,7 @@ export function runAgent(world: World, pod: Pod): void {
     config,
     world.wrapAdapters(ports, world, agent),
     stop.signal,
-    notedRules(world, agent),
+    recordingRules(world, agent),
   );
   agent.loop = loop;
   pod.agent = agent;
@@ -158,7 +158,7 @@ function configOf(world: World, { ordinal, uid, clusterUid, address }: Pod): Age
  */
 function createLog(world: World, { pod }: Agent): LoopDeps['logger'] {
   const log = (_fields: unknown, message?: string): void =>
-    note(world, () => `m${pod.ordinal} ${message ?? ''}`);
+    writeTrace(world, () => `m${pod.ordinal} ${message ?? ''}`);
   return {
     info: log,
     warn: log,

@@ -2,7 +2,7 @@
 import type { Loop } from '../../src/agent/create-loop.ts';
 import type { Decision } from '../../src/model/decision.ts';
 import type { MemberView } from '../../src/model/member-view.ts';
-import type { Lane } from './agent-ask.ts';
+import type { RequestBatch } from './agent-requests.ts';
 import type { Evidence } from './etcd-log.ts';
 import type { Pod } from './kube-state.ts';
 
@@ -17,7 +17,7 @@ export type Agent = {
   /** The events that have reached the process while it was stopped, oldest first. */
   readonly held: AgentStep[];
   /** The requests of the current step. */
-  batch: Lane | undefined;
+  batch: RequestBatch | undefined;
   /** The latest decision with its view and grounds, and the previous decision. */
   view: MemberView | undefined;
   decision: Decision | undefined;
@@ -31,7 +31,7 @@ export type Agent = {
   /** The number of leadership transfers by the preStop hook. */
   leaderTransfers: number;
   /** The stale API responses that a decision may still be based on. */
-  readonly staleResponses: OldAnswer[];
+  readonly staleResponses: StaleResponse[];
   /** Wakes the loop when etcd starts or stops waiting at the gate. */
   wake: () => void;
 };
@@ -42,4 +42,4 @@ export type Grounds = Evidence & { readonly askedAtMs: number };
 /** An event in the process, such as a received response or an expired timer. */
 export type AgentStep = { readonly name: string; readonly run: () => void };
 
-export type OldAnswer = { readonly receivedAtMs: number; readonly trueAtMs: number };
+export type StaleResponse = { readonly receivedAtMs: number; readonly trueAtMs: number };

@@ -3,7 +3,7 @@ import type { Decision } from '../../src/model/decision.ts';
 import { withAbortScope } from '../../src/runtime/abort.ts';
 import type { Clock } from '../../src/runtime/clock.ts';
 import type { Agent } from './agent-state.ts';
-import { note, schedule } from './base-world.ts';
+import { schedule, writeTrace } from './base-world.ts';
 import type { SimulatedEvent } from './event-queue.ts';
 import { killAgent } from './kubelet.ts';
 import type { World } from './world.ts';
@@ -16,11 +16,11 @@ export function agentStep(
   name: string,
   run: () => void,
 ): SimulatedEvent {
-  return world.queue.push(world.nowMs + delayMs, name, () => reach(world, agent, name, run));
+  return world.queue.push(world.nowMs + delayMs, name, () => deliverToAgent(world, agent, name, run));
 }
 
 /** Calls `run` in the process. Does nothing if the process is dead, and queues the call if the process is paused. */
-export function reach(world: World, agent: Agent, name: string, run: () => void): void {
+export function deliverToAgent(world: World, agent: Agent, name: string, run: () => void): void {
   if (!agent.isAlive) {
     return;
   }
@@ -36,7 +36,7 @@ export function reach(world: World, agent: Agent, name: string, run: () => void)
 
 /** Sends SIGSTOP, and SIGCONT after `forMs`. */
 export function stopAgent(world: World, agent: Agent, forMs: number): void {
-  note(world, () => `m${agent.pod.ordinal} agent is paused for ${forMs} ms`);
+  writeTrace(world, () => `m${agent.pod.ordinal} agent is paused for ${forMs} ms`);
   agent.pausedUntilMs = world.nowMs + forMs;
   schedule(world, forMs, 'SIGCONT', () => {
     if (agent.pausedUntilMs <= world.nowMs) {

@@ -3,7 +3,7 @@ import { changeApi } from './kube-api.ts';
 import type { World } from './world.ts';
 
 /** Records the applied indexes, if the cluster is formed and the API is available. */
-export function noteAppliedIndexes(world: World): void {
+export function recordAppliedIndexes(world: World): void {
   const { api, pods, isApiDown } = world.kube;
   if (api.record?.phase !== 'Formed' || isApiDown) {
     return;

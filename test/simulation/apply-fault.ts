@@ -1,29 +1,29 @@
 import { assertNever } from '../../src/model/assert-never.ts';
-import { noteAppliedIndexes } from './applied-indexes.ts';
-import { note, schedule } from './base-world.ts';
+import { recordAppliedIndexes } from './applied-indexes.ts';
+import { schedule, writeTrace } from './base-world.ts';
+import { applyClusterFault } from './cluster-faults.ts';
 import { OUT_OF_MEMORY } from './etcd-boot.ts';
 import { describeFault, type Fault, type FaultOf } from './fault.ts';
-import { holdAndRelease } from './hold-and-release.ts';
+import { fenceAndRelease } from './fence-and-release.ts';
 import type { Pod } from './kube-state.ts';
 import { killEtcd } from './kubelet.ts';
+import { applyNetworkFault } from './network-faults.ts';
 import { recreate } from './old-data.ts';
+import { applyProcessFault } from './process-faults.ts';
 import { mayLoseDisk } from './recovery.ts';
-import { restoreAndReturn } from './restore-and-return.ts';
+import { restoreAndRollBack } from './restore-and-roll-back.ts';
 import { deletePod, deleteSet, forceDeletePod, replaceVolume, setReplicas } from './stateful-set.ts';
-import { strikeAll } from './strike-all.ts';
-import { strikeLinks } from './strike-links.ts';
-import { strikeProcess } from './strike-process.ts';
-import { strikeVolume } from './strike-volume.ts';
+import { applyVolumeFault } from './volume-faults.ts';
 import type { World } from './world.ts';
 
 /** Schedules `fault`. With `guardsDisks`, a disk is lost only if a majority keeps its data. */
-export function planFault(world: World, fault: Fault, guardsDisks: boolean): void {
+export function scheduleFault(world: World, fault: Fault, guardsDisks: boolean): void {
   schedule(world, fault.atMs, `fault ${fault.kind}`, () => {
     if (world.isHealed) {
       return;
     }
-    note(world, () => `*** ${describeFault(fault).trim()}`);
-    noteAppliedIndexes(world);
+    writeTrace(world, () => `*** ${describeFault(fault).trim()}`);
+    recordAppliedIndexes(world);
     apply(world, fault, guardsDisks);
   });
 }
@@ -40,10 +40,10 @@ function apply(world: World, fault: Fault, guardsDisks: boolean): void {
       recreate(world, fault.record);
       return;
     case 'restore':
-      restoreAndReturn(world, fault.forMs);
+      restoreAndRollBack(world, fault.forMs);
       return;
     case 'hold':
-      holdAndRelease(world, fault.forMs);
+      fenceAndRelease(world, fault.forMs);
       return;
     case 'delete-all-pods':
       for (const pod of world.kube.pods.slice()) {
@@ -58,7 +58,7 @@ function apply(world: World, fault: Fault, guardsDisks: boolean): void {
     case 'stale-api':
     case 'agent-crashes':
     case 'standstills':
-      strikeAll(world, fault);
+      applyClusterFault(world, fault);
       return;
     default:
       applyToPod(world, fault, guardsDisks);
@@ -82,7 +82,7 @@ function applyToPod(
     case 'pause-etcd':
     case 'pause-agent':
     case 'inactive-peer':
-      strikeProcess(world, pod, fault);
+      applyProcessFault(world, pod, fault);
       return;
     case 'starve-etcd':
       world.kube.starvedUntilMs.set(pod.ordinal, world.nowMs + fault.forMs);
@@ -99,7 +99,7 @@ function applyToPod(
     case 'damage-marker':
     case 'unreadable-volume':
     case 'roll-back-disk':
-      strikeVolume(world, pod, fault, guardsDisks);
+      applyVolumeFault(world, pod, fault, guardsDisks);
       return;
     case 'isolate':
     case 'deaf':
@@ -110,7 +110,7 @@ function applyToPod(
     case 'dns-frozen':
     case 'dns-astray':
     case 'foreign-answers':
-      strikeLinks(world, pod, fault);
+      applyNetworkFault(world, pod, fault);
       return;
     default:
       assertNever(fault);

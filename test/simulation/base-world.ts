@@ -31,6 +31,6 @@ export function step(world: BaseWorld): boolean {
 }
 
 /** Writes a line to the trace, with the virtual time. */
-export function note(world: BaseWorld, text: () => string): void {
+export function writeTrace(world: BaseWorld, text: () => string): void {
   world.trace?.(`${(world.nowMs / 1_000).toFixed(3).padStart(9)} s  ${text()}`);
 }

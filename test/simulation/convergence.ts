@@ -2,7 +2,7 @@
 import { isStarted } from '../../src/model/member.ts';
 import { truthOf } from './etcd-state.ts';
 import type { Pod } from './kube-state.ts';
-import { isOutdated } from './restore-and-return.ts';
+import { isOutdated } from './restore-and-roll-back.ts';
 import { ordinalOf, type World } from './world.ts';
 
 /** Returns whether every desired ordinal is a settled voter and there are no other members. */

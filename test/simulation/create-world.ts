@@ -1,15 +1,15 @@
 import type { Rules } from '../../src/agent/decide/rules.ts';
 import { type EtcdVersion, maxLearnersOf } from '../../src/model/etcd-version.ts';
+import { checkFact } from './check-invariants.ts';
 import { createDnsModel, resolve } from './dns-model.ts';
 import { createEtcdModel } from './etcd-state.ts';
 import { createEventQueue } from './event-queue.ts';
 import { InvariantBroken, type InvariantName } from './invariant.ts';
-import { judgeFact } from './judge.ts';
 import { createKubeModel } from './kube-state.ts';
 import { createNetwork } from './network.ts';
 import { createPrng } from './prng.ts';
 import { armSync } from './stateful-set.ts';
-import { NO_STANDSTILLS, type Shell, type World, type WorldFact } from './world.ts';
+import { type AdapterWrapper, NO_STANDSTILLS, type World, type WorldFact } from './world.ts';
 import { startWriter } from './writer.ts';
 
 export type WorldOptions = {
@@ -20,7 +20,7 @@ export type WorldOptions = {
   readonly writeWeight: number;
   readonly writeEveryMs: number;
   readonly code: Rules;
-  readonly wrapAdapters: Shell;
+  readonly wrapAdapters: AdapterWrapper;
   /** Whether agents can stop etcd, as they can in Pods with ephemeral storage. */
   readonly canStopEtcd?: boolean;
   readonly onFact?: (fact: WorldFact) => void;
@@ -42,7 +42,7 @@ function checkAndStoreViolation(
   checkedInvariants: readonly InvariantName[] | undefined,
 ): void {
   try {
-    judgeFact(world, fact);
+    checkFact(world, fact);
   } catch (error) {
     if (
       !(error instanceof InvariantBroken) ||

@@ -1,10 +1,10 @@
 /** The startup of an etcd process: with a WAL, as the first member of a new cluster, or by joining a cluster. */
 import type { EtcdId } from '../../src/model/member.ts';
-import { note, schedule } from './base-world.ts';
+import { schedule, writeTrace } from './base-world.ts';
 import { startSoon } from './etcd-election.ts';
 import { clusterIdOf, type DataDir, type Entry, type Membership, memberIdOf } from './etcd-log.ts';
 import { dialPeer, type EtcdPlace, findOwnMember } from './etcd-peers.ts';
-import { keepPublishing } from './etcd-publish.ts';
+import { publishMember } from './etcd-publish.ts';
 import { applyUpTo } from './etcd-replication.ts';
 import {
   createDataDir,
@@ -76,7 +76,7 @@ function later(world: EtcdWorld, boot: EtcdBoot, delayMs: number, run: () => voi
 }
 
 function fail(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, why: string, code = 1): void {
-  note(world, () => `m${place.ordinal} etcd exits ${code}: ${why}`);
+  writeTrace(world, () => `m${place.ordinal} etcd exits ${code}: ${why}`);
   endBoot(world, boot);
   place.onExit(code, why);
 }
@@ -98,7 +98,7 @@ function restart(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, data: DataD
     return;
   }
   if (data.membership.removed.has(data.memberId)) {
-    note(world, () => `m${place.ordinal} etcd exits 0: permanently removed`);
+    writeTrace(world, () => `m${place.ordinal} etcd exits 0: permanently removed`);
     endBoot(world, boot);
     place.onExit(0, 'permanently removed');
     return;
@@ -250,10 +250,10 @@ function serve(world: EtcdWorld, place: EtcdPlace, boot: EtcdBoot, dir: DataDir)
     isLeaving: false,
     onExit: place.onExit,
   };
-  note(world, () => `m${place.ordinal} etcd serves as ${dir.memberId} of ${dir.clusterId}`);
+  writeTrace(world, () => `m${place.ordinal} etcd serves as ${dir.memberId} of ${dir.clusterId}`);
   world.etcd.procs.push(proc);
   disturb(world);
   place.onServing(proc);
-  keepPublishing(world, proc, place.peerUrl);
+  publishMember(world, proc, place.peerUrl);
   return proc;
 }

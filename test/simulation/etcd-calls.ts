@@ -2,10 +2,18 @@
 import type { ChangeOutcome, Refusal } from '../../src/adapters/etcd/member-api.ts';
 import { type EtcdId, isStarted, type Member } from '../../src/model/member.ts';
 import { schedule } from './base-world.ts';
-import { confirmsLeadership, leaderHeardBy, transferLeadership } from './etcd-election.ts';
+import { confirmsLeadership, reachableLeaderOf, transferLeadership } from './etcd-election.ts';
 import { type ConfChange, type Evidence, memberIdOf, memberOf } from './etcd-log.ts';
-import { appendEmpty, feed, propose } from './etcd-replication.ts';
-import { type EtcdProc, type EtcdWorld, exchange, indexAt, isVoter, procOf, truthOf } from './etcd-state.ts';
+import { appendEmpty, propose, replicateTo } from './etcd-replication.ts';
+import {
+  canExchange,
+  type EtcdProc,
+  type EtcdWorld,
+  indexAt,
+  isVoter,
+  procOf,
+  truthOf,
+} from './etcd-state.ts';
 import { linkAgeStartMs } from './network.ts';
 
 /** etcd's `HealthInterval`: newer connections do not count when a member is added or removed. */
@@ -26,11 +34,11 @@ export function linearizableList(world: EtcdWorld, proc: EtcdProc): readonly Mem
   if (!isServing(proc) || !isVoter(proc.dir.membership, proc.id)) {
     return undefined;
   }
-  const leader = leaderHeardBy(world, proc);
+  const leader = reachableLeaderOf(world, proc);
   if (leader === undefined || leader.dir.commit < leader.termStart || !confirmsLeadership(world, leader)) {
     return undefined;
   }
-  if (proc !== leader && !feed(world, leader, proc)) {
+  if (proc !== leader && !replicateTo(world, leader, proc)) {
     // etcd would wait until it has applied everything that the leader had committed at the request (ReadIndex).
     return undefined;
   }
@@ -65,7 +73,7 @@ export function changeMembership(
     }
     return;
   }
-  const leader = leaderHeardBy(world, proc);
+  const leader = reachableLeaderOf(world, proc);
   if (leader === undefined) {
     return;
   }
@@ -76,15 +84,15 @@ export function changeMembership(
 
 /** Sends a client write through `proc`. `done` is the acknowledgment. */
 export function write(world: EtcdWorld, proc: EtcdProc, done: () => void): void {
-  const leader = isServing(proc) ? leaderHeardBy(world, proc) : undefined;
+  const leader = isServing(proc) ? reachableLeaderOf(world, proc) : undefined;
   if (leader !== undefined) {
     propose(world, leader, null, null, { at: proc.key, respond: done });
   }
 }
 
 /** Appends an empty entry, which makes the leader persist its commit index. Returns false if there is no leader. */
-export function writeNothing(world: EtcdWorld, proc: EtcdProc): boolean {
-  const leader = isServing(proc) ? leaderHeardBy(world, proc) : undefined;
+export function writeEmptyEntry(world: EtcdWorld, proc: EtcdProc): boolean {
+  const leader = isServing(proc) ? reachableLeaderOf(world, proc) : undefined;
   if (leader === undefined || leader.isLeaving) {
     return false;
   }
@@ -152,7 +160,7 @@ function refusalToAdd(world: EtcdWorld, proc: EtcdProc, isLearner: boolean): Ref
 
 /** Models `mayPromoteMember`, which compares log indexes and does not check whether the learner is alive. */
 function refusalToPromote(world: EtcdWorld, proc: EtcdProc, id: EtcdId): Refusal | undefined {
-  const leader = leaderHeardBy(world, proc);
+  const leader = reachableLeaderOf(world, proc);
   if (leader === undefined) {
     return undefined;
   }
@@ -207,7 +215,7 @@ function connectedVoters(world: EtcdWorld, proc: EtcdProc): number {
 /** Returns the time since which two members have been connected, or undefined if they are not connected. */
 function connectedSinceMs(world: EtcdWorld, proc: EtcdProc, id: EtcdId): number | undefined {
   const peer = procOf(world, proc.dir.clusterId, id);
-  if (peer === undefined || !exchange(world, proc, peer)) {
+  if (peer === undefined || !canExchange(world, proc, peer)) {
     return undefined;
   }
   const linkMs = linkAgeStartMs(world.network, proc.node, peer.node);

@@ -3,11 +3,11 @@
  * failed campaign does not raise the term.
  */
 import { type EtcdId, quorumOf } from '../../src/model/member.ts';
-import { note, schedule } from './base-world.ts';
+import { schedule, writeTrace } from './base-world.ts';
 import { exitEtcd } from './etcd-exit.ts';
 import type { Entry } from './etcd-log.ts';
-import { appendEmpty, armReplication, feed, stepDown } from './etcd-replication.ts';
-import { disturb, type EtcdProc, type EtcdWorld, exchange, isVoter, procOf } from './etcd-state.ts';
+import { appendEmpty, armReplication, replicateTo, stepDown } from './etcd-replication.ts';
+import { canExchange, disturb, type EtcdProc, type EtcdWorld, isVoter, procOf } from './etcd-state.ts';
 
 /** etcd's default election timeout. A random delay of up to the same length is added. */
 const ELECTION_MS = 1_000;
@@ -54,12 +54,12 @@ function onTimer(world: EtcdWorld, proc: EtcdProc): void {
     if (confirmsLeadership(world, proc)) {
       armReplication(world, proc, 1);
     } else {
-      note(world, () => `m${proc.ordinal} no longer leads a majority`);
+      writeTrace(world, () => `m${proc.ordinal} no longer leads a majority`);
       stepDown(world, proc, proc.dir.term);
     }
     return;
   }
-  const leader = leaderHeardBy(world, proc);
+  const leader = reachableLeaderOf(world, proc);
   if (leader !== undefined) {
     proc.leaderId = leader.id;
     armReplication(world, leader, 1);
@@ -77,7 +77,7 @@ function learnsOfRemoval(world: EtcdWorld, proc: EtcdProc): boolean {
     (peer) =>
       peer.dir.clusterId === proc.dir.clusterId &&
       peer.dir.membership.removed.has(proc.id) &&
-      exchange(world, proc, peer),
+      canExchange(world, proc, peer),
   );
 }
 
@@ -85,7 +85,7 @@ function learnsOfRemoval(world: EtcdWorld, proc: EtcdProc): boolean {
  * Returns the latest leader that reaches `proc`. The leader must be in the same cluster, list `proc` as a member, and
  * not have an older term.
  */
-export function leaderHeardBy(world: EtcdWorld, proc: EtcdProc): EtcdProc | undefined {
+export function reachableLeaderOf(world: EtcdWorld, proc: EtcdProc): EtcdProc | undefined {
   let latest: EtcdProc | undefined;
   for (const leader of world.etcd.procs) {
     if (
@@ -93,7 +93,7 @@ export function leaderHeardBy(world: EtcdWorld, proc: EtcdProc): EtcdProc | unde
       leader.dir.clusterId === proc.dir.clusterId &&
       leader.dir.term >= Math.max(proc.dir.term, latest?.dir.term ?? 0) &&
       (leader === proc ||
-        (exchange(world, leader, proc) &&
+        (canExchange(world, leader, proc) &&
           leader.dir.membership.members.some((member) => member.id === proc.id)))
     ) {
       latest = leader;
@@ -110,7 +110,7 @@ export function confirmsLeadership(world: EtcdWorld, leader: EtcdProc): boolean 
     const voter = id === leader.id ? leader : procOf(world, leader.dir.clusterId, id);
     if (
       voter !== undefined &&
-      (voter === leader || exchange(world, leader, voter)) &&
+      (voter === leader || canExchange(world, leader, voter)) &&
       voter.dir.term <= leader.dir.term
     ) {
       votes += 1;
@@ -127,7 +127,7 @@ export function campaign(world: EtcdWorld, proc: EtcdProc, isTransfer: boolean):
   const { voterIds } = dir.membership;
   const peers = voterIds.map((id) => (id === proc.id ? proc : procOf(world, dir.clusterId, id)));
   const reached = peers.filter(
-    (peer) => peer === proc || (peer !== undefined && exchange(world, proc, peer)),
+    (peer) => peer === proc || (peer !== undefined && canExchange(world, proc, peer)),
   );
   const term = dir.term + 1;
   const granting = reached.filter(
@@ -160,7 +160,7 @@ function grants(
   const isFree =
     voter.dir.term < term ||
     (voter.dir.term === term && (voter.dir.votedFor ?? candidate.id) === candidate.id);
-  const hasLeader = !isTransfer && voter !== candidate && leaderHeardBy(world, voter) !== undefined;
+  const hasLeader = !isTransfer && voter !== candidate && reachableLeaderOf(world, voter) !== undefined;
   return isFree && !hasLeader && isUpToDate(candidate.dir.log, voter.dir.log);
 }
 
@@ -171,7 +171,7 @@ function isUpToDate(candidate: readonly Entry[], voter: readonly Entry[]): boole
 }
 
 function lead(world: EtcdWorld, proc: EtcdProc): void {
-  note(world, () => `m${proc.ordinal} (${proc.id}) leads term ${proc.dir.term}`);
+  writeTrace(world, () => `m${proc.ordinal} (${proc.id}) leads term ${proc.dir.term}`);
   proc.isLeader = true;
   proc.leaderId = proc.id;
   proc.match.clear();
@@ -185,9 +185,9 @@ function lead(world: EtcdWorld, proc: EtcdProc): void {
 /** Transfers leadership to a voter that has the complete log. Returns false if that is not possible now. */
 export function transferLeadership(world: EtcdWorld, leader: EtcdProc, target: EtcdId): boolean {
   const proc = procOf(world, leader.dir.clusterId, target);
-  if (proc === undefined || !isVoter(leader.dir.membership, target) || !exchange(world, leader, proc)) {
+  if (proc === undefined || !isVoter(leader.dir.membership, target) || !canExchange(world, leader, proc)) {
     return false;
   }
-  feed(world, leader, proc);
+  replicateTo(world, leader, proc);
   return proc.isAlive && proc.dir.log.length === leader.dir.log.length && campaign(world, proc, true);
 }

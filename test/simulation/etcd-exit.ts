@@ -1,4 +1,4 @@
-import { note } from './base-world.ts';
+import { writeTrace } from './base-world.ts';
 import { NO_MEMBERS } from './etcd-log.ts';
 import { disturb, type EtcdProc, type EtcdWorld, truthOf } from './etcd-state.ts';
 
@@ -7,7 +7,7 @@ export function exitEtcd(world: EtcdWorld, proc: EtcdProc, code: number, why: st
   if (!proc.isAlive) {
     return;
   }
-  note(world, () => `m${proc.ordinal} etcd ${proc.id} exits ${code}: ${why}`);
+  writeTrace(world, () => `m${proc.ordinal} etcd ${proc.id} exits ${code}: ${why}`);
   proc.isAlive = false;
   proc.isLeader = false;
   proc.isClientOpen = false;

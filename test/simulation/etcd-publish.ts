@@ -1,5 +1,5 @@
 import { schedule } from './base-world.ts';
-import { leaderHeardBy } from './etcd-election.ts';
+import { reachableLeaderOf } from './etcd-election.ts';
 import { propose } from './etcd-replication.ts';
 import type { EtcdProc, EtcdWorld } from './etcd-state.ts';
 
@@ -11,12 +11,12 @@ const RETRY_MS = 1_500;
 const AFTER_SNAPSHOT_MS = 7_000;
 
 /** Publishes the member's name through raft, and retries until that succeeds. The client port then opens. */
-export function keepPublishing(world: EtcdWorld, proc: EtcdProc, peerUrl: string): void {
+export function publishMember(world: EtcdWorld, proc: EtcdProc, peerUrl: string): void {
   const attempt = (): void => {
     if (!proc.isAlive || proc.isClientOpen) {
       return;
     }
-    const leader = proc.isPaused ? undefined : leaderHeardBy(world, proc);
+    const leader = proc.isPaused ? undefined : reachableLeaderOf(world, proc);
     if (leader !== undefined) {
       const change = {
         kind: 'publish',

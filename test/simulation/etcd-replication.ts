@@ -3,10 +3,18 @@
  * atomic; any event can occur between exchanges.
  */
 import { quorumOf } from '../../src/model/member.ts';
-import { note, schedule } from './base-world.ts';
+import { schedule, writeTrace } from './base-world.ts';
 import { exitEtcd } from './etcd-exit.ts';
 import { applyChange, type ConfChange, type Entry, type Evidence, type Membership } from './etcd-log.ts';
-import { disturb, type EtcdProc, type EtcdWorld, exchange, indexAt, procOf, truthOf } from './etcd-state.ts';
+import {
+  canExchange,
+  disturb,
+  type EtcdProc,
+  type EtcdWorld,
+  indexAt,
+  procOf,
+  truthOf,
+} from './etcd-state.ts';
 import { canDial } from './network.ts';
 
 /** A leader sends new entries and a new commit index almost immediately. */
@@ -99,14 +107,14 @@ function replicate(world: EtcdWorld, leader: EtcdProc): void {
       continue;
     }
     const follower = procOf(world, dir.clusterId, member.id);
-    if (follower === undefined || !exchange(world, leader, follower)) {
+    if (follower === undefined || !canExchange(world, leader, follower)) {
       continue;
     }
     if (follower.dir.term > dir.term) {
       stepDown(world, leader, follower.dir.term);
       return;
     }
-    isBehind = !feed(world, leader, follower) || isBehind;
+    isBehind = !replicateTo(world, leader, follower) || isBehind;
   }
   advanceCommit(world, leader);
   if (isBehind || leader.dir.commit !== before) {
@@ -119,7 +127,7 @@ function replicate(world: EtcdWorld, leader: EtcdProc): void {
 }
 
 /** Performs one append and its response. Returns false while the follower is behind the leader. */
-export function feed(world: EtcdWorld, leader: EtcdProc, follower: EtcdProc): boolean {
+export function replicateTo(world: EtcdWorld, leader: EtcdProc, follower: EtcdProc): boolean {
   const { dir } = leader;
   const { dir: to } = follower;
   const known = leader.match.get(follower.id) ?? 0;
@@ -165,7 +173,7 @@ function follow(world: EtcdWorld, follower: EtcdProc, leader: EtcdProc): void {
     dir.votedFor = null;
   }
   if (follower.isLeader) {
-    note(world, () => `m${follower.ordinal} (${follower.id}) steps down for ${leader.id}`);
+    writeTrace(world, () => `m${follower.ordinal} (${follower.id}) steps down for ${leader.id}`);
     follower.isLeader = false;
   }
   follower.leaderId = leader.id;
@@ -253,7 +261,7 @@ function publishTruth(
   const cluster = truthOf(world, leader.dir.clusterId);
   cluster.membership = after;
   if (change !== null && change.kind !== 'publish') {
-    note(world, () => `    membership ${describe(before)} -> ${describe(after)}`);
+    writeTrace(world, () => `    membership ${describe(before)} -> ${describe(after)}`);
     disturb(world);
     world.checkFact({ kind: 'changed', cluster, change, before, after, evidence, leader });
   }

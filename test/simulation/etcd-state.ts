@@ -170,7 +170,7 @@ export function procAt(world: EtcdWorld, address: number): EtcdProc | undefined 
 }
 
 /** Returns whether raft messages can pass between two live processes. */
-export function exchange(world: EtcdWorld, a: EtcdProc, b: EtcdProc): boolean {
+export function canExchange(world: EtcdWorld, a: EtcdProc, b: EtcdProc): boolean {
   return !a.isPaused && !b.isPaused && canTalk(world.network, a.node, b.node);
 }
 

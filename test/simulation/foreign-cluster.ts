@@ -19,7 +19,7 @@ export function createForeignData(world: World, ordinal: number): DataDir {
 }
 
 /** Creates the data directory of a standalone, unmanaged etcd with the default advertised URL. */
-export function createPlainData(world: World): DataDir {
+export function createUnmanagedData(world: World): DataDir {
   return createSingleMemberData(world, 'http://localhost:2380', 'default', UNMANAGED_WRITES);
 }
 

@@ -1,8 +1,8 @@
 import { RULES, type Rules } from '../../src/agent/decide/rules.ts';
 import type { InvariantName } from './invariant.ts';
-import { type Plan, planOf, type Theme } from './plan.ts';
-import { type Code, SHIPPED_CODE } from './run-plan.ts';
-import type { Shell } from './world.ts';
+import { type FaultProfile, type Plan, planOf } from './plan.ts';
+import { type Code, PRODUCTION_CODE } from './run-plan.ts';
+import type { AdapterWrapper } from './world.ts';
 
 /** A bug, with the conditions that expose it. */
 export type HistoricBug = {
@@ -13,7 +13,7 @@ export type HistoricBug = {
   /**
    * The worlds that expose the bug quickly. `as planned` selects the worlds in which the production agents are tested.
    */
-  readonly profile: Theme | 'as planned';
+  readonly profile: FaultProfile | 'as planned';
 };
 
 /** Returns the plan of `seed` that is used to search for `bug`. */
@@ -22,41 +22,41 @@ export function planFor({ profile }: HistoricBug, seed: number): Plan {
 }
 
 /** Defines a bug that replaces the agent's `decide`. */
-export function deciding(
+export function decisionBug(
   name: string,
   breaks: readonly InvariantName[],
   profile: HistoricBug['profile'],
   decide: Rules['decide'],
 ): HistoricBug {
-  return ruling(name, breaks, profile, { decide });
+  return rulesBug(name, breaks, profile, { decide });
 }
 
 /** Defines a bug that replaces the preStop hook's `decideLeave`. */
-export function leaving(
+export function leaveBug(
   name: string,
   breaks: readonly InvariantName[],
   profile: HistoricBug['profile'],
   decideLeave: Rules['decideLeave'],
 ): HistoricBug {
-  return ruling(name, breaks, profile, { decideLeave });
+  return rulesBug(name, breaks, profile, { decideLeave });
 }
 
 /** Defines a bug that replaces some of the agent's rules. */
-export function ruling(
+export function rulesBug(
   name: string,
   breaks: readonly InvariantName[],
   profile: HistoricBug['profile'],
   mutants: Partial<Rules>,
 ): HistoricBug {
-  return { name, breaks, profile, by: { ...SHIPPED_CODE, code: { ...RULES, ...mutants } } };
+  return { name, breaks, profile, by: { ...PRODUCTION_CODE, code: { ...RULES, ...mutants } } };
 }
 
 /** Defines a bug that wraps the agent's adapters. */
-export function shellOf(
+export function adapterBug(
   name: string,
   breaks: readonly InvariantName[],
   profile: HistoricBug['profile'],
-  wrapAdapters: Shell,
+  wrapAdapters: AdapterWrapper,
 ): HistoricBug {
-  return { name, breaks, profile, by: { ...SHIPPED_CODE, wrapAdapters } };
+  return { name, breaks, profile, by: { ...PRODUCTION_CODE, wrapAdapters } };
 }

@@ -33,6 +33,6 @@ export class InvariantBroken extends Error {
  * Ends the run with a violation of `invariant`.
  * @throws {InvariantBroken}
  */
-export function broken(invariant: InvariantName, seen: string): never {
+export function reportViolation(invariant: InvariantName, seen: string): never {
   throw new InvariantBroken(invariant, seen);
 }

@@ -2,7 +2,7 @@
 
 import { GRACE_SECONDS, runAgent, runLeaveHook } from './agent-process.ts';
 import { agentStep } from './agent-time.ts';
-import { note, schedule } from './base-world.ts';
+import { schedule, writeTrace } from './base-world.ts';
 import { endBoot, OUT_OF_MEMORY } from './etcd-boot.ts';
 import { transferLeadership } from './etcd-election.ts';
 import { exitEtcd, killEtcdProcess } from './etcd-exit.ts';
@@ -83,7 +83,7 @@ export function killAgent(world: World, pod: Pod): void {
   if (agent === undefined) {
     return;
   }
-  note(world, () => `m${pod.ordinal} agent dies`);
+  writeTrace(world, () => `m${pod.ordinal} agent dies`);
   agent.isAlive = false;
   pod.agent = undefined;
   if (pod.etcd.kind === 'at-gate') {

@@ -2,18 +2,18 @@
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
 import type { BlockedRecord, FormationRecord } from '../../src/model/formation-record.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { note, schedule } from './base-world.ts';
-import { createPlainData } from './foreign-cluster.ts';
+import { schedule, writeTrace } from './base-world.ts';
+import { createUnmanagedData } from './foreign-cluster.ts';
 import { changeApi } from './kube-api.ts';
 import type { Volume } from './kube-state.ts';
 import { armSync, deleteSet, replaceVolume } from './stateful-set.ts';
 import type { World } from './world.ts';
 
 /** The user's choice when formation is blocked. */
-export type HumanWord = 'adopt' | 'discard';
+export type UserChoice = 'adopt' | 'discard';
 
 /** The volume of `ordinal` holds unmanaged etcd data. `record` is Blocked if the cluster's creator knew of the data. */
-export type PlainVolume = {
+export type UnmanagedVolume = {
   readonly ordinal: number;
   readonly place: string;
   readonly record: 'Unformed' | 'Blocked';
@@ -40,7 +40,7 @@ export function recreate(world: World, record: 'Unformed' | 'Blocked'): void {
     }
     kube.isRecreating = false;
     const setUid = `set-${kube.nextKey++}`;
-    note(world, () => `user re-creates the StatefulSet as ${setUid}, record ${record}`);
+    writeTrace(world, () => `user re-creates the StatefulSet as ${setUid}, record ${record}`);
     changeApi(world, {
       setUid,
       isSetDeleting: false,
@@ -55,15 +55,15 @@ export function recreate(world: World, record: 'Unformed' | 'Blocked'): void {
 }
 
 /** Puts unmanaged etcd data on a volume of the new cluster. */
-export function putPlainData(world: World, { ordinal, place, record }: PlainVolume): void {
+export function putUnmanagedData(world: World, { ordinal, place, record }: UnmanagedVolume): void {
   const volume = replaceVolume(world, ordinal);
-  volume.data = createPlainData(world);
+  volume.data = createUnmanagedData(world);
   volume.place = place === 'data' ? undefined : place;
   changeApi(world, { record: recordOf(world, world.kube.api.setUid, record) });
 }
 
 /** Starts a user who checks the cluster periodically, and adopts or discards data that blocks formation. */
-export function startHuman(world: World, choice: HumanWord): void {
+export function startUser(world: World, choice: UserChoice): void {
   const poll = (): void => {
     const { record } = world.kube.api;
     if (record?.phase === 'Blocked') {
@@ -80,10 +80,10 @@ export function lastFormed(world: World): EtcdId | undefined {
   return formed?.phase === 'Formed' ? formed.clusterId : undefined;
 }
 
-function decideOnData(world: World, choice: HumanWord, { phase: _phase, ...blocked }: BlockedRecord): void {
+function decideOnData(world: World, choice: UserChoice, { phase: _phase, ...blocked }: BlockedRecord): void {
   const adopted = choice === 'adopt' ? whichToAdopt(world) : undefined;
   const { clusterUid, generation, maxLearners } = blocked;
-  note(
+  writeTrace(
     world,
     () => `user ${adopted === undefined ? 'discards the old data' : `adopts ${adopted.clusterId}`}`,
   );

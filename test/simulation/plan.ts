@@ -3,7 +3,7 @@ import { type EtcdVersion, parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../
 import { keysOf } from '../support/keys-of.ts';
 import { faultsOf, type PlanKind } from './draw-fault.ts';
 import type { Fault, FaultOf } from './fault.ts';
-import type { HumanWord, PlainVolume } from './old-data.ts';
+import type { UnmanagedVolume, UserChoice } from './old-data.ts';
 import { createPrng, type Prng } from './prng.ts';
 
 export type Plan = {
@@ -18,9 +18,9 @@ export type Plan = {
   /** An ordinal whose volume holds another cluster's data from the start. */
   readonly foreignOrdinal: number | undefined;
   /** A volume that holds unmanaged etcd data from the start. */
-  readonly unmanaged: PlainVolume | undefined;
+  readonly unmanaged: UnmanagedVolume | undefined;
   /** The user's choice for data that blocks formation. Undefined if the user never decides. */
-  readonly userChoice: HumanWord | undefined;
+  readonly userChoice: UserChoice | undefined;
   readonly faults: readonly Fault[];
   /** When all faults end and the final size is set, in ms. */
   readonly healAtMs: number;
@@ -30,7 +30,7 @@ export type Plan = {
 };
 
 /** Restricts a world to the few faults that expose a mutant. */
-export type Theme = {
+export type FaultProfile = {
   readonly kinds: readonly PlanKind[];
   readonly replicas?: readonly number[];
   readonly lastReplicas?: readonly number[];
@@ -38,8 +38,8 @@ export type Theme = {
   readonly minor?: number;
   /** A specific etcd version, such as one with a known bug. */
   readonly version?: string;
-  readonly userChoice?: HumanWord;
-  readonly unmanaged?: PlainVolume;
+  readonly userChoice?: UserChoice;
+  readonly unmanaged?: UnmanagedVolume;
   /** Random faults occur within this time, in ms. */
   readonly withinMs?: number;
   /** The ordinals that faults can affect. */
@@ -107,7 +107,7 @@ const ROLL_BACK_PLANS = 0.06;
 const ROLL_BACK_WEIGHT = 20;
 
 /** Returns the plan of `seed`, with all kinds of faults or only those of `profile`. */
-export function planOf(seed: number, profile?: Theme): Plan {
+export function planOf(seed: number, profile?: FaultProfile): Plan {
   const random = createPrng(seed ^ 0x5eed);
   const healAtMs = profile?.healAtMs ?? random.pick(LENGTHS_MS);
   const kinds = drawWeights(random, profile);
@@ -180,14 +180,17 @@ const UNMANAGED_PLANS = 0.05;
 const PLACES = ['data', '.', 'default.etcd'] as const;
 const USER_CHOICES = ['adopt', 'adopt', 'discard', 'nothing'] as const;
 
-function versionOf(random: Prng, profile: Theme | undefined): EtcdVersion {
+function versionOf(random: Prng, profile: FaultProfile | undefined): EtcdVersion {
   const versions = TESTED_ETCD_VERSIONS.flatMap((text) => parseEtcdVersion(text) ?? []);
   const fitting = versions.filter(({ minor }) => profile?.minor === undefined || minor === profile.minor);
   const picked = random.pick(fitting);
   return (profile?.version === undefined ? undefined : parseEtcdVersion(profile.version)) ?? picked;
 }
 
-function drawWeights(random: Prng, profile: Theme | undefined): readonly (readonly [PlanKind, number])[] {
+function drawWeights(
+  random: Prng,
+  profile: FaultProfile | undefined,
+): readonly (readonly [PlanKind, number])[] {
   const rollBack = random.chance(ROLL_BACK_PLANS) ? ROLL_BACK_WEIGHT : 0;
   if (profile !== undefined) {
     return profile.kinds.map((kind) => [kind, 1]);

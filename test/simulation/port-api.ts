@@ -4,8 +4,8 @@ import type { VersionedRecord } from '../../src/model/formation-record.ts';
 import { type Known, known, unknown } from '../../src/model/known.ts';
 import { ordinalOfPodName } from '../../src/model/naming.ts';
 import type { SiblingPod } from '../../src/model/sibling.ts';
-import { ask } from './agent-ask.ts';
-import { actOf } from './agent-grounds.ts';
+import { recordAction } from './agent-decisions.ts';
+import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { agentStep } from './agent-time.ts';
 import { schedule } from './base-world.ts';
@@ -24,7 +24,7 @@ const REFUSED = unknown('the API server refuses connections');
 /** Returns the API client of `agent`. A network cut drops requests, and a server that is down refuses connections. */
 export function createClusterApi(world: World, agent: Agent): ClusterApi {
   const read = <T>(signal: AbortSignal, pick: (state: ApiState) => T): Promise<Known<T>> =>
-    ask<Known<T>>(
+    sendRequest<Known<T>>(
       world,
       agent,
       signal,
@@ -46,7 +46,7 @@ export function createClusterApi(world: World, agent: Agent): ClusterApi {
       return read(signal, ({ pods }) => podOf(pods[ordinal] ?? null));
     },
     swapRecord: (record, version) => {
-      const evidence = actOf(world, agent);
+      const evidence = recordAction(world, agent);
       return new Promise((resolve) => {
         // A sent request takes effect even if its sender dies.
         schedule(world, world.random.between(1, TRAVEL_MS_MAX), 'swap record', () => {

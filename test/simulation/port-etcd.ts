@@ -3,7 +3,7 @@ import type { BootStatus, BootStatusApi } from '../../src/adapters/etcd/boot-sta
 import type { Answer, MaintenanceApi, MemberApi, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import type { PeerContact } from '../../src/model/voters-report.ts';
-import { ask } from './agent-ask.ts';
+import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';
 import { linearizableList } from './etcd-calls.ts';
@@ -48,7 +48,7 @@ export function createListApi(world: World, agent: Agent): Pick<MemberApi, 'list
   };
   return {
     listMembers: (url, linearizable, signal) =>
-      ask<Answer<MemberList>>(
+      sendRequest<Answer<MemberList>>(
         world,
         agent,
         signal,
@@ -66,7 +66,7 @@ export function createMaintenanceApi(world: World, agent: Agent): MaintenanceApi
     msMax: number,
     answer: (proc: EtcdProc) => T,
   ): Promise<Answer<T>> =>
-    ask<Answer<T>>(
+    sendRequest<Answer<T>>(
       world,
       agent,
       signal,
@@ -97,7 +97,7 @@ export function createPeerHttp(world: World, agent: Agent): PeerHttp {
         const contact = contactOf(peerUrl);
         return contact.kind === 'silent' ? undefined : contact;
       };
-      return ask<PeerContact>(world, agent, signal, answer, { kind: 'silent' }, PEER_MS_MAX);
+      return sendRequest<PeerContact>(world, agent, signal, answer, { kind: 'silent' }, PEER_MS_MAX);
     },
     clusterVersion: async () => world.version,
     localMembers: (peerUrl, signal) => {
@@ -109,7 +109,7 @@ export function createPeerHttp(world: World, agent: Agent): PeerHttp {
         const { clusterId, membership } = reached.dir;
         return { kind: 'answered', value: { clusterId, members: membership.members } };
       };
-      return ask<Answer<MemberList>>(world, agent, signal, answer, LATE, PEER_MS_MAX);
+      return sendRequest<Answer<MemberList>>(world, agent, signal, answer, LATE, PEER_MS_MAX);
     },
   };
 }
@@ -130,6 +130,6 @@ export function createBootStatusApi(world: World, agent: Agent): BootStatusApi {
       : { kind: 'alive', hasLeader: status.leaderId !== null };
   };
   return {
-    read: (signal) => ask<BootStatus>(world, agent, signal, read, { kind: 'silent' }, METRICS_MS_MAX),
+    read: (signal) => sendRequest<BootStatus>(world, agent, signal, read, { kind: 'silent' }, METRICS_MS_MAX),
   };
 }

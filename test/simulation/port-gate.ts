@@ -1,6 +1,6 @@
 /** Returns the gate of one Pod. The modeled etcd starts with the actual configuration that the agent renders. */
 import type { EtcdGate } from '../../src/adapters/etcd/etcd-gate.ts';
-import { actOf } from './agent-grounds.ts';
+import { recordAction } from './agent-decisions.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { bootEtcd, type EtcdStart } from './etcd-boot.ts';
 import { onEtcdExit } from './kubelet.ts';
@@ -17,7 +17,7 @@ export function createGate(world: World, agent: Agent): EtcdGate {
       if (pod.etcd.kind !== 'at-gate') {
         return { kind: 'gone' };
       }
-      openGate(world, agent, JSON.parse(document), actOf(world, agent));
+      openGate(world, agent, JSON.parse(document), recordAction(world, agent));
       return { kind: 'answered' };
     },
   };

@@ -1,11 +1,11 @@
 /** The simulated adapter for one agent's etcd membership calls. */
 import type { ChangeOutcome, MemberApi } from '../../src/adapters/etcd/member-api.ts';
-import { ask } from './agent-ask.ts';
-import { actOf } from './agent-grounds.ts';
+import { recordAction } from './agent-decisions.ts';
+import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { agentStep } from './agent-time.ts';
-import { note, schedule } from './base-world.ts';
-import { changeMembership, isServing, type MembershipCall, writeNothing } from './etcd-calls.ts';
+import { schedule, writeTrace } from './base-world.ts';
+import { changeMembership, isServing, type MembershipCall, writeEmptyEntry } from './etcd-calls.ts';
 import { createListApi } from './port-etcd.ts';
 import { reachEtcd } from './reach-etcd.ts';
 import type { World } from './world.ts';
@@ -27,9 +27,9 @@ export function createMemberApi(world: World, agent: Agent): SimulatedMemberApi 
   const flushChanges = async (url: string, signal: AbortSignal): Promise<boolean> => {
     const write = (): boolean => {
       const proc = reachEtcd(world, agent, url);
-      return typeof proc === 'object' && writeNothing(world, proc);
+      return typeof proc === 'object' && writeEmptyEntry(world, proc);
     };
-    return ask(world, agent, signal, write, false, FLUSH_MS_MAX);
+    return sendRequest(world, agent, signal, write, false, FLUSH_MS_MAX);
   };
   return {
     ...createListApi(world, agent),
@@ -53,13 +53,13 @@ export function createMemberApi(world: World, agent: Agent): SimulatedMemberApi 
  * Makes a call, which takes effect even if its sender dies. The outcome is `unknown` if no response arrives in time.
  */
 function callEtcd(world: World, agent: Agent, url: string, call: MembershipCall): Promise<ChangeOutcome> {
-  const evidence = actOf(world, agent);
+  const evidence = recordAction(world, agent);
   world.checkFact({ kind: 'called', agent, call, evidence });
-  note(world, () => `m${agent.pod.ordinal} calls ${describeCall(call)} at ${url}`);
+  writeTrace(world, () => `m${agent.pod.ordinal} calls ${describeCall(call)} at ${url}`);
   return new Promise((resolve) => {
     const respond = (outcome: ChangeOutcome, delayMs: number): void => {
       agentStep(world, agent, delayMs, 'answered', () => {
-        note(world, () => `m${agent.pod.ordinal} receives ${describeOutcome(outcome)}`);
+        writeTrace(world, () => `m${agent.pod.ordinal} receives ${describeOutcome(outcome)}`);
         deadline.isCancelled = true;
         resolve(outcome);
       });

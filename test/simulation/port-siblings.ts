@@ -1,6 +1,6 @@
 /** The simulated HTTP client with which one agent queries the other agents. */
 import type { AgentAddress, AgentHttp, AgentReport } from '../../src/agent/observe/agent-http.ts';
-import { ask } from './agent-ask.ts';
+import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';
 import type { Pod } from './kube-state.ts';
@@ -18,9 +18,16 @@ const LATE: AgentReport = { kind: 'silent', late: true };
 export function createAgentHttp(world: World, agent: Agent): AgentHttp {
   return {
     status: (address, signal) =>
-      ask(world, agent, signal, () => reportOf(world, siblingAt(world, agent, address)), LATE, STATUS_MS_MAX),
+      sendRequest(
+        world,
+        agent,
+        signal,
+        () => reportOf(world, siblingAt(world, agent, address)),
+        LATE,
+        STATUS_MS_MAX,
+      ),
     canReach: (address, ordinal, signal) =>
-      ask(
+      sendRequest(
         world,
         agent,
         signal,

@@ -5,10 +5,10 @@ import type { LogEnd } from '../../src/model/last-entry.ts';
 import type { LogTail } from '../../src/model/log-tail.ts';
 import type { Marker } from '../../src/model/marker.ts';
 import type { Volume as VolumeFinding } from '../../src/model/volume.ts';
-import { actOf } from './agent-grounds.ts';
+import { recordAction } from './agent-decisions.ts';
 import type { Agent } from './agent-state.ts';
 import { agentStep } from './agent-time.ts';
-import { note } from './base-world.ts';
+import { writeTrace } from './base-world.ts';
 import type { DataDir } from './etcd-log.ts';
 import type { Volume } from './kube-state.ts';
 import type { World } from './world.ts';
@@ -49,15 +49,15 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
       assertWritable();
       const copy = volume.discarded.find((each) => place === `${each.copy.place}/data`);
       if (copy !== undefined) {
-        actOf(world, agent);
+        recordAction(world, agent);
         volume.discarded.splice(volume.discarded.indexOf(copy), 1);
         volume.quarantine.push(copy.data);
         return written('quarantine');
       }
       const { data } = volume;
-      const evidence = actOf(world, agent);
+      const evidence = recordAction(world, agent);
       if (data !== null && pod.etcd.kind === 'at-gate') {
-        note(world, () => `m${ordinal} quarantines ${data.memberId} of ${data.clusterId}`);
+        writeTrace(world, () => `m${ordinal} quarantines ${data.memberId} of ${data.clusterId}`);
         moveToQuarantine(world, volume, data, generation);
         volume.data = null;
         volume.place = undefined;
@@ -67,26 +67,26 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
     },
     adoptData: async () => {
       assertWritable();
-      actOf(world, agent);
+      recordAction(world, agent);
       if (volume.fetched !== null && pod.etcd.kind === 'at-gate') {
-        note(world, () => `m${ordinal} installs the restored data`);
+        writeTrace(world, () => `m${ordinal} installs the restored data`);
         volume.data = volume.fetched;
         volume.fetched = null;
       } else if (pod.etcd.kind === 'at-gate') {
-        note(world, () => `m${ordinal} adopts the data at ${volume.place}`);
+        writeTrace(world, () => `m${ordinal} adopts the data at ${volume.place}`);
         volume.place = undefined;
       }
       return written(undefined);
     },
     restoreDiscardedData: async (place) => {
       assertWritable();
-      actOf(world, agent);
+      recordAction(world, agent);
       const kept = volume.discarded.find(({ copy }) => copy.place === place);
       if (kept === undefined) {
         throw new VolumeUnwritableError('The volume refused a write (ENOENT).');
       }
       if (pod.etcd.kind === 'at-gate') {
-        note(
+        writeTrace(
           world,
           () => `m${ordinal} moves ${kept.data.memberId} of ${kept.data.clusterId} back from quarantine`,
         );
@@ -97,7 +97,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
     },
     pruneQuarantine: async (keep) => {
       assertWritable();
-      const evidence = actOf(world, agent);
+      const evidence = recordAction(world, agent);
       const pruned = prunableOf(volume).slice(0, Math.max(0, prunableOf(volume).length - keep));
       for (const data of pruned) {
         volume.quarantine.splice(volume.quarantine.indexOf(data), 1);

@@ -12,7 +12,7 @@ import { planFor } from './historic-bug.ts';
 import { HISTORIC_BUGS } from './historic-bugs.ts';
 import type { InvariantName } from './invariant.ts';
 import { type Plan, planOf } from './plan.ts';
-import { type Code, runPlan, SHIPPED_CODE } from './run-plan.ts';
+import { type Code, PRODUCTION_CODE, runPlan } from './run-plan.ts';
 import { shrinkPlan } from './shrink.ts';
 
 const { values, positionals } = parseArgs({
@@ -33,7 +33,7 @@ process.exitCode = await replay();
 async function replay(): Promise<number> {
   const bug =
     values.bug === undefined ? undefined : HISTORIC_BUGS.find(({ name }) => name.includes(values.bug ?? ''));
-  const by = bug?.by ?? SHIPPED_CODE;
+  const by = bug?.by ?? PRODUCTION_CODE;
   const plan = bug === undefined ? planOf(seed) : planFor(bug, seed);
   const broken = await show(plan, by);
   if (broken !== undefined && values.shrink) {

@@ -4,8 +4,9 @@ import { nextTick } from 'node:process';
 import { setImmediate as breathe } from 'node:timers/promises';
 import { RULES, type Rules } from '../../src/agent/decide/rules.ts';
 import { continueAgent } from './agent-time.ts';
-import { planFault } from './apply-fault.ts';
+import { scheduleFault } from './apply-fault.ts';
 import { schedule, step } from './base-world.ts';
+import { checkState } from './check-invariants.ts';
 import { describeWorld, isConverged } from './convergence.ts';
 import { createWorld } from './create-world.ts';
 import { armTimers } from './etcd-election.ts';
@@ -13,23 +14,22 @@ import { continueEtcd } from './etcd-exit.ts';
 import { disturb } from './etcd-state.ts';
 import { createForeignData } from './foreign-cluster.ts';
 import { InvariantBroken, type InvariantName } from './invariant.ts';
-import { judgeState } from './judge.ts';
 import { healNetwork } from './network.ts';
-import { putPlainData, startHuman } from './old-data.ts';
+import { unfreezeDnsRecord } from './network-faults.ts';
+import { putUnmanagedData, startUser } from './old-data.ts';
 import type { Plan } from './plan.ts';
 import { canRecover, sizeNeeded } from './recovery.ts';
 import { armSync, replaceVolume, setReplicas } from './stateful-set.ts';
-import { thaw } from './strike-links.ts';
-import { NO_STANDSTILLS, type Shell, type World } from './world.ts';
+import { type AdapterWrapper, NO_STANDSTILLS, type World } from './world.ts';
 
 /** The code that the agents run, and the invariants to check. The default is all invariants. */
 export type Code = {
   readonly code: Rules;
-  readonly wrapAdapters: Shell;
+  readonly wrapAdapters: AdapterWrapper;
   readonly checkedInvariants?: readonly InvariantName[];
 };
 
-export const SHIPPED_CODE: Code = { code: RULES, wrapAdapters: (ports) => ports };
+export const PRODUCTION_CODE: Code = { code: RULES, wrapAdapters: (ports) => ports };
 
 export type Outcome = {
   readonly steps: number;
@@ -60,7 +60,7 @@ const CHECK_STEPS = 4;
 /** Runs `plan` to its end, or to the first violated invariant. */
 export async function runPlan(
   plan: Plan,
-  by: Code = SHIPPED_CODE,
+  by: Code = PRODUCTION_CODE,
   trace?: (line: string) => void,
 ): Promise<Outcome> {
   // Yield to the event loop between two worlds, for example so that the test runner can proceed.
@@ -78,13 +78,13 @@ export async function runPlan(
     replaceVolume(world, plan.foreignOrdinal).data = createForeignData(world, plan.foreignOrdinal);
   }
   if (plan.unmanaged !== undefined) {
-    putPlainData(world, plan.unmanaged);
+    putUnmanagedData(world, plan.unmanaged);
   }
   if (plan.userChoice !== undefined) {
-    startHuman(world, plan.userChoice);
+    startUser(world, plan.userChoice);
   }
   for (const fault of plan.faults) {
-    planFault(world, fault, plan.guardsDisks);
+    scheduleFault(world, fault, plan.guardsDisks);
   }
   const end: End = { convergedInMs: 0, neededScaleUp: false };
   try {
@@ -199,7 +199,7 @@ async function runUntil(
     if (world.etcd.isDisturbed) {
       armTimers(world);
     }
-    judgeState(world);
+    checkState(world);
     if (world.nowMs > deadlineMs || world.steps > STEPS_MAX) {
       throw new InvariantBroken(
         'converges',
@@ -222,7 +222,7 @@ function heal(world: World, plan: Plan): void {
   dns.isDown = false;
   dns.hidden.clear();
   for (const ordinal of [...dns.frozen]) {
-    thaw(world, ordinal);
+    unfreezeDnsRecord(world, ordinal);
   }
   healNetwork(world.network, world.nowMs);
   for (const pod of kube.pods) {

@@ -9,7 +9,7 @@ import type { Outcome } from './run-plan.ts';
 export const SIMULATORS = Math.min(availableParallelism(), 4);
 
 /** A task for a simulator. A bug is identified by its name, because functions cannot be passed between threads. */
-export type Errand = { readonly plan: Plan; readonly bug: HistoricBug['name'] | undefined };
+export type SimulatorTask = { readonly plan: Plan; readonly bug: HistoricBug['name'] | undefined };
 
 /**
  * Runs plans one at a time in a separate thread. The test runner tracks every promise in its own thread, which makes a
@@ -20,7 +20,7 @@ export class Simulator {
 
   /** Runs `plan` with the production agents, or with `bug` injected into them. */
   async run(plan: Plan, bug?: HistoricBug): Promise<Outcome> {
-    const task: Errand = { plan, bug: bug?.name };
+    const task: SimulatorTask = { plan, bug: bug?.name };
     this.#thread.postMessage(task);
     const [answer]: (Outcome | Error)[] = await once(this.#thread, 'message');
     if (answer === undefined || answer instanceof Error) {

@@ -2,7 +2,7 @@
  * The StatefulSet controller, with the Parallel and Retain policies. It removes the highest ordinals (Kubernetes
  * 1.29+).
  */
-import { note, schedule } from './base-world.ts';
+import { schedule, writeTrace } from './base-world.ts';
 import { changeApi, changeApiPod } from './kube-api.ts';
 import type { Pod, Volume } from './kube-state.ts';
 import { killPod, startPod, terminatePod } from './kubelet.ts';
@@ -12,14 +12,14 @@ import type { World } from './world.ts';
 const SECOND_NODE = 10;
 
 export function setReplicas(world: World, replicas: number): void {
-  note(world, () => `user sets replicas ${world.kube.api.replicas} -> ${replicas}`);
+  writeTrace(world, () => `user sets replicas ${world.kube.api.replicas} -> ${replicas}`);
   changeApi(world, { replicas });
   armSync(world);
 }
 
 /** Models a cascading `kubectl delete statefulset`. */
 export function deleteSet(world: World): void {
-  note(world, () => 'user deletes the StatefulSet');
+  writeTrace(world, () => 'user deletes the StatefulSet');
   changeApi(world, { isSetDeleting: true });
   armSync(world);
 }
@@ -66,7 +66,7 @@ function createPod(world: World, ordinal: number): void {
     etcdStarts: 0,
     onGone: undefined,
   };
-  note(world, () => `Pod m${ordinal} ${pod.uid} is created on node ${pod.node}, volume ${volume.key}`);
+  writeTrace(world, () => `Pod m${ordinal} ${pod.uid} is created on node ${pod.node}, volume ${volume.key}`);
   kube.pods.push(pod);
   changeApiPod(world, ordinal, { uid: pod.uid, address: pod.address, isRunning: false, isDeleting: false });
   startPod(world, pod);
@@ -97,7 +97,7 @@ export function deletePod(world: World, ordinal: number): void {
   if (api === null || api.isDeleting || pod === undefined) {
     return;
   }
-  note(world, () => `Pod m${ordinal} ${api.uid} is being deleted`);
+  writeTrace(world, () => `Pod m${ordinal} ${api.uid} is being deleted`);
   changeApiPod(world, ordinal, { ...api, isDeleting: true });
   terminatePod(world, pod, () => removeObject(world, pod));
 }
@@ -111,7 +111,7 @@ export function forceDeletePod(world: World, ordinal: number, lingerMs: number):
   if (pod === undefined) {
     return;
   }
-  note(world, () => `Pod m${ordinal} ${pod.uid} is force-deleted; its processes linger ${lingerMs} ms`);
+  writeTrace(world, () => `Pod m${ordinal} ${pod.uid} is force-deleted; its processes linger ${lingerMs} ms`);
   removeObject(world, pod);
   schedule(world, lingerMs, 'kubelet kills', () => killPod(world, pod));
 }

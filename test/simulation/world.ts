@@ -14,7 +14,7 @@ import type { EtcdFact, EtcdProc, EtcdWorld } from './etcd-state.ts';
 import type { KubeModel, Pod } from './kube-state.ts';
 
 /** Returns an agent's adapters, either unchanged or wrapped by a mutant. */
-export type Shell = (ports: AgentPorts, world: World, agent: Agent) => AgentPorts;
+export type AdapterWrapper = (ports: AgentPorts, world: World, agent: Agent) => AgentPorts;
 
 /** An event of an agent, a kubelet or etcd that is checked against the invariants. */
 export type WorldFact =
@@ -70,7 +70,7 @@ export type World = EtcdWorld & {
   readonly dns: DnsModel;
   /** The production rules, or mutants of them. */
   readonly code: Rules;
-  readonly wrapAdapters: Shell;
+  readonly wrapAdapters: AdapterWrapper;
   readonly version: EtcdVersion;
   readonly canStopEtcd: boolean;
   readonly checkFact: (fact: WorldFact) => void;

@@ -2,8 +2,8 @@
 
 import type { FormationRecord } from '../../src/model/formation-record.ts';
 import { type EtcdId, etcdIdOfHex, etcdIdOfInteger } from '../../src/model/member.ts';
-import { id } from './a-member-view.ts';
 import fc from './fast-check.ts';
+import { id } from './member-view-fixture.ts';
 
 /** Any etcd ID, including IDs beyond the safe integer range of a double. */
 export const anEtcdId: fc.Arbitrary<EtcdId> = fc
@@ -49,7 +49,7 @@ export const aRecord: fc.Arbitrary<FormationRecord> = fc.oneof(
 export const anyJson: fc.Arbitrary<string> = fc.json();
 
 /** Generates a JSON copy of `valid` in which one field has an arbitrary value or is missing. */
-export function almost(valid: object): fc.Arbitrary<Readonly<Record<string, unknown>>> {
+export function withOneFieldChanged(valid: object): fc.Arbitrary<Readonly<Record<string, unknown>>> {
   return fc
     .tuple(fc.constantFrom(...Object.keys(valid)), fc.option(fc.jsonValue(), { nil: undefined }))
     .map(([field, value]) => JSON.parse(JSON.stringify({ ...valid, [field]: value })));

@@ -2,8 +2,8 @@ import type { AuthApi } from '../../src/adapters/etcd/auth-api.ts';
 import type { Answer } from '../../src/adapters/etcd/member-api.ts';
 import type { AuthChange } from '../../src/model/etcd-auth.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { CLUSTER } from './a-member-view.ts';
 import { FakeAuthStore } from './fake-auth-store.ts';
+import { CLUSTER } from './member-view-fixture.ts';
 
 /** An in-memory etcd auth API, called as root. See the contract in `auth-api-contract.ts`. */
 export type FakeAuthApi = AuthApi & {

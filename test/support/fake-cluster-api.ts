@@ -2,7 +2,7 @@ import type { ClusterApi } from '../../src/agent/kubernetes/cluster-api.ts';
 import { formatFormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
 import { type Known, known, unknown } from '../../src/model/known.ts';
 import type { SiblingPod } from '../../src/model/sibling.ts';
-import { UID, unformed } from './a-member-view.ts';
+import { UID, unformed } from './member-view-fixture.ts';
 
 /** An in-memory Kubernetes API that satisfies the `ClusterApi` contract. */
 export type FakeClusterApi = {

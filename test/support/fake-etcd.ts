@@ -10,7 +10,7 @@ import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import type { EtcdStatus } from '../../src/model/local-etcd.ts';
 import { type EtcdId, learnersOf, type Member, quorumOf, votersOf } from '../../src/model/member.ts';
 import type { PeerContact } from '../../src/model/voters-report.ts';
-import { CLUSTER, memberId } from './a-member-view.ts';
+import { CLUSTER, memberId } from './member-view-fixture.ts';
 
 /** An in-memory etcd cluster that satisfies the `MemberApi` and `MaintenanceApi` contract. */
 export type FakeEtcd = {

@@ -1,7 +1,7 @@
 import { MemberCertificates } from '../../src/agent/tls/member-certificates.ts';
-import { aManualClock } from './a-clock.ts';
-import { anAgentConfig } from './an-agent-config.ts';
+import { anAgentConfig } from './agent-config-fixture.ts';
 import { captureLog } from './captured-log.ts';
+import { aManualClock } from './manual-clock.ts';
 
 /** Returns the certificates of a member that does not use TLS. */
 export function noCertificates(): MemberCertificates {

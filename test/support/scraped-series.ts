@@ -5,7 +5,7 @@ import { reportClusterState } from '../../src/operator/cluster/status/report-clu
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Expiry } from '../../src/operator/tls/expiry.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
-import { type AnObservedCluster, SETTINGS } from './an-observed-cluster.ts';
+import { type AnObservedCluster, SETTINGS } from './observed-cluster-fixture.ts';
 
 /** A state that lasts for some minutes. */
 export type Span = {

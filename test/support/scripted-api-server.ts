@@ -5,7 +5,7 @@ import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
 import { serveHttp } from './http-origin.ts';
 
 /** A request to the scripted server. It gets no response until the test sends one. */
-export type Visit = {
+export type ScriptedRequest = {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
@@ -30,15 +30,15 @@ export type ScriptedApiServer = {
   readonly origin: string;
   readonly credentials: ApiCredentials;
   /** Returns the next unhandled request, and waits for one if necessary. */
-  next(): Promise<Visit>;
+  next(): Promise<ScriptedRequest>;
   /** Returns the number of unhandled requests. */
   waiting(): number;
 };
 
 /** Starts a scripted server on a free port of 127.0.0.1 until the test ends. */
 export async function serveScriptedApi(t: TestContext): Promise<ScriptedApiServer> {
-  const unhandled: Visit[] = [];
-  const waiters: ((received: Visit) => void)[] = [];
+  const unhandled: ScriptedRequest[] = [];
+  const waiters: ((received: ScriptedRequest) => void)[] = [];
   const origin = await serveHttp(t, (request, response) => {
     void receive(request, response).then((received) => {
       const waiter = waiters.shift();
@@ -62,7 +62,7 @@ export async function serveScriptedApi(t: TestContext): Promise<ScriptedApiServe
   };
 }
 
-async function receive(request: IncomingMessage, response: ServerResponse): Promise<Visit> {
+async function receive(request: IncomingMessage, response: ServerResponse): Promise<ScriptedRequest> {
   const closed = Promise.withResolvers<void>();
   response.once('close', () => closed.resolve());
   let body = '';

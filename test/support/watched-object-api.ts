@@ -31,7 +31,7 @@ export type ApiCall = {
 };
 
 /** The outcome of a call: it passes, is cut before it is sent, is applied but loses its response, or throws. */
-export type Fate = 'pass' | 'cut' | 'lose' | 'throw';
+export type CallOutcome = 'pass' | 'cut' | 'lose' | 'throw';
 
 /** An API that records its calls, and can inject a fault into each call. */
 export type WatchedApi = {
@@ -42,7 +42,7 @@ export type WatchedApi = {
   /** The calls that RBAC denied. */
   readonly forbidden: readonly ApiCall[];
   /** Decides the outcome before each call. */
-  fate: (call: ApiCall) => Fate;
+  fate: (call: ApiCall) => CallOutcome;
   /** Called right before a watch delivers an event. */
   onEvent: (kind: string, event: WatchEvent) => void;
   /** Holds back all watch events of this kind until `catchUp` is called. */

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { type BootStatus, createBootStatusApi } from '../../../src/adapters/etcd/boot-status.ts';
 import type { PeerHttp } from '../../../src/adapters/etcd/peer-http.ts';
 import type { HttpClient, HttpClientResult } from '../../../src/runtime/http-client.ts';
-import { CLUSTER, id } from '../../support/a-member-view.ts';
+import { CLUSTER, id } from '../../support/member-view-fixture.ts';
 
 const LEARNER = `# HELP etcd_server_is_learner Whether or not this member is a learner. 1 if is, 0 otherwise.
 # TYPE etcd_server_is_learner gauge

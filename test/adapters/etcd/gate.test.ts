@@ -10,10 +10,10 @@ import { GateUnusableError } from '../../../src/adapters/etcd/etcd-gate.ts';
 import { NamedPipeGate } from '../../../src/adapters/etcd/named-pipe-gate.ts';
 import { type EtcdStart, renderConfig } from '../../../src/adapters/etcd/render-config.ts';
 import { TESTED_ETCD_VERSIONS } from '../../../src/model/etcd-version.ts';
-import { aGate, type GateUnderTest } from '../../support/a-gate.ts';
-import { aRenderInputAt, versionOf } from '../../support/a-render-input.ts';
 import { startEtcdFromFile } from '../../support/etcd-from-file.ts';
+import { aGate, type GateUnderTest } from '../../support/gate-fixture.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
+import { aRenderInputAt, versionOf } from '../../support/render-input-fixture.ts';
 
 const SEED: EtcdStart = { kind: 'seed', token: 'gate-test', maxLearners: 1 };
 const RESUME: EtcdStart = { kind: 'resume', maxLearners: 1, initialCorruptCheck: true };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { describeIgnoredSettings } from '../../../src/adapters/etcd/ignored-settings.ts';
-import { versionOf } from '../../support/a-render-input.ts';
+import { versionOf } from '../../support/render-input-fixture.ts';
 
 const SETTINGS = { extraArgs: { 'tls-min-version': 'TLS1.3', 'max-txn-ops': '9' }, peerName: 'root' };
 

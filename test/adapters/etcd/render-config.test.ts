@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type RenderInput, renderConfig, type TlsFiles } from '../../../src/adapters/etcd/render-config.ts';
-import { aRenderInput, versionOf } from '../../support/a-render-input.ts';
+import { aRenderInput, versionOf } from '../../support/render-input-fixture.ts';
 
 const URLS = {
   'listen-peer-urls': 'http://127.0.0.10:2380',

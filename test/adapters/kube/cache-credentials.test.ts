@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ApiCredentials, Credentials } from '../../../src/adapters/kube/api-credentials.ts';
 import { cacheCredentials } from '../../../src/adapters/kube/cache-credentials.ts';
-import { aManualClock, type ManualClock } from '../../support/a-clock.ts';
+import { aManualClock, type ManualClock } from '../../support/manual-clock.ts';
 
 type Reader = {
   readonly read: ApiCredentials['read'];

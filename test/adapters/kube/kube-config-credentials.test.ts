@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import type { ApiCredentials } from '../../../src/adapters/kube/api-credentials.ts';
 import { findCredentials } from '../../../src/adapters/kube/kube-config-credentials.ts';
-import { aManualClock } from '../../support/a-clock.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
 
 async function aDirectory(t: TestContext): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'quorate-kubeconfig-'));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { WatchEnd, WatchEvent } from '../../../src/adapters/kube/object-api.ts';
-import { aLiveObject, aStatus, type Visit } from '../../support/scripted-api-server.ts';
+import { aLiveObject, aStatus, type ScriptedRequest } from '../../support/scripted-api-server.ts';
 import { openObjectApi } from '../../support/scripted-object-api.ts';
 
 const PODS = { apiVersion: 'v1', kind: 'Pod', plural: 'pods' };
@@ -21,7 +21,7 @@ function eventIn(result: IteratorResult<WatchEvent, unknown>): WatchEvent | 'ove
 }
 
 /** Opens a watch, runs `play` on the server side, and returns how the watch ended. */
-async function endOf(t: TestContext, play: (visit: Visit) => void): Promise<WatchEnd> {
+async function endOf(t: TestContext, play: (visit: ScriptedRequest) => void): Promise<WatchEnd> {
   const { visit, first, next } = await watching(t);
   visit.beginWatch();
   assert.equal(eventIn(await first) !== 'over', true);

@@ -20,8 +20,8 @@ import { createFileVolumeStore } from '../../../src/adapters/volume/file-volume-
 import { dataDirectoryOf } from '../../../src/adapters/volume/move-data.ts';
 import { VolumeUnwritableError } from '../../../src/adapters/volume/volume-store.ts';
 import type { Volume } from '../../../src/model/volume.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aMarker } from '../../support/a-member-view.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aMarker } from '../../support/member-view-fixture.ts';
 import { encodeSegmentHead } from '../../support/wal-segment.ts';
 
 const { volumeId: _unused, ...FIELDS } = aMarker();

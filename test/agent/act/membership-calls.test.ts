@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createMembershipCalls } from '../../../src/agent/act/membership-calls.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
-import { aManualClock } from '../../support/a-clock.ts';
 import { captureLog } from '../../support/captured-log.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
 
 describe('a membership call', () => {
   it('is logged once and counted once, whatever its outcome', async () => {

@@ -12,7 +12,13 @@ import type { MemberView } from '../../../src/model/member-view.ts';
 import { clientUrlOf, peerUrlOf } from '../../../src/model/naming.ts';
 import { quotaFitting } from '../../../src/model/space-budget.ts';
 import type { Volume } from '../../../src/model/volume.ts';
-import { aManualClock } from '../../support/a-clock.ts';
+import { anAgentConfig } from '../../support/agent-config-fixture.ts';
+import { captureLog } from '../../support/captured-log.ts';
+import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
+import { aFakeEtcd } from '../../support/fake-etcd.ts';
+import { aFakeGate } from '../../support/fake-gate.ts';
+import { aFakeVolume } from '../../support/fake-volume-store.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
 import {
   aMarker,
   aMemberView,
@@ -23,13 +29,7 @@ import {
   memberId,
   NAMES,
   RESTORE,
-} from '../../support/a-member-view.ts';
-import { anAgentConfig } from '../../support/an-agent-config.ts';
-import { captureLog } from '../../support/captured-log.ts';
-import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
-import { aFakeEtcd } from '../../support/fake-etcd.ts';
-import { aFakeGate } from '../../support/fake-gate.ts';
-import { aFakeVolume } from '../../support/fake-volume-store.ts';
+} from '../../support/member-view-fixture.ts';
 import { noCertificates } from '../../support/no-certificates.ts';
 
 const BECAUSE = { stage: 'starting', reason: 'OwnData', message: 'Because.' } as const;

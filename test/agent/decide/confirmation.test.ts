@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { handlingOf } from '../../../src/agent/decide/confirmation.ts';
 import type { Decision, DecisionKind } from '../../../src/model/decision.ts';
-import { aMarker, memberId, RESTORE, unformed } from '../../support/a-member-view.ts';
 import { keysOf } from '../../support/keys-of.ts';
+import { aMarker, memberId, RESTORE, unformed } from '../../support/member-view-fixture.ts';
 
 const BASE = { stage: 'gated', reason: 'OwnData', message: 'Because.' } as const;
 const CHANGE = { ...BASE, memberId: memberId(1), leaderUrl: 'http://leader:2379' } as const;

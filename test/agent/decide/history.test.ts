@@ -12,7 +12,7 @@ import {
   memberId,
   NOW_MS,
   running,
-} from '../../support/a-member-view.ts';
+} from '../../support/member-view-fixture.ts';
 
 const JOINING: Decision = { kind: 'wait', stage: 'joining', reason: 'JoinTurn', message: 'Wait.' };
 

@@ -14,7 +14,7 @@ import {
   memberId,
   running,
   STARTING,
-} from '../../support/a-member-view.ts';
+} from '../../support/member-view-fixture.ts';
 
 const NOTHING = {
   api: false,

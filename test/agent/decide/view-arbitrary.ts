@@ -3,6 +3,7 @@ import { known, unknown } from '../../../src/model/known.ts';
 import type { LogTail } from '../../../src/model/log-tail.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import type { ContactedMember, PeerContact } from '../../../src/model/voters-report.ts';
+import fc from '../../support/fast-check.ts';
 import {
   AT_GATE,
   aHistory,
@@ -28,8 +29,7 @@ import {
   SEED_TOKEN,
   STARTING,
   unformed,
-} from '../../support/a-member-view.ts';
-import fc from '../../support/fast-check.ts';
+} from '../../support/member-view-fixture.ts';
 
 const UNAVAILABLE = unknown('connection refused');
 const ordinal = fc.integer({ min: 0, max: 4 });

@@ -8,10 +8,10 @@ import { AgentListeners } from '../../../src/agent/http/agent-listeners.ts';
 import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
 import { createHttpClient, type HttpClientResult } from '../../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../../src/runtime/tls-material.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aSelf } from '../../support/a-member-view.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aSelf } from '../../support/member-view-fixture.ts';
 
 const DAY_MS = 86_400_000;
 const NAME = 'demo-1.demo-peer.shop.svc';

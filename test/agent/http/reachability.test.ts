@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import { canReach } from '../../../src/agent/http/reachability.ts';
 import { etcdIdOfHex } from '../../../src/model/member.ts';
 import { hostOf, peerUrlOf } from '../../../src/model/naming.ts';
-import { CLUSTER, NAMES } from '../../support/a-member-view.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
+import { CLUSTER, NAMES } from '../../support/member-view-fixture.ts';
 
 describe('the reachability check', () => {
   const aReach = () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { checkMemberReadiness } from '../../../src/agent/http/readiness.ts';
-import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 
 describe('readiness', () => {

@@ -11,10 +11,10 @@ import { describe, it, type TestContext } from 'node:test';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
 import { createStatusServer } from '../../../src/agent/http/status-server.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aSelf } from '../../support/a-member-view.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import fc from '../../support/fast-check.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aSelf } from '../../support/member-view-fixture.ts';
 
 /** A few hundred requests over one connection take half a second. */
 const RUNS = { numRuns: 300 } as const;

@@ -6,7 +6,7 @@ import type { Decision } from '../../../src/model/decision.ts';
 import { unknown } from '../../../src/model/known.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import type { Volume } from '../../../src/model/volume.ts';
-import { aManualClock } from '../../support/a-clock.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
 import {
   aMember,
   aMemberView,
@@ -18,7 +18,7 @@ import {
   emptyVolume,
   memberId,
   running,
-} from '../../support/a-member-view.ts';
+} from '../../support/member-view-fixture.ts';
 
 /** Never elapses: every test either publishes a status or aborts. */
 const LONG_WAIT_MS = 1_000_000;

@@ -8,9 +8,9 @@ import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
 import { createStatusServer, type StatusServerDeps } from '../../../src/agent/http/status-server.ts';
 import { parseAgentStatus } from '../../../src/model/agent-status.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aMemberView, aSelf, dataVolume, running } from '../../support/a-member-view.ts';
 import { captureLog } from '../../support/captured-log.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aMemberView, aSelf, dataVolume, running } from '../../support/member-view-fixture.ts';
 
 type Served = { readonly port: number; readonly server: Server; readonly board: StatusPublisher };
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { createApiCaller } from '../../../src/agent/kubernetes/api-calls.ts';
 import type { HttpClient, HttpClientResult } from '../../../src/runtime/http-client.ts';
-import { aManualClock } from '../../support/a-clock.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
 
 /** Creates a fake API server that returns these responses in order, and counts the requests. */
 function answering(answers: readonly HttpClientResult[]): {

@@ -9,8 +9,8 @@ import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { createAgentAdapters } from '../../../src/agent/create-adapters.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { listenAt } from '../../../src/runtime/listen-address.ts';
-import { anAgentConfig } from '../../support/an-agent-config.ts';
-import { temporaryFolder } from '../../support/local-cluster-kit.ts';
+import { anAgentConfig } from '../../support/agent-config-fixture.ts';
+import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 import { noCertificates } from '../../support/no-certificates.ts';
 
 const DAY_MS = 86_400_000;

@@ -11,10 +11,10 @@ import {
   type HttpClient,
   type HttpClientResult,
 } from '../../../src/runtime/http-client.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { formed, forming, RESTORE, unformed } from '../../support/a-member-view.ts';
 import fc from '../../support/fast-check.ts';
 import { serveHttp } from '../../support/http-origin.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { formed, forming, RESTORE, unformed } from '../../support/member-view-fixture.ts';
 
 function apiOver(
   http: HttpClient,

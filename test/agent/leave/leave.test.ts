@@ -9,14 +9,14 @@ import { type LeaveDeps, leave } from '../../../src/agent/leave/leave.ts';
 import { createAddressBook } from '../../../src/agent/observe/address-book.ts';
 import { LocalEtcdProbe } from '../../../src/agent/observe/local-etcd-probe.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../../../src/model/naming.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aSelf, CLUSTER, memberId, NAMES } from '../../support/a-member-view.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 import { aFakeGate } from '../../support/fake-gate.ts';
 import { aFakeResolver } from '../../support/fake-resolver.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aSelf, CLUSTER, memberId, NAMES } from '../../support/member-view-fixture.ts';
 
 /** Ten observations take half of this period, which is longer than any test has to wait. */
 const GRACE_MS = 20_000;

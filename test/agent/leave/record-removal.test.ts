@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { createRemovalRecorder } from '../../../src/agent/leave/record-removal.ts';
-import { aMarker, memberId } from '../../support/a-member-view.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
+import { aMarker, memberId } from '../../support/member-view-fixture.ts';
 
 function createRecorder(signal: AbortSignal) {
   const volume = aFakeVolume();

@@ -3,8 +3,8 @@ import { describe, it, type TestContext } from 'node:test';
 import type { LeaveVerdict } from '../../../src/agent/decide/leave/leave-verdict.ts';
 import { waitForEtcdExit } from '../../../src/agent/leave/wait-for-exit.ts';
 import type { LocalEtcd } from '../../../src/model/local-etcd.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { memberId } from '../../support/a-member-view.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { memberId } from '../../support/member-view-fixture.ts';
 
 const LEFT: LeaveVerdict = {
   kind: 'leave',

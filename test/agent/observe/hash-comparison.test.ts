@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Answer, HashKv, MaintenanceApi } from '../../../src/adapters/etcd/member-api.ts';
 import { compareHashes, HashComparison } from '../../../src/agent/observe/hash-comparison.ts';
-import { aManualClock } from '../../support/a-clock.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
 
 /** The data of one voter: its latest revision, and the hash at each revision. */
 type Holding = {

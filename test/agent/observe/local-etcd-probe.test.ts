@@ -3,10 +3,10 @@ import { describe, it } from 'node:test';
 import type { BootStatus } from '../../../src/adapters/etcd/boot-status.ts';
 import type { MaintenanceApi } from '../../../src/adapters/etcd/member-api.ts';
 import { LocalEtcdProbe } from '../../../src/agent/observe/local-etcd-probe.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { memberId, running } from '../../support/a-member-view.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 import { aFakeGate } from '../../support/fake-gate.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { memberId, running } from '../../support/member-view-fixture.ts';
 
 const MINUTE_MS = 60_000;
 

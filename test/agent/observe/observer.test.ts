@@ -7,6 +7,9 @@ import { formatFormationRecord } from '../../../src/model/formation-record.ts';
 import { known, unknown } from '../../../src/model/known.ts';
 import { dnsNameOf } from '../../../src/model/naming.ts';
 import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
+import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
+import { aFakeResolver } from '../../support/fake-resolver.ts';
+import { aFakeVolume } from '../../support/fake-volume-store.ts';
 import {
   aMarker,
   CLUSTER,
@@ -15,11 +18,8 @@ import {
   memberId,
   NAMES,
   NOW_MS,
-} from '../../support/a-member-view.ts';
-import { anObservedAgent } from '../../support/an-observed-agent.ts';
-import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
-import { aFakeResolver } from '../../support/fake-resolver.ts';
-import { aFakeVolume } from '../../support/fake-volume-store.ts';
+} from '../../support/member-view-fixture.ts';
+import { anObservedAgent } from '../../support/observer-fixture.ts';
 
 const HOLD = { generation: 1, by: 'a recovery', members: [] };
 const HISTORY = emptyHistory(NOW_MS);

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdPerformanceCounters } from '../../../src/adapters/etcd/performance-api.ts';
 import { EtcdPerformanceMonitor } from '../../../src/agent/observe/performance-monitor.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aMemberView, running } from '../../support/a-member-view.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aMemberView, running } from '../../support/member-view-fixture.ts';
 
 const RUNNING = aMemberView({ etcd: running() });
 

@@ -8,9 +8,9 @@ import {
 } from '../../../src/agent/observe/sibling-survey.ts';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import type { HttpClient } from '../../../src/runtime/http-client.ts';
-import { CLUSTER, NAMES } from '../../support/a-member-view.ts';
-import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 import { aFakeClusterApi, type FakeClusterApi } from '../../support/fake-cluster-api.ts';
+import { CLUSTER, NAMES } from '../../support/member-view-fixture.ts';
 
 const EVERYTHING: Omit<SiblingQuery, 'ordinals'> = { pods: true, agents: true, reach: true };
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { statusesOfVoters } from '../../../src/agent/observe/voter-statuses.ts';
-import { aMember, aQuorum, memberId } from '../../support/a-member-view.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
+import { aMember, aQuorum, memberId } from '../../support/member-view-fixture.ts';
 
 describe('the status of the voters', () => {
   const etcd = aFakeEtcd(4);

@@ -10,10 +10,10 @@ import {
 } from '../../../src/agent/observe/voters-survey.ts';
 import { clientUrlOf, dnsNameOf, peerUrlOf } from '../../../src/model/naming.ts';
 import type { VotersReport } from '../../../src/model/voters-report.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { CLUSTER, FOREIGN_CLUSTER, memberId, NAMES } from '../../support/a-member-view.ts';
 import { aFakeEtcd, type FakeEtcd } from '../../support/fake-etcd.ts';
 import { aFakeResolver } from '../../support/fake-resolver.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { CLUSTER, FOREIGN_CLUSTER, memberId, NAMES } from '../../support/member-view-fixture.ts';
 
 const PUBLISHED: Readonly<Record<string, readonly string[]>> = {
   [dnsNameOf(NAMES, 0)]: ['127.80.0.10'],

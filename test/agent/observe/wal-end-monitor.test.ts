@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { WalEndMonitor } from '../../../src/agent/observe/wal-end-monitor.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aMemberView, CLUSTER, memberId, running } from '../../support/a-member-view.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aMemberView, CLUSTER, memberId, running } from '../../support/member-view-fixture.ts';
 
 const LOG = { kind: 'read', entries: 1n, lastIndex: 812n, lastV2Index: null } as const;
 

@@ -4,9 +4,16 @@ import { WalMonitor } from '../../../src/agent/observe/wal-monitor.ts';
 import type { LogTail } from '../../../src/model/log-tail.ts';
 import type { MemberView } from '../../../src/model/member-view.ts';
 import { peerUrlOf } from '../../../src/model/naming.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aMemberView, CLUSTER, dataVolume, memberId, NAMES, running } from '../../support/a-member-view.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import {
+  aMemberView,
+  CLUSTER,
+  dataVolume,
+  memberId,
+  NAMES,
+  running,
+} from '../../support/member-view-fixture.ts';
 
 const OLD: LogTail = { kind: 'read', entries: 9n, lastIndex: 9n, lastV2Index: 4n };
 const CLEAN: LogTail = { kind: 'read', entries: 1n, lastIndex: 11n, lastV2Index: null };

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { WriteProbe } from '../../../src/agent/observe/write-probe.ts';
 import type { Decision } from '../../../src/model/decision.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { aMemberView, memberId, running } from '../../support/a-member-view.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
+import { aMemberView, memberId, running } from '../../support/member-view-fixture.ts';
 
 const SETTLED: Decision = { kind: 'settled', stage: 'serving', reason: 'Serving', message: 'Serving.' };
 const BUSY: Decision = { kind: 'wait', stage: 'serving', reason: 'AwaitingLearner', message: 'Waiting.' };

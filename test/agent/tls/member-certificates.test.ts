@@ -6,9 +6,9 @@ import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { MemberCertificates } from '../../../src/agent/tls/member-certificates.ts';
 import type { TlsSettings } from '../../../src/agent/tls/tls-settings.ts';
-import { aManualClock } from '../../support/a-clock.ts';
-import { anAgentConfig } from '../../support/an-agent-config.ts';
+import { anAgentConfig } from '../../support/agent-config-fixture.ts';
 import { captureLog } from '../../support/captured-log.ts';
+import { aManualClock } from '../../support/manual-clock.ts';
 import { aMountedSecret, tlsFilesOf } from '../../support/mounted-secret.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');

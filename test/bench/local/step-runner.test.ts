@@ -8,7 +8,7 @@ import { StepRunner } from '../../../bench/local/step-runner.ts';
 import type { StepTime, TestCluster } from '../../../bench/local/test-cluster.ts';
 import { startTraffic } from '../../../bench/local/traffic.ts';
 import type { KeyValueApi } from '../../../src/playground/demo/key-value-api.ts';
-import { CLUSTER, NAMES } from '../../support/a-member-view.ts';
+import { CLUSTER, NAMES } from '../../support/member-view-fixture.ts';
 
 const UP: BenchStep = { kind: 'scale', name: '1→3', from: 1, to: 3, leader: null };
 const DOWN: BenchStep = { kind: 'scale', name: '3→1', from: 3, to: 1, leader: null };

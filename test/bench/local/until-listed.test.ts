@@ -9,7 +9,7 @@ import {
 import type { Answer, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { peerUrlOf } from '../../../src/model/naming.ts';
-import { CLUSTER, memberId, NAMES } from '../../support/a-member-view.ts';
+import { CLUSTER, memberId, NAMES } from '../../support/member-view-fixture.ts';
 
 function listOf(...members: readonly Member[]): MemberList {
   return { clusterId: CLUSTER, members };

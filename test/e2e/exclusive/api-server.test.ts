@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { applyCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import type { WarningPattern } from '../support/expected-warning.ts';
-import { assertSound } from '../support/oracle.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { readRunFacts } from '../support/run-facts.ts';
+import { applyCluster } from '../support/test-cluster.ts';
+import { startWriter } from '../support/writer.ts';
 
 const RESTART_MS_MAX = 180_000;
 
@@ -35,7 +35,7 @@ if (restartApi !== undefined) {
       assert.equal(status, 0, stderr);
       await cluster.untilSettled({ size: 5 }, RESTART_MS_MAX);
       await writer.untilMore(50);
-      await assertSound(cluster, { size: 5, writer, warnings: API_OUTAGE_WARNINGS });
+      await assertInvariants(cluster, { size: 5, writer, warnings: API_OUTAGE_WARNINGS });
     },
   );
 
@@ -57,7 +57,7 @@ if (restartApi !== undefined) {
       assert.equal(status, 0, stderr);
       await cluster.untilSettled({ size: 1 }, RESTART_MS_MAX);
       await writer.untilMore(50);
-      await assertSound(cluster, { size: 1, writer, warnings: API_OUTAGE_WARNINGS });
+      await assertInvariants(cluster, { size: 1, writer, warnings: API_OUTAGE_WARNINGS });
     },
   );
 }

@@ -1,11 +1,11 @@
 /** Runs a scheduled defragmentation while clients write. */
 import assert from 'node:assert/strict';
-import { put } from '../support/a-backup.ts';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
+import { put } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { answerOf, base64 } from '../support/etcd-ask.ts';
-import { assertSound } from '../support/oracle.ts';
+import { base64, callEtcd } from '../support/etcd-request.ts';
+import { assertInvariants } from '../support/oracle.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
+import { startWriter } from '../support/writer.ts';
 
 /** Covers the wait for the next minute, and a Job that may replace three Pods on a busy machine. */
 const JOB_SECONDS_MAX = 300;
@@ -78,7 +78,7 @@ for (const { what, values, how, receivesSnapshot } of CASES) {
       assert.equal(stayed, how === 'online' ? 3 : 0);
       // Another Job would transfer the leadership during the checks that follow.
       await cluster.edit({ maintenance: null });
-      await assertSound(cluster, { size: 3, writer });
+      await assertInvariants(cluster, { size: 3, writer });
     },
   );
 }
@@ -91,8 +91,8 @@ async function leaveFreeSpace(cluster: TestCluster, values: number): Promise<voi
     }
   }
   const gone = { key: base64('gone/'), range_end: base64('gone0') };
-  const { header } = JSON.parse(await answerOf(cluster, '/v3/kv/deleterange', gone));
-  await answerOf(cluster, '/v3/kv/compaction', { revision: header.revision, physical: true });
+  const { header } = JSON.parse(await callEtcd(cluster, '/v3/kv/deleterange', gone));
+  await callEtcd(cluster, '/v3/kv/compaction', { revision: header.revision, physical: true });
 }
 
 type JobLine = {

@@ -2,14 +2,14 @@
 
 import assert from 'node:assert/strict';
 import { FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { earlierRelease, installRelease, todaysRelease } from '../support/earlier-release.ts';
+import { currentRelease, earlierRelease, installRelease } from '../support/earlier-release.ts';
 import { assertEqualHashes, assertMembers } from '../support/oracle.ts';
 import { replacePods } from '../support/replace-pods.ts';
 import { withAuth } from '../support/security-mode.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
 import { type Replacement, watchReplacements } from '../support/watch-replacements.ts';
+import { startWriter } from '../support/writer.ts';
 
 const SIZE = 3;
 /** Covers the replacement of six members, one at a time, on two CPU cores. */
@@ -19,7 +19,7 @@ e2eTest(
   'clusters of format 1 are upgraded to this release and downgraded again, member by member, while clients write',
   { minutes: 25, skip: whyNotBuilt(FORMAT_1_COMMIT) },
   async (testbed) => {
-    const [before, current] = [await earlierRelease(testbed, FORMAT_1_COMMIT), todaysRelease(testbed)];
+    const [before, current] = [await earlierRelease(testbed, FORMAT_1_COMMIT), currentRelease(testbed)];
     try {
       await installRelease(testbed, before);
       const clusters = [

@@ -1,10 +1,10 @@
 /** Clients write more data than a cluster can hold. */
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { answerOf, askOf, base64 } from '../support/etcd-ask.ts';
-import { assertSound } from '../support/oracle.ts';
+import { base64, callEtcd, requesterOf } from '../support/etcd-request.ts';
+import { assertInvariants } from '../support/oracle.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
 
 /** Each value is close to the request size limit, and the writes add up to more than the volume size. */
 const VALUE = Buffer.alloc(900_000, 'x').toString('base64');
@@ -32,16 +32,16 @@ e2eTest(
     assert.equal(ready.reason, 'WritesRefused');
     const found = v.parse(
       foundSchema,
-      JSON.parse(await answerOf(cluster, '/v3/kv/range', { ...BIG, keys_only: true })),
+      JSON.parse(await callEtcd(cluster, '/v3/kv/range', { ...BIG, keys_only: true })),
     );
     const keys = new Set(found.kvs.map(({ key }) => key));
     assert.deepEqual(
       accepted.filter((key) => !keys.has(key)),
       [],
     );
-    const { header } = v.parse(deletedSchema, JSON.parse(await answerOf(cluster, '/v3/kv/deleterange', BIG)));
-    await answerOf(cluster, '/v3/kv/compaction', { revision: header.revision, physical: true });
-    await assertSound(cluster, {
+    const { header } = v.parse(deletedSchema, JSON.parse(await callEtcd(cluster, '/v3/kv/deleterange', BIG)));
+    await callEtcd(cluster, '/v3/kv/compaction', { revision: header.revision, physical: true });
+    await assertInvariants(cluster, {
       size: 3,
       warnings: [
         { about: 'EtcdCluster/demo', reason: 'MemberWarns', message: /SpaceLow.*80%/ },
@@ -57,7 +57,7 @@ e2eTest(
 
 /** Writes until etcd rejects a write, and returns the acknowledged keys. */
 async function fill(cluster: TestCluster): Promise<readonly string[]> {
-  const askEtcd = askOf(cluster);
+  const askEtcd = requesterOf(cluster);
   const accepted: string[] = [];
   while (accepted.length < WRITES_MAX) {
     const key = base64(`big/${accepted.length}`);

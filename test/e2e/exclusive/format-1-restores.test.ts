@@ -1,18 +1,18 @@
 /** The operator is upgraded from format 1 of the restore record while a restore is running. */
 import assert from 'node:assert/strict';
 import { RESTORE_FORMAT_1_COMMIT, whyNotBuilt } from '../../../scripts/tools/ensure-earlier-release.ts';
-import { beginRestore, keysOf, put, restore } from '../support/a-backup.ts';
+import { beginRestore, keysOf, put, restore } from '../support/backup-steps.ts';
+import { e2eTest } from '../support/e2e-test.ts';
+import { currentRelease, earlierRelease, installRelease } from '../support/earlier-release.ts';
 import {
-  aBackedUpCluster,
   BACKED_UP,
   CURRENT,
+  createBackedUpCluster,
   holdBeforeCommit,
   limitPods,
   REPLACE,
   resultOf,
-} from '../support/a-restore.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { earlierRelease, installRelease, todaysRelease } from '../support/earlier-release.ts';
+} from '../support/restore-steps.ts';
 
 for (const ending of ['completes', 'rolls back']) {
   e2eTest(
@@ -22,13 +22,13 @@ for (const ending of ['completes', 'rolls back']) {
       const { space } = testbed;
       try {
         await installRelease(testbed, await earlierRelease(testbed, RESTORE_FORMAT_1_COMMIT));
-        const cluster = await aBackedUpCluster(testbed, { size: 1 });
+        const cluster = await createBackedUpCluster(testbed, { size: 1 });
         await restore(space, 'finished', REPLACE);
         await put(cluster, 'shop/later', 'yes');
         await holdBeforeCommit(cluster, 'running');
         await space.view.until('the member has stopped', () => cluster.pods().length === 0);
 
-        await installRelease(testbed, todaysRelease(testbed));
+        await installRelease(testbed, currentRelease(testbed));
         await space.kubectl.must([
           'wait',
           'etcdrestore/running',
@@ -48,7 +48,7 @@ for (const ending of ['completes', 'rolls back']) {
         await cluster.untilSettled({ size: 1 });
         assert.deepEqual(await keysOf(cluster, 'shop/'), ending === 'completes' ? BACKED_UP : CURRENT);
       } finally {
-        await installRelease(testbed, todaysRelease(testbed));
+        await installRelease(testbed, currentRelease(testbed));
       }
     },
   );

@@ -1,14 +1,14 @@
 /** Two of three nodes fail, so quorum is lost. An administrator recovers from the surviving member. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { keysOf, put, untilPhase } from '../support/a-backup.ts';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
+import { keysOf, put, untilPhase } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { actOnNode } from '../support/nodes.ts';
-import { assertSound } from '../support/oracle.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { readRunFacts } from '../support/run-facts.ts';
 import { seconds } from '../support/seconds.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
+import { startWriter } from '../support/writer.ts';
 
 /** The time for nodes to boot and become ready again. */
 const BACK_MS_MAX = 240_000;
@@ -53,7 +53,7 @@ e2eTest(
       await untilPhase(cluster.space, 'etcdrestore', 'demo-recovery-g2', 'Completed');
       assert.equal(Object.keys(await keysOf(cluster, 'kept/')).length, 20);
       assert.notEqual(cluster.status().clusterID, before);
-      await assertSound(cluster, {
+      await assertInvariants(cluster, {
         size: 3,
         writer,
         restartedNodes: nodes,

@@ -1,13 +1,13 @@
 /** Drains, stops and partitions nodes. These tests run alone, because they would disturb other tests. */
 import assert from 'node:assert/strict';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import type { WarningPattern } from '../support/expected-warning.ts';
 import { actOnNode } from '../support/nodes.ts';
-import { assertSound } from '../support/oracle.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { readRunFacts } from '../support/run-facts.ts';
 import { seconds } from '../support/seconds.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
+import { startWriter } from '../support/writer.ts';
 
 const DRAIN_SECONDS = 60;
 /** `kubectl drain` retries a denied eviction every 5 s. */
@@ -72,7 +72,7 @@ e2eTest(
       await testbed.kubectl.must(['uncordon', first, second]);
     }
     await writer.section('the nodes are back');
-    await assertSound(cluster, { size: 3, writer, warnings: NODE_WARNINGS });
+    await assertInvariants(cluster, { size: 3, writer, warnings: NODE_WARNINGS });
   },
 );
 
@@ -115,7 +115,7 @@ if (facts.nodectl !== undefined) {
         const backMs = performance.now();
         await cluster.untilSettled({ size: 3 }, NODE_BACK_MS_MAX);
         testbed.note(`settled ${seconds(performance.now() - backMs)} after the node was back`);
-        await assertSound(cluster, {
+        await assertInvariants(cluster, {
           size: 3,
           writer,
           warnings: NODE_WARNINGS,
@@ -163,7 +163,7 @@ e2eTest(
       actOnNode(facts, node, 'start');
       await testbed.kubectl.must(['taint', 'node', node, `${OUT_OF_SERVICE}-`]);
     }
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 3,
       writer,
       restartedNodes: [node],

@@ -1,14 +1,14 @@
 /** The operator is stopped or killed. Agents heal the cluster without it, and it resumes its work after a restart. */
 import assert from 'node:assert/strict';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
+import { assertNoChanges } from '../support/assert-no-changes.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { gatewayOf } from '../support/etcd-ask.ts';
-import { assertNothingHappens } from '../support/nothing-happens.ts';
-import { assertSound } from '../support/oracle.ts';
+import { gatewayOf } from '../support/etcd-request.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { replacePods } from '../support/replace-pods.ts';
 import { seconds } from '../support/seconds.ts';
-import { strike } from '../support/strike.ts';
+import { signalContainer } from '../support/signal-container.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
+import { startWriter } from '../support/writer.ts';
 
 e2eTest(
   'without an operator, members recover from a kill, a Pod deletion and a lost volume, and the status catches up later',
@@ -23,7 +23,7 @@ e2eTest(
     const [killed = '', emptied = ''] = cluster.pods().flatMap(({ name }) => (name === leader ? [] : [name]));
 
     await writer.section('etcd of a follower is killed');
-    await strike(cluster, killed, 'etcd');
+    await signalContainer(cluster, killed, 'etcd');
     await untilServing(cluster, killed, 1);
     await writer.section('the Pod of the leader is deleted');
     await replacePods(cluster, [leader]);
@@ -43,7 +43,7 @@ e2eTest(
     testbed.note(
       `the status is current and two members have joined ${seconds(performance.now() - startedMs)} after the operator started`,
     );
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 5,
       writer,
       restarts: { [`${killed}/etcd`]: 1 },
@@ -88,7 +88,7 @@ e2eTest(
       ['the StatefulSet is edited', () => replicas() === 3],
       ['a Pod leaves', () => cluster.pods().some(({ deleting }) => deleting) || cluster.pods().length < 5],
     ]);
-    await assertSound(cluster, { size: 3, writer });
+    await assertInvariants(cluster, { size: 3, writer });
   },
 );
 
@@ -103,10 +103,10 @@ e2eTest(
     await cluster.untilSettled({ size: 3 });
     // For a short time after the last member has joined, the agents compare hashes and record the result.
     await testbed.operator.stop();
-    await assertNothingHappens(testbed, cluster.space, QUIET_MS, ({ kind }) => kind !== 'Event');
+    await assertNoChanges(testbed, cluster.space, QUIET_MS, ({ kind }) => kind !== 'Event');
     await testbed.operator.start();
-    await assertNothingHappens(testbed, cluster.space, QUIET_MS, () => true);
-    await assertSound(cluster, { size: 3 });
+    await assertNoChanges(testbed, cluster.space, QUIET_MS, () => true);
+    await assertInvariants(cluster, { size: 3 });
   },
 );
 

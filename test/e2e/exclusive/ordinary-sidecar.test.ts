@@ -1,12 +1,12 @@
 /** If Kubernetes has no native sidecars, the agent runs as an ordinary container. The cluster must behave the same. */
 import assert from 'node:assert/strict';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { assertSound } from '../support/oracle.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { replacePods } from '../support/replace-pods.ts';
 import { seconds } from '../support/seconds.ts';
-import { strike } from '../support/strike.ts';
+import { signalContainer } from '../support/signal-container.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
+import { startWriter } from '../support/writer.ts';
 
 const ORDINARY = ['--sidecar-mode=ordinary'];
 const ROLL_MS_MAX = 180_000;
@@ -33,7 +33,7 @@ e2eTest(
       const [killed = '', emptied = ''] = followers;
       for (const container of ['agent', 'etcd']) {
         await writer.section(`the ${container} of a follower is killed`);
-        await strike(cluster, killed, container);
+        await signalContainer(cluster, killed, container);
         await untilRestarted(cluster, killed, container);
         await cluster.untilSettled({ size: 3 });
       }
@@ -51,7 +51,7 @@ e2eTest(
         () => podsWithNativeSidecar(cluster).length === 3,
         ROLL_MS_MAX,
       );
-      await assertSound(cluster, {
+      await assertInvariants(cluster, {
         size: 3,
         writer,
         quarantined: ['demo-1', 'demo-2'],

@@ -2,19 +2,19 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { seededRandom } from '../../support/test-seed.ts';
-import { beginRestore, keysOf, put } from '../support/a-backup.ts';
-import type { TestCluster } from '../support/a-cluster.ts';
+import { beginRestore, keysOf, put } from '../support/backup-steps.ts';
+import { e2eTest } from '../support/e2e-test.ts';
 import {
-  aBackedUpCluster,
   BACKED_UP,
   CURRENT,
+  createBackedUpCluster,
   followAdvice,
   jobPodOf,
   loseQuorum,
   REPLACE,
   resultOf,
-} from '../support/a-restore.ts';
-import { e2eTest } from '../support/e2e-test.ts';
+} from '../support/restore-steps.ts';
+import type { TestCluster } from '../support/test-cluster.ts';
 
 const ROUNDS = Number(process.env['QUORATE_E2E_RESTORES'] ?? 16);
 const VICTIMS = ['operator', 'operator', 'job', 'job', 'demo-0', 'demo-1', 'demo-2'];
@@ -27,7 +27,7 @@ e2eTest(
   { minutes: 5 + 2 * ROUNDS },
   async (testbed) => {
     // Each round leaves 64 MB in quarantine, and a restore waits if the volume has too little free space for its data.
-    const cluster = await aBackedUpCluster(testbed, { size: 3, storage: { size: '8Gi' } });
+    const cluster = await createBackedUpCluster(testbed, { size: 3, storage: { size: '8Gi' } });
     const { space } = cluster;
     let expected: Readonly<Record<string, string>> = CURRENT;
     for (let round = 0; round < ROUNDS; round++) {

@@ -1,9 +1,9 @@
 /** When no operator runs, the alert fires and the command that `kubectl etcd why` prints resolves it. */
 import assert from 'node:assert/strict';
-import { applyCluster, type TestCluster } from '../support/a-cluster.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { seconds } from '../support/seconds.ts';
-import { commandIn, NOTICED_MS_MAX, waitOf } from './go-through.ts';
+import { applyCluster, type TestCluster } from '../support/test-cluster.ts';
+import { alertDelayMsOf, commandIn, NOTICED_MS_MAX } from './run-incident.ts';
 import { NO_DEPLOYED_OPERATOR, type Tools, withPrometheus } from './with-prometheus.ts';
 
 e2eTest('on call: no operator runs', { minutes: 25, skip: NO_DEPLOYED_OPERATOR }, (testbed) =>
@@ -24,7 +24,7 @@ async function loseOperator(cluster: TestCluster, { prometheus, terminal }: Tool
   const labels = { alertname: 'EtcdOperatorSilent' };
   await testbed.operator.stop();
   const startedMs = performance.now();
-  await prometheus.untilFiring(labels, waitOf(labels.alertname) + NOTICED_MS_MAX);
+  await prometheus.untilFiring(labels, alertDelayMsOf(labels.alertname) + NOTICED_MS_MAX);
   testbed.note(`${labels.alertname} fired after ${seconds(performance.now() - startedMs)}`);
   const { line, diagnosis } = await terminal.why(space.namespace, name);
   testbed.note(line);

@@ -7,7 +7,7 @@ import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { PROMETHEUS } from '../../../scripts/tools/go-tools.ts';
 import type { Labels } from '../../../src/api/types/kubernetes.ts';
 import { scrapeConfigs } from '../../support/shipped-monitors.ts';
-import type { Ground } from '../support/ground.ts';
+import type { Testbed } from '../support/testbed.ts';
 import { startAlertmanager } from './alertmanager.ts';
 
 const RULES = join(import.meta.dirname, '..', '..', '..', 'manifests', 'monitoring', 'alerts.yaml');
@@ -21,7 +21,7 @@ export type Prometheus = {
 };
 
 /** Starts Prometheus on this machine, which must be able to reach Pod IPs. Prometheus stores its data in `folder`. */
-export async function startPrometheus({ t, kubectl, signal }: Ground, folder: string): Promise<Prometheus> {
+export async function startPrometheus({ t, kubectl, signal }: Testbed, folder: string): Promise<Prometheus> {
   mkdirSync(folder, { recursive: true });
   const program = await ensureGoTool(PROMETHEUS);
   const manager = await startAlertmanager(t);

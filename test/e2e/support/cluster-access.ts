@@ -22,7 +22,7 @@ export type PodAnswer =
   | { readonly kind: 'answered'; readonly status: number; readonly body: string }
   | { readonly kind: 'unknown'; readonly why: string };
 
-export type LogPlace = {
+export type LogSource = {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;
@@ -38,7 +38,7 @@ export type ClusterAccess = {
    * Streams the log of a container from its start, until the container exits, `signal` aborts or the connection breaks.
    */
   readonly followLog: (
-    place: LogPlace,
+    place: LogSource,
     signal: AbortSignal,
   ) => Promise<AsyncIterable<Uint8Array> | undefined>;
   readonly close: () => Promise<void>;

@@ -12,14 +12,14 @@ import { certificatesBinding } from './certificates-binding.ts';
 import { openClusterAccess } from './cluster-access.ts';
 import { deployedOperator } from './deployed-operator.ts';
 import { followLogs } from './follow-logs.ts';
-import type { Ground, Space } from './ground.ts';
 import { hostOperator } from './host-operator.ts';
-import { keepArtefacts } from './keep-artefacts.ts';
 import { createKubectl } from './kubectl.ts';
 import { openNamespaceView } from './namespace-view.ts';
 import type { OperatorControl } from './operator-control.ts';
 import { readRunFacts } from './run-facts.ts';
+import { saveArtifacts } from './save-artifacts.ts';
 import { slugOf } from './slug.ts';
+import type { Testbed, TestNamespace } from './testbed.ts';
 
 export type E2eOptions = {
   /** The time limit of the test on a busy machine. */
@@ -39,7 +39,7 @@ const DELETED_SECONDS_MAX = 150;
 const STUCK_SECONDS = 40;
 
 /** Registers a test. `body` receives its own testbed. */
-export function e2eTest(title: string, options: E2eOptions, body: (testbed: Ground) => Promise<void>): void {
+export function e2eTest(title: string, options: E2eOptions, body: (testbed: Testbed) => Promise<void>): void {
   const timeout = (options.minutes + CLEAN_UP_MINUTES) * 60_000;
   const skip = options.skip ?? false;
   test(title, { timeout, skip }, (t) => runOnTestbed(t, title, options, body));
@@ -49,7 +49,7 @@ async function runOnTestbed(
   t: TestContext,
   title: string,
   { minutes, namespaces = 1 }: E2eOptions,
-  body: (testbed: Ground) => Promise<void>,
+  body: (testbed: Testbed) => Promise<void>,
 ): Promise<void> {
   const facts = readRunFacts();
   const name = `${TEST_PREFIX}${slugOf(title)}-${randomBytes(2).toString('hex')}`;
@@ -62,7 +62,7 @@ async function runOnTestbed(
     index === 0 ? name : `${name}-${index + 1}`,
   );
   const operator = operatorFor(facts, names, folder, closing.signal);
-  let testbed: Ground | undefined;
+  let testbed: Testbed | undefined;
   try {
     testbed = await openTestbed({
       t,
@@ -80,7 +80,7 @@ async function runOnTestbed(
     rmSync(folder, { recursive: true, force: true });
   } catch (error) {
     if (testbed !== undefined) {
-      await keepArtefacts(testbed).catch((why: unknown) => t.diagnostic(`artefacts: ${errorText(why)}`));
+      await saveArtifacts(testbed).catch((why: unknown) => t.diagnostic(`artefacts: ${errorText(why)}`));
     }
     t.diagnostic(`artifacts are in ${folder}`);
     throw error;
@@ -94,13 +94,13 @@ async function runOnTestbed(
   }
 }
 
-type TestbedParts = Pick<Ground, 't' | 'facts' | 'folder' | 'access' | 'operator' | 'signal'> & {
+type TestbedParts = Pick<Testbed, 't' | 'facts' | 'folder' | 'access' | 'operator' | 'signal'> & {
   readonly title: string;
   readonly names: readonly string[];
   readonly closing: AbortSignal;
 };
 
-async function openTestbed(parts: TestbedParts): Promise<Ground> {
+async function openTestbed(parts: TestbedParts): Promise<Testbed> {
   const { t, title, facts, names, folder, access, operator, signal, closing } = parts;
   const kubectl = createKubectl(facts.kubectl, undefined, signal);
   const backstage = `${names[0]}-backstage`;
@@ -108,7 +108,7 @@ async function openTestbed(parts: TestbedParts): Promise<Ground> {
   await operator.start();
   const following = AbortSignal.any([closing, signal]);
   const spaces = await Promise.all(
-    names.map(async (namespace): Promise<Space> => {
+    names.map(async (namespace): Promise<TestNamespace> => {
       const view = await openNamespaceView(access.reader, namespace, following);
       const logs = followLogs({ access, view, folder: join(folder, namespace, 'logs'), signal: following });
       return { namespace, kubectl: createKubectl(facts.kubectl, namespace, signal), view, logs };
@@ -153,7 +153,7 @@ function namespaceList({ run, deployment }: E2eRunInfo, names: readonly string[]
 }
 
 /** Deletes the clusters at the end of a successful test, and fails if the deletion does not complete. */
-async function removeClusters({ facts, spaces, note }: Ground): Promise<void> {
+async function removeClusters({ facts, spaces, note }: Testbed): Promise<void> {
   if (facts.keep) {
     return;
   }

@@ -5,7 +5,7 @@ import { loadingCommand } from '../../../scripts/e2e/load-images.ts';
 import { withImage } from '../../../scripts/e2e/operator-manifest.ts';
 import { ensureEarlierRelease } from '../../../scripts/tools/ensure-earlier-release.ts';
 import { runCommand } from '../../../src/runtime/run-command.ts';
-import type { Ground } from './ground.ts';
+import type { Testbed } from './testbed.ts';
 
 export type Release = {
   /** The image of the operator and the agents. It is present on every node. */
@@ -18,12 +18,12 @@ const root = join(import.meta.dirname, '..', '..', '..');
 const LOAD_MS_MAX = 5 * 60_000;
 const ROLLOUT_SECONDS_MAX = 120;
 
-export function todaysRelease({ facts }: Ground): Release {
+export function currentRelease({ facts }: Testbed): Release {
   return { image: facts.image, manifests: join(root, 'manifests') };
 }
 
 /** Loads the image of `commit` onto every node. */
-export async function earlierRelease({ facts, signal }: Ground, commit: string): Promise<Release> {
+export async function earlierRelease({ facts, signal }: Testbed, commit: string): Promise<Release> {
   const place = await ensureEarlierRelease(commit);
   const image = `quorate:at-${commit}`;
   const [file = '', ...args] = loadingCommand(facts.loadImage ?? [], image, join(place, 'image'));
@@ -35,7 +35,7 @@ export async function earlierRelease({ facts, signal }: Ground, commit: string):
 }
 
 /** Installs the release over the current one, as `make install` does. */
-export async function installRelease({ kubectl }: Ground, { image, manifests }: Release): Promise<void> {
+export async function installRelease({ kubectl }: Testbed, { image, manifests }: Release): Promise<void> {
   const apply = ['apply', '--server-side', '--force-conflicts'];
   await kubectl.must([...apply, '-f', join(manifests, 'crd')]);
   const { manifest, deployment } = withImage(await readFile(join(manifests, 'install.yaml'), 'utf8'), image);

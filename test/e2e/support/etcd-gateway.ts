@@ -1,6 +1,6 @@
 /** Queries one etcd member through its JSON gateway. */
 import * as v from 'valibot';
-import type { EtcdAsk } from './etcd-ask.ts';
+import type { EtcdRequester } from './etcd-request.ts';
 
 /** IDs are hexadecimal, as in the cluster status. */
 export type EtcdMember = {
@@ -62,7 +62,7 @@ const hashSchema = v.object({
 });
 
 /** Returns a gateway client that uses `askEtcd`. Each method throws if the response is not successful. */
-export function createEtcdGateway(askEtcd: EtcdAsk): EtcdGateway {
+export function createEtcdGateway(askEtcd: EtcdRequester): EtcdGateway {
   const ask = async (pod: string, path: string, json: unknown): Promise<unknown> => {
     const answer = await askEtcd(pod, path, json);
     if (answer.kind !== 'answered' || answer.status !== 200) {

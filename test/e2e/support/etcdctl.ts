@@ -1,13 +1,13 @@
 /** Runs `etcdctl` as an etcd user. */
 import assert from 'node:assert/strict';
-import type { TestCluster } from './a-cluster.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
+import type { TestCluster } from './test-cluster.ts';
 
 /** etcd checks passwords with bcrypt, which takes seconds if several clusters share two CPU cores. */
 const COMMAND_TIMEOUT = '--command-timeout=30s';
 
 /** Matches the errors with which etcd denies a request, as opposed to connection errors. */
-export const REFUSED = /permission denied|user name is empty|authentication failed|invalid auth token/;
+export const ACCESS_DENIED = /permission denied|user name is empty|authentication failed|invalid auth token/;
 
 /**
  * Runs `etcdctl` in a member's container with that member's certificate, and returns its output. `user` is
@@ -23,14 +23,14 @@ export async function etcdctl(
   return stdout.trim();
 }
 
-export async function assertRefused(
+export async function assertDenied(
   cluster: TestCluster,
   user: string | undefined,
   args: readonly string[],
 ): Promise<void> {
   const { code, stderr } = await runEtcdctl(cluster, user, args);
   assert.notEqual(code, 0, `etcdctl ${args.join(' ')} should have been denied`);
-  assert.match(stderr, REFUSED);
+  assert.match(stderr, ACCESS_DENIED);
 }
 
 function runEtcdctl({ space }: TestCluster, user: string | undefined, args: readonly string[]) {
@@ -40,7 +40,7 @@ function runEtcdctl({ space }: TestCluster, user: string | undefined, args: read
 }
 
 /** Runs `etcdctl` in a separate Pod that mounts only the certificate of `user`, and returns its output. */
-export async function saidToCertificate(
+export async function etcdctlWithCertificate(
   { space }: TestCluster,
   user: string,
   args: readonly string[],

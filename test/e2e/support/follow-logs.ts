@@ -6,7 +6,7 @@ import type { ClusterAccess } from './cluster-access.ts';
 import type { NamespaceView } from './namespace-view.ts';
 import type { ContainerView } from './pod-view.ts';
 
-export type LogKeeper = {
+export type ContainerLogs = {
   /** Returns the JSON lines of all containers with this name, from every Pod and restart. Other lines are omitted. */
   readonly lines: (container: string) => readonly LogLine[];
 };
@@ -29,7 +29,7 @@ const RETRY_MS = 1_000;
 const TRIES_MAX = 30;
 
 /** Streams the log of each container that starts into `folder`, until `signal` aborts. */
-export function followLogs(parts: LogParts): LogKeeper {
+export function followLogs(parts: LogParts): ContainerLogs {
   const { view, folder } = parts;
   mkdirSync(folder, { recursive: true });
   const instances = new Map<string, Set<string>>();

@@ -74,7 +74,7 @@ export function keyOf(number: number): string {
   return `${PREFIX}${String(number).padStart(KEY_DIGITS, '0')}`;
 }
 
-export function writtenAt(key: string): string {
+export function valueOfKey(key: string): string {
   return `value of ${key}`;
 }
 
@@ -85,13 +85,13 @@ const KEY_DIGITS = 8;
 /**
  * Returns the acknowledged keys that are missing from `found`, and the keys whose value differs from the written value.
  */
-export function judge(
+export function verifyWrites(
   acknowledged: readonly number[],
   found: ReadonlyMap<string, string>,
 ): { readonly lost: readonly string[]; readonly changed: readonly string[] } {
   const keys = acknowledged.map(keyOf);
   return {
     lost: keys.filter((key) => !found.has(key)),
-    changed: [...found].filter(([key, value]) => value !== writtenAt(key)).map(([key]) => key),
+    changed: [...found].filter(([key, value]) => value !== valueOfKey(key)).map(([key]) => key),
   };
 }

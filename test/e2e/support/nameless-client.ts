@@ -4,9 +4,9 @@
  * gateway`, CVE-2018-16886; 3.5–3.7).
  */
 import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import type { Space } from './ground.ts';
+import { applySecret } from './certificate-fixtures.ts';
 import { userSecretOf } from './security-mode.ts';
-import { giveSecret } from './some-certificates.ts';
+import type { TestNamespace } from './testbed.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000;
  * Returns the name of the Secret with the client certificate for a test program. This is the cluster's client Secret
  * or, if the cluster requires authentication, a new Secret that is signed with the cluster's CA key.
  */
-export async function clientSecretFor(space: Space, cluster: string): Promise<string> {
+export async function clientSecretFor(space: TestNamespace, cluster: string): Promise<string> {
   const { kubectl } = space;
   const user = await kubectl.run(['get', 'secret', userSecretOf(cluster)]);
   if (user.code !== 0) {
@@ -33,11 +33,11 @@ export async function clientSecretFor(space: Space, cluster: string): Promise<st
   } as const;
   const { certificate, key } = await issueLeaf(ca, request, Date.now());
   const name = `${cluster}-nameless-tls`;
-  await giveSecret(space, name, { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': ca.certificate });
+  await applySecret(space, name, { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': ca.certificate });
   return name;
 }
 
-async function textOf({ kubectl }: Space, cluster: string, key: string): Promise<string> {
+async function textOf({ kubectl }: TestNamespace, cluster: string, key: string): Promise<string> {
   const path = `jsonpath={.data.${key.replace('.', '\\.')}}`;
   const text = await kubectl.must(['get', 'secret', `${cluster}-ca`, '-o', path]);
   return Buffer.from(text, 'base64').toString('utf8');

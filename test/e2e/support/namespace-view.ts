@@ -19,10 +19,10 @@ const EVENT: ResourceType = { apiVersion: 'v1', kind: 'Event', plural: 'events' 
 const FOLLOWED = [ETCD_CLUSTER, POD, CLAIM, CONFIG_MAP, STATEFUL_SET, EVENT] as const;
 
 /** The default timeout of a wait. Its only purpose is to turn a hang into a failure. */
-export const PATIENCE_MS = 180_000;
+export const WAIT_TIMEOUT_MS = 180_000;
 
 /** One observed change. */
-export type Seen = {
+export type ObservedChange = {
   readonly atMs: number;
   readonly kind: string;
   readonly name: string;
@@ -33,7 +33,7 @@ export type Seen = {
 export type NamespaceView = {
   readonly namespace: string;
   /** Every change since the view was opened, oldest first. */
-  readonly history: readonly Seen[];
+  readonly history: readonly ObservedChange[];
   readonly cluster: (name: string) => EtcdCluster | undefined;
   readonly clusters: () => readonly EtcdCluster[];
   /** Returns the member Pods of `cluster`, or all Pods of the namespace if no cluster is given, sorted by name. */
@@ -48,7 +48,7 @@ export type NamespaceView = {
   /** Calls `evaluate` after every change, and resolves with its first result that is neither undefined nor false. */
   readonly until: <T>(what: string, check: () => T | undefined | false, timeoutMs?: number) => Promise<T>;
   /** Calls `listener` with each future change. Returns a function that unsubscribes. */
-  readonly onSeen: (listener: (seen: Seen) => void) => () => void;
+  readonly onSeen: (listener: (seen: ObservedChange) => void) => () => void;
   /** Describes the current state, for error messages. */
   readonly describe: () => string;
 };
@@ -59,9 +59,9 @@ export async function openNamespaceView(
   namespace: string,
   signal: AbortSignal,
 ): Promise<NamespaceView> {
-  const history: Seen[] = [];
-  const listeners = new Set<(seen: Seen) => void>();
-  const recordChange = (seen: Seen): void => {
+  const history: ObservedChange[] = [];
+  const listeners = new Set<(seen: ObservedChange) => void>();
+  const recordChange = (seen: ObservedChange): void => {
     history.push(seen);
     for (const listener of [...listeners]) {
       listener(seen);
@@ -90,7 +90,7 @@ export async function openNamespaceView(
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    until: (what, check, timeoutMs = PATIENCE_MS) => waitUntil(view, what, check, timeoutMs, signal),
+    until: (what, check, timeoutMs = WAIT_TIMEOUT_MS) => waitUntil(view, what, check, timeoutMs, signal),
     describe: () => describeView(view),
   };
   return view;
@@ -130,7 +130,7 @@ function followType(
   reader: ObjectReader,
   type: ResourceType,
   namespace: string,
-  recordChange: (seen: Seen) => void,
+  recordChange: (seen: ObservedChange) => void,
 ): Reflector<LiveObject> {
   return createReflector<LiveObject>({
     reader,

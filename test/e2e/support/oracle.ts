@@ -13,16 +13,16 @@
  */
 import assert from 'node:assert/strict';
 import { pause } from '../../../src/runtime/abort.ts';
-import type { TestCluster } from './a-cluster.ts';
-import type { Writer } from './a-writer.ts';
-import { gatewayOf } from './etcd-ask.ts';
 import type { EtcdHash } from './etcd-gateway.ts';
+import { gatewayOf } from './etcd-request.ts';
 import { eventLines } from './event-view.ts';
 import { excusedWarnings, excuseFor } from './excused-restarts.ts';
 import { sortWarnings, type WarningPattern } from './expected-warning.ts';
-import type { Wanted } from './settled.ts';
+import type { DesiredState } from './settled.ts';
+import type { TestCluster } from './test-cluster.ts';
+import type { Writer } from './writer.ts';
 
-export type Expected = Wanted & {
+export type Expected = DesiredState & {
   readonly writer?: Writer;
   readonly warnings?: readonly WarningPattern[];
   /** The expected restart counts, by a key such as `demo-0/etcd`. Other containers must not restart. */
@@ -36,7 +36,7 @@ export type Expected = Wanted & {
 };
 
 /** Waits until `cluster` is settled, stops the writer, and checks all invariants. */
-export async function assertSound(cluster: TestCluster, expected: Expected): Promise<void> {
+export async function assertInvariants(cluster: TestCluster, expected: Expected): Promise<void> {
   await cluster.untilSettled(expected);
   await expected.writer?.finish();
   await assertMembers(cluster);

@@ -1,10 +1,10 @@
 /** Runs a test program in a Pod, as a client of a cluster. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterRef, TestCluster } from './a-cluster.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
 import { clientSecretFor } from './nameless-client.ts';
 import { ETCD_USER, userSecretOf } from './security-mode.ts';
+import type { ClusterRef, TestCluster } from './test-cluster.ts';
 
 export type ProgramPod = {
   readonly pod: string;

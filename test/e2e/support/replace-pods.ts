@@ -1,4 +1,4 @@
-import type { TestCluster } from './a-cluster.ts';
+import type { TestCluster } from './test-cluster.ts';
 
 /**
  * Deletes Pods with one command, and waits until they are re-created. If `claims` is true, also deletes their PVCs.

@@ -2,7 +2,7 @@ import type { MemberStatus } from '../../../src/api/types/cluster-status.ts';
 import type { EtcdCluster } from '../../../src/api/types/etcd-cluster.ts';
 import type { PodView } from './pod-view.ts';
 
-export type Wanted = {
+export type DesiredState = {
   readonly size: number;
   /** A version such as `v3.6.16`. If omitted, any version matches. */
   readonly version?: string | undefined;
@@ -27,7 +27,7 @@ const STOPPED = { ...RUNNING, Available: 'False' } as const;
 export function whyNotSettled(
   cluster: EtcdCluster | undefined,
   pods: readonly PodView[],
-  wanted: Wanted,
+  wanted: DesiredState,
 ): string | undefined {
   const status = cluster?.status;
   if (cluster === undefined || status === undefined) {

@@ -5,8 +5,8 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Explanation } from '../../../src/plugin/diagnose/explanation.ts';
 import type { Cause } from '../../../src/resources/diagnosis/diagnosis-table.ts';
-import type { Ground } from './ground.ts';
 import { createKubectl } from './kubectl.ts';
+import type { Testbed } from './testbed.ts';
 
 /** The plugin is bundled together with the image. */
 const PLUGIN = join(import.meta.dirname, '..', '..', '..', 'dist', 'bin', 'kubectl-etcd.cjs');
@@ -42,7 +42,7 @@ export type Terminal = {
 };
 
 /** Returns a terminal. The `kubectl` wrapper is written to `folder`. */
-export function openTerminal({ facts, signal }: Ground, folder: string): Terminal {
+export function openTerminal({ facts, signal }: Testbed, folder: string): Terminal {
   const program = join(folder, 'kubectl');
   writeFileSync(program, `${KUBECTL}exec ${facts.kubectl} "$@"\n`);
   chmodSync(program, 0o755);

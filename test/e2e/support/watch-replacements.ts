@@ -1,5 +1,5 @@
-import type { TestCluster } from './a-cluster.ts';
 import { podView } from './pod-view.ts';
+import type { TestCluster } from './test-cluster.ts';
 
 /** The state of the cluster when the deletion of a Pod began. */
 export type Replacement = {

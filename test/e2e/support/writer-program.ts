@@ -8,7 +8,7 @@
 import { createServer, type ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GatewayClient } from './gateway-client.ts';
-import { judge, keyOf, Ledger, PREFIX, writtenAt } from './ledger.ts';
+import { keyOf, Ledger, PREFIX, valueOfKey, verifyWrites } from './ledger.ts';
 
 const {
   HOST: host = '',
@@ -91,7 +91,7 @@ async function write(): Promise<void> {
   for (let number = 0; !isFinishing; number++) {
     const key = keyOf(number);
     try {
-      await etcd.ask('/v3/kv/put', { key: base64(key), value: base64(writtenAt(key)) }, WRITE_MS_MAX);
+      await etcd.ask('/v3/kv/put', { key: base64(key), value: base64(valueOfKey(key)) }, WRITE_MS_MAX);
       ledger.recordAcknowledged(number, Date.now());
       for (const check of waiting) {
         check();
@@ -106,7 +106,7 @@ async function write(): Promise<void> {
 async function report(): Promise<unknown> {
   const startedMs = Date.now();
   const found = await readAll();
-  const { lost, changed } = judge(ledger.acknowledged, found);
+  const { lost, changed } = verifyWrites(ledger.acknowledged, found);
   const acknowledged = ledger.acknowledged.length;
   return { acknowledged, lost, changed, sections: ledger.sections(), readMs: Date.now() - startedMs };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { judge, keyOf, Ledger, writtenAt } from '../support/ledger.ts';
+import { keyOf, Ledger, valueOfKey, verifyWrites } from '../support/ledger.ts';
 
 describe('a ledger', () => {
   it('reports the longest gap between two acknowledgments, with its start time and its errors', () => {
@@ -40,17 +40,17 @@ describe('a ledger', () => {
 
 describe('judge', () => {
   const found = (...numbers: readonly number[]): Map<string, string> =>
-    new Map(numbers.map((number) => [keyOf(number), writtenAt(keyOf(number))]));
+    new Map(numbers.map((number) => [keyOf(number), valueOfKey(keyOf(number))]));
 
   it('finds acknowledged writes that are missing', () => {
-    assert.deepEqual(judge([0, 1, 2], found(0, 2)), { lost: [keyOf(1)], changed: [] });
+    assert.deepEqual(verifyWrites([0, 1, 2], found(0, 2)), { lost: [keyOf(1)], changed: [] });
   });
 
   it('accepts a write that was applied but not acknowledged', () => {
-    assert.deepEqual(judge([0], found(0, 1)), { lost: [], changed: [] });
+    assert.deepEqual(verifyWrites([0], found(0, 1)), { lost: [], changed: [] });
   });
 
   it('finds values that have changed', () => {
-    assert.deepEqual(judge([0], new Map([[keyOf(0), 'another']])), { lost: [], changed: [keyOf(0)] });
+    assert.deepEqual(verifyWrites([0], new Map([[keyOf(0), 'another']])), { lost: [], changed: [keyOf(0)] });
   });
 });

@@ -1,21 +1,21 @@
 /** The Pods of Jobs use the configured identity, finish next to sidecars, and leave no work volumes. */
 
 import assert from 'node:assert/strict';
-import { applyBackup, beginRestore, keysOf, put, restore } from '../support/a-backup.ts';
-import type { TestCluster } from '../support/a-cluster.ts';
-import { applyCluster } from '../support/a-cluster.ts';
-import { resultOf } from '../support/a-restore.ts';
-import { S3_CREDENTIALS, startS3Store } from '../support/an-s3-store.ts';
+import { applyBackup, beginRestore, keysOf, put, restore } from '../support/backup-steps.ts';
 import { bareContainer } from '../support/bare-pod.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { gatewayOf } from '../support/etcd-ask.ts';
-import type { Space } from '../support/ground.ts';
+import { gatewayOf } from '../support/etcd-request.ts';
 import { PROGRAM_PORT, startProgram } from '../support/program-pod.ts';
+import { resultOf } from '../support/restore-steps.ts';
+import { S3_CREDENTIALS, startS3Store } from '../support/s3-store.ts';
+import type { TestCluster } from '../support/test-cluster.ts';
+import { applyCluster } from '../support/test-cluster.ts';
+import type { TestNamespace } from '../support/testbed.ts';
 
 const WAIT = ['--timeout=180s'];
 const LONG = { timeoutMs: 190_000 };
 
-function untilReported({ kubectl }: Space, field: string): Promise<string> {
+function untilReported({ kubectl }: TestNamespace, field: string): Promise<string> {
   return kubectl.must(['wait', 'etcdbackup/nightly', `--for=jsonpath={.status.${field}}`, ...WAIT], LONG);
 }
 

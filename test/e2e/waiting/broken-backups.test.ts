@@ -4,18 +4,18 @@ import assert from 'node:assert/strict';
 import { renderRuleFile } from '../../../scripts/monitoring/rule-file.ts';
 import { errorText } from '../../../src/runtime/error-text.ts';
 import { promtool } from '../../support/promtool.ts';
-import { applyBackup } from '../support/a-backup.ts';
-import type { TestCluster } from '../support/a-cluster.ts';
-import { applyCluster } from '../support/a-cluster.ts';
-import { giveS3Credentials, startS3Store } from '../support/an-s3-store.ts';
+import { applyBackup } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
+import { retryUntil } from '../support/poll-members.ts';
 import { readRunFacts } from '../support/run-facts.ts';
+import { applyS3Credentials, startS3Store } from '../support/s3-store.ts';
 import { seconds } from '../support/seconds.ts';
+import { signalContainer } from '../support/signal-container.ts';
 import { slugOf } from '../support/slug.ts';
-import { strike } from '../support/strike.ts';
 import type { Terminal } from '../support/terminal.ts';
 import { openTerminal } from '../support/terminal.ts';
-import { untilAnswers } from '../support/until-asked.ts';
+import type { TestCluster } from '../support/test-cluster.ts';
+import { applyCluster } from '../support/test-cluster.ts';
 
 type Breakage = {
   readonly title: string;
@@ -117,7 +117,7 @@ const BREAKAGES: readonly Breakage[] = [
   {
     title: 'the archive hangs',
     spec: ARCHIVE,
-    breakIt: (cluster) => strike(cluster, archivePodOf(cluster), 'archive', 'SIGSTOP'),
+    breakIt: (cluster) => signalContainer(cluster, archivePodOf(cluster), 'archive', 'SIGSTOP'),
     reason: 'ArchiveSilent',
     cause: /archive.*not reported/,
   },
@@ -159,7 +159,7 @@ async function runBreakage(
   const { testbed, space } = cluster;
   const { title, spec, breakIt, reason, cause } = breakage;
   const condition = () => cluster.status().conditions?.find(({ type }) => type === 'BackupReady');
-  await giveS3Credentials(space);
+  await applyS3Credentials(space);
   const store = { storageType: 'S3', local: undefined, s3: { ...s3, path: slugOf(title) } };
   await applyBackup(cluster, 'nightly', { schedule: '* * * * *', ...store, ...spec });
   await space.view.until(`backups work before ${title}`, () => condition()?.status === 'True');
@@ -176,7 +176,7 @@ async function runBreakage(
   assert.equal(diagnosis, 'BackupFailing', line);
   assert.match(line, cause);
   // Like Prometheus, scrape again: an operator exports no metrics of clusters while it acquires its Lease.
-  await untilAnswers(() => assertAlert(cluster, true), testbed.signal, performance.now() + SCRAPING_MS_MAX);
+  await retryUntil(() => assertAlert(cluster, true), testbed.signal, performance.now() + SCRAPING_MS_MAX);
   const events = await space.kubectl.must([
     'get',
     'events',

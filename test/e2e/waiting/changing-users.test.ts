@@ -1,15 +1,15 @@
 /** The operator keeps etcd users and roles equal to the spec. It checks them once a minute. */
 import assert from 'node:assert/strict';
-import { applyCluster, giveUserPassword, type TestCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
+import { applySecret } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { assertRefused, etcdctl } from '../support/etcdctl.ts';
-import { assertSound } from '../support/oracle.ts';
-import { untilReason } from '../support/said.ts';
+import { assertDenied, etcdctl } from '../support/etcdctl.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { seconds } from '../support/seconds.ts';
 import { ETCD_USER, userSecretOf, withAuth } from '../support/security-mode.ts';
-import { giveSecret } from '../support/some-certificates.ts';
-import { READER, READER_SECRET, SHELF, WITH_USERS } from '../support/some-users.ts';
+import { applyCluster, ensureUserPassword, type TestCluster } from '../support/test-cluster.ts';
+import { CERTIFICATE_USER, READER, READER_SECRET, WITH_USERS } from '../support/user-fixtures.ts';
+import { untilReason } from '../support/wait-for-condition.ts';
+import { startWriter } from '../support/writer.ts';
 
 /** Covers the minute until the next check, and the check itself, in which a busy etcd verifies each password. */
 const DRIFT_MS_MAX = 180_000;
@@ -19,15 +19,15 @@ e2eTest(
   { minutes: 12 },
   async (testbed) => {
     const { space } = testbed;
-    await giveUserPassword(space, 'demo');
-    await giveSecret(space, READER_SECRET, { password: 'first' });
+    await ensureUserPassword(space, 'demo');
+    await applySecret(space, READER_SECRET, { password: 'first' });
     const cluster = await applyCluster(testbed, { spec: { size: 1, security: WITH_USERS } });
     await cluster.untilSettled({ size: 1 });
     await untilReason(cluster, 'AuthReady', 'AuthEnabled');
     const password = await passwordOf(cluster, userSecretOf('demo'));
     const root = `${ETCD_USER}:${password}`;
     const users = async () => (await etcdctl(cluster, root, ['user', 'list'])).split('\n').toSorted();
-    assert.deepEqual(await users(), [ETCD_USER, READER, 'root', SHELF]);
+    assert.deepEqual(await users(), [ETCD_USER, READER, 'root', CERTIFICATE_USER]);
 
     // The operator may check between the two changes, so neither change depends on the other.
     const waits = [
@@ -39,14 +39,14 @@ e2eTest(
     const changedMs = performance.now();
     await Promise.all(waits.map((until) => until()));
     testbed.note(`reverted after ${seconds(performance.now() - changedMs)}`);
-    assert.deepEqual(await users(), [ETCD_USER, READER, 'root', SHELF]);
+    assert.deepEqual(await users(), [ETCD_USER, READER, 'root', CERTIFICATE_USER]);
     await etcdctl(cluster, `${READER}:first`, ['get', 'shop/item']);
 
     const untilReaderChanged = expectAuthEvent(cluster, /reader/);
-    await giveSecret(space, READER_SECRET, { password: 'second' });
+    await applySecret(space, READER_SECRET, { password: 'second' });
     await untilReaderChanged();
     await etcdctl(cluster, `${READER}:second`, ['get', 'shop/item']);
-    await assertRefused(cluster, `${READER}:first`, ['get', 'shop/item']);
+    await assertDenied(cluster, `${READER}:first`, ['get', 'shop/item']);
 
     await space.kubectl.must(['delete', 'secret', READER_SECRET]);
     const { message } = await untilReason(cluster, 'AuthReady', 'SecretMissing', DRIFT_MS_MAX);
@@ -62,7 +62,7 @@ e2eTest(
     await untilReason(cluster, 'AuthReady', 'AuthDisabled', DRIFT_MS_MAX);
     await etcdctl(cluster, undefined, ['get', 'shop/item']);
     await writer.untilMore(20);
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 1,
       writer,
       warnings: [

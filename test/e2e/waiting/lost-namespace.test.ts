@@ -1,10 +1,10 @@
 /** Disaster recovery: only the object store is left, and the documented procedure is enough to restore the cluster. */
 import assert from 'node:assert/strict';
-import { applyBackup, KEY, keysOf, put, restore, untilComplete } from '../support/a-backup.ts';
-import { applyCluster, clusterOf, templateOf } from '../support/a-cluster.ts';
-import { giveS3Credentials, startS3Store } from '../support/an-s3-store.ts';
+import { applyBackup, KEY, keysOf, put, restore, untilComplete } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { assertSound } from '../support/oracle.ts';
+import { assertInvariants } from '../support/oracle.ts';
+import { applyS3Credentials, startS3Store } from '../support/s3-store.ts';
+import { applyCluster, clusterOf, templateOf } from '../support/test-cluster.ts';
 
 e2eTest(
   'a namespace is deleted with all its objects, and its cluster is restored from the bucket alone',
@@ -14,7 +14,7 @@ e2eTest(
     assert.ok(lost !== undefined && space !== undefined);
     const s3 = await startS3Store(testbed);
     const store = { storageType: 'S3', s3 } as const;
-    await giveS3Credentials(lost);
+    await applyS3Credentials(lost);
     const cluster = await applyCluster(testbed, { space: lost, spec: { size: 1 } });
     await cluster.untilSettled({ size: 1 });
     await put(cluster, 'shop/kept', 'yes');
@@ -24,7 +24,7 @@ e2eTest(
     await testbed.kubectl.must(['delete', 'namespace', lost.namespace, '--timeout=240s'], {
       timeoutMs: 250_000,
     });
-    await giveS3Credentials(space);
+    await applyS3Credentials(space);
     await space.kubectl.must(['apply', '-f', '-'], { input: JSON.stringify(KEY) });
     const source = { ...store, path: `${lost.namespace}/demo/`, encryption: { keySecret: KEY.metadata } };
     const clusterTemplate = await templateOf(testbed, space, 'demo', { size: 3 });
@@ -33,6 +33,6 @@ e2eTest(
     const back = clusterOf(testbed, space, 'demo');
     await back.untilSettled({ size: 3 });
     assert.deepEqual(await keysOf(back, 'shop/'), { 'shop/kept': 'yes' });
-    await assertSound(back, { size: 3 });
+    await assertInvariants(back, { size: 3 });
   },
 );

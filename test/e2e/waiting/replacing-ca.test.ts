@@ -1,12 +1,12 @@
 /** Rotates the CA while clients write. */
 import assert from 'node:assert/strict';
-import { applyCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { assertSound } from '../support/oracle.ts';
-import { untilReason } from '../support/said.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { seconds } from '../support/seconds.ts';
 import { TLS } from '../support/security-mode.ts';
+import { applyCluster } from '../support/test-cluster.ts';
+import { untilReason } from '../support/wait-for-condition.ts';
+import { startWriter } from '../support/writer.ts';
 
 /** Covers two rollouts, and three minutes for clients after each of the first two phases. */
 const ROTATION_MS_MAX = 800_000;
@@ -30,6 +30,6 @@ e2eTest(
     testbed.note(`CA rotated after ${seconds(performance.now() - startedMs)}`);
     assert.notEqual(await ca(), before);
     await writer.untilMore(50);
-    await assertSound(cluster, { size: 3, writer });
+    await assertInvariants(cluster, { size: 3, writer });
   },
 );

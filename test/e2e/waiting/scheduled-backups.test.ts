@@ -1,12 +1,12 @@
 /** Tests a schedule with all features: backups every minute, continuous backup, a restore test, and a final backup. */
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
-import { applyBackup, keysOf, put, restore } from '../support/a-backup.ts';
-import { applyCluster, clusterOf, templateOf } from '../support/a-cluster.ts';
+import { applyBackup, keysOf, put, restore } from '../support/backup-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { gatewayOf } from '../support/etcd-ask.ts';
-import { assertSound } from '../support/oracle.ts';
+import { gatewayOf } from '../support/etcd-request.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { seconds } from '../support/seconds.ts';
+import { applyCluster, clusterOf, templateOf } from '../support/test-cluster.ts';
 
 const EVERY_MINUTE = '* * * * *';
 
@@ -50,7 +50,7 @@ e2eTest(
     const copy = clusterOf(testbed, space, 'copy');
     await copy.untilSettled({ size: 1 });
     assert.deepEqual(await keysOf(copy, 'shop/'), { 'shop/kept': 'yes' });
-    await assertSound(copy, { size: 1 });
+    await assertInvariants(copy, { size: 1 });
 
     await kubectl.must(['delete', 'etcdcluster', 'demo', '--timeout=240s'], { timeoutMs: 250_000 });
     const objects = JSON.parse(await kubectl.must(['get', 'etcdbackups', '-o', 'json']));

@@ -1,12 +1,12 @@
 /** Enables and disables TLS. The operator gives clients time to switch. */
 import assert from 'node:assert/strict';
-import { applyCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { assertSound } from '../support/oracle.ts';
-import { untilReason } from '../support/said.ts';
+import { assertInvariants } from '../support/oracle.ts';
 import { seconds } from '../support/seconds.ts';
 import { TLS } from '../support/security-mode.ts';
+import { applyCluster } from '../support/test-cluster.ts';
+import { untilReason } from '../support/wait-for-condition.ts';
+import { startWriter } from '../support/writer.ts';
 
 /** Covers two rollouts of three Pods each, and three minutes for clients between them. */
 const SWITCH_MS_MAX = 480_000;
@@ -33,5 +33,5 @@ e2eTest('TLS is enabled and disabled again while clients write', { minutes: 20 }
     }
     await writer.untilMore(50);
   }
-  await assertSound(cluster, { size: 3, writer });
+  await assertInvariants(cluster, { size: 3, writer });
 });

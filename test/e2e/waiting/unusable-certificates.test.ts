@@ -1,20 +1,20 @@
 /** Provides certificates that cannot be used. The cluster must keep serving. */
 import assert from 'node:assert/strict';
-import { applyCluster } from '../support/a-cluster.ts';
-import { startWriter } from '../support/a-writer.ts';
-import { e2eTest } from '../support/e2e-test.ts';
-import { askInPlainText } from '../support/etcd-ask.ts';
-import { lookAgain } from '../support/look-again.ts';
-import { assertSound } from '../support/oracle.ts';
-import { untilReason } from '../support/said.ts';
 import {
+  applyCertificates,
   CA_SECRET,
-  GIVEN,
-  giveCertificates,
   LEAF_SECRET,
   membersLeaf,
   newCa,
-} from '../support/some-certificates.ts';
+  USER_PROVIDED_TLS,
+} from '../support/certificate-fixtures.ts';
+import { e2eTest } from '../support/e2e-test.ts';
+import { plaintextRequester } from '../support/etcd-request.ts';
+import { assertInvariants } from '../support/oracle.ts';
+import { applyCluster } from '../support/test-cluster.ts';
+import { triggerReconcile } from '../support/trigger-reconcile.ts';
+import { untilReason } from '../support/wait-for-condition.ts';
+import { startWriter } from '../support/writer.ts';
 
 e2eTest(
   'each unusable certificate is reported with its fault, and does not affect the running members',
@@ -23,8 +23,8 @@ e2eTest(
     const { space } = testbed;
     const ca = await newCa('given');
     const good = await membersLeaf(space, ca);
-    await giveCertificates(space, good, ca.certificate);
-    const cluster = await applyCluster(testbed, { spec: { size: 3, security: GIVEN } });
+    await applyCertificates(space, good, ca.certificate);
+    const cluster = await applyCluster(testbed, { spec: { size: 3, security: USER_PROVIDED_TLS } });
     await cluster.untilSettled({ size: 3 });
     const writer = await startWriter(cluster);
     await writer.untilMore(20);
@@ -37,34 +37,34 @@ e2eTest(
     ] as const;
     for (const [fault, expected, pair, by = ca.certificate] of faults) {
       await writer.section(fault);
-      await giveCertificates(space, pair, by);
-      await lookAgain(cluster, fault);
+      await applyCertificates(space, pair, by);
+      await triggerReconcile(cluster, fault);
       const { status, message } = await untilReason(cluster, 'TLSReady', 'CertificateUnusable');
       assert.equal(status, 'False');
       assert.match(message, expected);
       assert.match(message, /keep their current certificates/);
-      await giveCertificates(space, good, ca.certificate);
-      await lookAgain(cluster, `${fault} fixed`);
+      await applyCertificates(space, good, ca.certificate);
+      await triggerReconcile(cluster, `${fault} fixed`);
       await untilReason(cluster, 'TLSReady', 'Encrypted');
     }
     for (const name of [LEAF_SECRET, CA_SECRET]) {
       await writer.section(`${name} is missing`);
       await space.kubectl.must(['delete', 'secret', name]);
-      await lookAgain(cluster, name);
+      await triggerReconcile(cluster, name);
       const { message } = await untilReason(cluster, 'TLSReady', 'SecretMissing');
       assert.match(message, new RegExp(name));
-      await giveCertificates(space, good, ca.certificate);
-      await lookAgain(cluster, `${name} exists`);
+      await applyCertificates(space, good, ca.certificate);
+      await triggerReconcile(cluster, `${name} exists`);
       await untilReason(cluster, 'TLSReady', 'Encrypted');
     }
-    const plain = await askInPlainText(testbed.access, space.namespace, testbed.signal)(
+    const plain = await plaintextRequester(testbed.access, space.namespace, testbed.signal)(
       'demo-0',
       '/v3/maintenance/status',
       {},
     );
     assert.ok(plain.kind === 'unknown' || plain.status >= 400, 'a plaintext client is rejected');
     await writer.untilMore(20);
-    await assertSound(cluster, {
+    await assertInvariants(cluster, {
       size: 3,
       writer,
       warnings: ['CertificateUnusable', 'SecretMissing'].map((reason) => ({

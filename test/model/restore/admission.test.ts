@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { admit } from '../../../src/model/restore/admission.ts';
 import type { RestoreRequest } from '../../../src/model/restore/facts.ts';
 import { readStoredState } from '../../../src/model/restore/stored-state.ts';
-import { CLUSTER } from '../../support/a-member-view.ts';
+import { CLUSTER } from '../../support/member-view-fixture.ts';
 import { aRequest, RestoreRun, someMembers } from './restore-driver.ts';
 
 function verdictOn(run: RestoreRun, request: RestoreRequest): string {

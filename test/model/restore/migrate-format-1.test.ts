@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatFormationRecord } from '../../../src/model/formation-record.ts';
-import { CLUSTER, formed, unformed } from '../../support/a-member-view.ts';
+import { CLUSTER, formed, unformed } from '../../support/member-view-fixture.ts';
 import { aRequest, RESTORED, RestoreRun, SERVING_JOB, someMembers } from './restore-driver.ts';
 
 const { url, listSha256 } = SERVING_JOB;

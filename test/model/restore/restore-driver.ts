@@ -14,7 +14,7 @@ import {
   type ConfigMapData,
   readStoredState,
 } from '../../../src/model/restore/stored-state.ts';
-import { CLUSTER, formed, id } from '../../support/a-member-view.ts';
+import { CLUSTER, formed, id } from '../../support/member-view-fixture.ts';
 
 export const RESTORED = id('c2');
 const START_MS = Date.parse('2026-03-01T12:00:00Z');

@@ -8,8 +8,8 @@ import {
 } from '../../../src/operator/auth/auth-reconciler.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
-import { CLUSTER } from '../../support/a-member-view.ts';
 import { fakeAuthApi } from '../../support/fake-auth-api.ts';
+import { CLUSTER } from '../../support/member-view-fixture.ts';
 
 export const START_MS = Date.parse('2026-05-01T12:00:00Z');
 export const MINUTE_MS = 60_000;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { etcdIdOfHex } from '../../../src/model/member.ts';
-import { CLUSTER } from '../../support/a-member-view.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
+import { CLUSTER } from '../../support/member-view-fixture.ts';
 import { aCluster, aSettledCluster, MINUTE_MS, type Overrides } from './auth-cluster-fixture.ts';
 
 describe('the auth reconciler when calls to etcd fail', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { asExternalReason } from '../../../src/api/condition-reasons.ts';
 import { type ObservedBackup, planBackup } from '../../../src/operator/backup/plan-backup.ts';
-import { versionOf } from '../../support/a-render-input.ts';
+import { versionOf } from '../../support/render-input-fixture.ts';
 
 const NOW_MS = Date.parse('2026-03-01T12:00:00Z');
 const CLUSTER = {

@@ -5,7 +5,7 @@ import type { Condition } from '../../../src/api/types/kubernetes.ts';
 import type { ObservedRun, ScheduleFacts } from '../../../src/operator/backup/schedule-health.ts';
 import { scheduleProblems } from '../../../src/operator/backup/schedule-health.ts';
 import { timestampOf } from '../../../src/runtime/timestamp.ts';
-import { aCondition } from '../../support/an-observation.ts';
+import { aCondition } from '../../support/examination-fixture.ts';
 
 const DUE_MS = Date.parse('2026-03-02T02:00:00Z');
 const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];

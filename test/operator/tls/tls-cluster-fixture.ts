@@ -17,7 +17,7 @@ import { dataIn } from '../../../src/operator/tls/secret-contents.ts';
 import { objectNamesOf } from '../../../src/resources/names.ts';
 import { ownerReferenceOf } from '../../../src/resources/object-metadata.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
-import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 import { seededRandom } from '../../support/test-seed.ts';
 
 export const START_MS = Date.parse('2026-05-01T12:00:00Z');

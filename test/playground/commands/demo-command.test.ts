@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { temporaryFolder } from '../../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 import { runProgram, SOURCES } from '../../support/run-program.ts';
 
 test('an invalid command line prints one line, exits with 2 and creates nothing', async (t) => {

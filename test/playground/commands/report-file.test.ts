@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { unwritableReason, writeReport } from '../../../src/playground/commands/report-file.ts';
-import { temporaryFolder } from '../../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 
 test('replaces a file completely and leaves no temporary file', (t) => {
   const folder = temporaryFolder(t);

@@ -4,7 +4,7 @@ import { type StatusReport, statusReportOf } from '../../../src/playground/comma
 import { renderStatus } from '../../../src/playground/commands/status-table.ts';
 import type { ClusterSnapshot, MemberSnapshot } from '../../../src/playground/local/cluster-snapshot.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
-import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 
 /** Returns a serving member. Member 0 is the leader. */
 function aMember(ordinal: number, change: Partial<MemberSnapshot> = {}): MemberSnapshot {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { temporaryFolder } from '../../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 import { runProgram, SOURCES, startProgram } from '../../support/run-program.ts';
 
 test('runs in the foreground, responds to the other commands, and exits with the cluster', async (t) => {

@@ -9,7 +9,7 @@ import {
   aServingWatch,
   bringUp,
   type DemoCluster,
-} from '../../support/a-demo-cluster.ts';
+} from '../../support/demo-cluster-fixture.ts';
 
 type Fixture = {
   readonly cluster: DemoCluster;

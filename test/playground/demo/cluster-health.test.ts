@@ -8,8 +8,8 @@ import {
   verifyMemberLists,
 } from '../../../src/playground/demo/cluster-health.ts';
 import type { DemoMemberState, MemberStates } from '../../../src/playground/demo/member-states.ts';
-import { id } from '../../support/a-member-view.ts';
-import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
+import { id } from '../../support/member-view-fixture.ts';
 
 function desired(size: number): readonly DesiredMember[] {
   return Array.from({ length: size }, (_, ordinal) => ({

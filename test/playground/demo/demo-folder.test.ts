@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { cleanUpKilledDemos, makeDemoFolder } from '../../../src/playground/demo/demo-folder.ts';
 import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
 import { takeSupervisorLock } from '../../../src/playground/local/supervisor-lock.ts';
-import { temporaryFolder } from '../../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 
 test('removes the directories of killed demos, and no others', async (t) => {
   const parent = temporaryFolder(t);

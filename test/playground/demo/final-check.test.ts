@@ -8,7 +8,7 @@ import {
   aServingWatch,
   ledBy,
   votersListed,
-} from '../../support/a-demo-cluster.ts';
+} from '../../support/demo-cluster-fixture.ts';
 
 /** Runs the check after five writes, of which a restore discarded the last two. The cluster contains `stored`. */
 function checkOf(t: TestContext, stored: readonly number[]): Promise<FinalCheck> {

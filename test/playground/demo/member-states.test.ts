@@ -10,7 +10,7 @@ import {
   membersOf,
 } from '../../../src/playground/demo/member-states.ts';
 import type { ClusterEventData } from '../../../src/playground/local/cluster-event.ts';
-import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 
 /** When the statuses of `anAgentStatus` were observed. */
 const OBSERVED_MS = Date.parse('2026-01-02T03:04:05.678Z');

@@ -15,7 +15,7 @@ import {
   aServingWatch,
   ledBy,
   votersListed,
-} from '../../support/a-demo-cluster.ts';
+} from '../../support/demo-cluster-fixture.ts';
 
 const FORM: Step = { kind: 'form', text: 'form' };
 const NOTHING: Step = { kind: 'wait', seconds: 0, text: 'wait:0' };

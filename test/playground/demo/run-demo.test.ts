@@ -13,7 +13,7 @@ import { type EtcdBinaries, isInstallProblem } from '../../../src/playground/ins
 import { findEtcd } from '../../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../../src/playground/install/install-deps.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
-import { temporaryFolder } from '../../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 import { AGENT_ENTRY } from '../../support/run-program.ts';
 
 async function etcdFor(t: TestContext): Promise<EtcdBinaries> {

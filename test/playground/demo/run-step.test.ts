@@ -9,7 +9,7 @@ import {
   bringUp,
   type DemoCluster,
   ledBy,
-} from '../../support/a-demo-cluster.ts';
+} from '../../support/demo-cluster-fixture.ts';
 
 type Fixture = {
   readonly deps: StepDeps;

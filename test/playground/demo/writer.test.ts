@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import type { KeyValueApi, PutAnswer } from '../../../src/playground/demo/key-value-api.ts';
 import { WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 import { Writer } from '../../../src/playground/demo/writer.ts';
-import { id } from '../../support/a-member-view.ts';
+import { id } from '../../support/member-view-fixture.ts';
 
 const ACKNOWLEDGED: PutAnswer = { kind: 'acknowledged', clusterId: id('c1') };
 const UNKNOWN: PutAnswer = { kind: 'unknown', why: 'no answer' };

@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, readFileSync, rmSync, writeFileSync, writeSync } 
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { openContainerLog } from '../../../src/playground/local/container-log.ts';
-import { temporaryFolder } from '../../support/local-cluster-kit.ts';
+import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 
 describe('the log of a container', () => {
   it('is rotated when it exceeds its limit, and one rotated file is kept', (t) => {

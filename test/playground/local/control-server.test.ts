@@ -11,15 +11,15 @@ import { CONTROL_REQUEST_BYTES_MAX } from '../../../src/playground/local/control
 import { identityOf } from '../../../src/playground/local/process-identity.ts';
 import {
   aLocalCluster,
-  hasSaid,
+  hasLoggedMessage,
   type ObservedCluster,
   temporaryFolder,
-} from '../../support/local-cluster-kit.ts';
+} from '../../support/local-cluster-fixture.ts';
 
 async function aReadyCluster(t: TestContext): Promise<ObservedCluster & { readonly folder: string }> {
   const folder = temporaryFolder(t);
   const { cluster, journal } = await aLocalCluster(t, { folder, size: 2 });
-  await journal.until(() => [0, 1].every((ordinal) => hasSaid(journal, ordinal, 'gate answered')));
+  await journal.until(() => [0, 1].every((ordinal) => hasLoggedMessage(journal, ordinal, 'gate answered')));
   return { cluster, journal, folder };
 }
 

@@ -11,7 +11,7 @@ import {
   POD,
   rcodeOf,
   SERVICE,
-} from '../../support/ask-zone.ts';
+} from '../../support/dns-zone-fixture.ts';
 import fc from '../../support/fast-check.ts';
 
 it('returns REFUSED for names outside its zones, and for classes other than IN', () => {

@@ -10,8 +10,8 @@ import { withLength } from '../../../src/adapters/dns/exchange.ts';
 import { formatServer } from '../../../src/adapters/dns/resolv-conf.ts';
 import { type DnsServer, startDnsServer } from '../../../src/playground/local/dns-server.ts';
 import type { PodRecord } from '../../../src/playground/local/dns-zone.ts';
+import { NO_IPV6_LOOPBACK } from '../../support/ipv6-loopback.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
-import { NO_SIX_ON_LOOPBACK } from '../../support/six-on-loopback.ts';
 
 const SERVICE = 'demo-peer.default.svc.cluster.local';
 
@@ -30,7 +30,7 @@ describe('c-ares, the resolver that comes with Node,', () => {
   });
 
   it('finds the addresses of a dual-stack Pod over IPv6', {
-    skip: NO_SIX_ON_LOOPBACK,
+    skip: NO_IPV6_LOOPBACK,
   }, async (t) => {
     const server = await start({
       address: '::1',

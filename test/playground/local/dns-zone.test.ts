@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { aLocalZone, askZone, briefOf, POD, rcodeOf, SERVICE } from '../../support/ask-zone.ts';
+import { aLocalZone, askZone, briefOf, POD, rcodeOf, SERVICE } from '../../support/dns-zone-fixture.ts';
 
 describe('A', () => {
   it('of a Pod is its address, with the TTL of CoreDNS', () => {

@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 import { identityOf } from '../../../src/playground/local/process-identity.ts';
-import { aLocalCluster, hasSaid, type Journal, script } from '../../support/local-cluster-kit.ts';
+import {
+  aLocalCluster,
+  hasLoggedMessage,
+  type Journal,
+  script,
+} from '../../support/local-cluster-fixture.ts';
 
 type Started = Extract<ClusterEvent, { kind: 'container-started' }>;
 
@@ -35,7 +40,7 @@ function eventsOf(journal: Journal, ordinal = 0): readonly string[] {
   });
 }
 
-const isUp = (journal: Journal, times = 1): boolean => hasSaid(journal, 0, 'gate answered', times);
+const isUp = (journal: Journal, times = 1): boolean => hasLoggedMessage(journal, 0, 'gate answered', times);
 
 describe('starting a Pod', () => {
   it('starts the agent, and then etcd, which gets its configuration from the agent through the gate', async (t) => {
@@ -61,7 +66,7 @@ describe('starting a Pod', () => {
 
   it('passes the Pod UID and address to the agent', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
-    await journal.until(() => hasSaid(journal, 0, 'agent started'));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'agent started'));
     const [member] = (await cluster.snapshot()).members;
     const word = member?.word;
     assert.equal(word?.kind === 'answers' ? word.status.podUid : word?.why, member?.podUid);
@@ -92,7 +97,7 @@ describe('restarting containers', () => {
     const { cluster, journal } = await aLocalCluster(t);
     await journal.until(() => isUp(journal));
     cluster.killContainer(0, 'agent', 'SIGKILL');
-    await journal.until(() => hasSaid(journal, 0, 'agent started', 2));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'agent started', 2));
     assert.equal(starts(journal, 'agent')[1]?.restarts, 1);
     const [member] = (await cluster.snapshot()).members;
     assert.equal(member?.etcd.pid, starts(journal, 'etcd')[0]?.pid);
@@ -166,7 +171,7 @@ describe('deleting a Pod', () => {
       await journal.until(
         () => eventsOf(journal).filter((word) => word === 'agent exited SIGKILL').length === times,
       );
-      await journal.until(() => times === 2 || hasSaid(journal, 0, 'agent started', 2));
+      await journal.until(() => times === 2 || hasLoggedMessage(journal, 0, 'agent started', 2));
     }
     await cluster.deletePod(0);
     assert.deepEqual(
@@ -178,11 +183,11 @@ describe('deleting a Pod', () => {
   it('calls no hook if etcd is down, and does not restart etcd', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { etcdPath: '/nowhere/etcd' });
     await journal.until(
-      () => eventsOf(journal).includes('container-waiting') && hasSaid(journal, 0, 'agent started'),
+      () => eventsOf(journal).includes('container-waiting') && hasLoggedMessage(journal, 0, 'agent started'),
     );
     cluster.scale(0);
     await journal.until(() => eventsOf(journal).includes('pod-gone'));
-    assert.equal(hasSaid(journal, 0, 'asked'), false);
+    assert.equal(hasLoggedMessage(journal, 0, 'asked'), false);
   });
 
   it('kills a hook, an etcd or an agent that outlives the grace period', async (t) => {
@@ -210,7 +215,7 @@ describe('deleting a Pod', () => {
     const { cluster, journal } = await aLocalCluster(t, { agentEnv: { FAKE_LEAVE: 'hang' } });
     await journal.until(() => isUp(journal));
     const gone = cluster.deletePod(0);
-    await journal.until(() => hasSaid(journal, 0, 'asked'));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'asked'));
     await cluster.deletePod(0, { force: true });
     await gone;
     await journal.until(() => isUp(journal, 2));
@@ -235,7 +240,7 @@ describe('volumes', () => {
 
   it('are empty when wiped, before the next Pod starts on them', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { size: 2 });
-    await journal.until(() => isUp(journal) && hasSaid(journal, 1, 'gate answered'));
+    await journal.until(() => isUp(journal) && hasLoggedMessage(journal, 1, 'gate answered'));
     const volumes = [0, 1].map((ordinal) => cluster.template.paths.volumeOf(ordinal));
     for (const volume of volumes) {
       writeFileSync(join(volume, 'data'), '');

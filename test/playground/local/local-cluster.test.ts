@@ -23,10 +23,10 @@ import {
   aLocalCluster,
   FAKE_AGENT,
   FAKE_ETCD,
-  hasSaid,
+  hasLoggedMessage,
   script,
   temporaryFolder,
-} from '../../support/local-cluster-kit.ts';
+} from '../../support/local-cluster-fixture.ts';
 
 async function pidsOf(cluster: LocalCluster): Promise<readonly number[]> {
   const { members } = await cluster.snapshot();
@@ -40,7 +40,9 @@ async function uidsOf(cluster: LocalCluster): Promise<readonly string[]> {
 describe('starting and stopping', () => {
   it('leaves no process, no socket and no address behind', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { size: 3 });
-    await journal.until(() => [0, 1, 2].every((ordinal) => hasSaid(journal, ordinal, 'gate answered')));
+    await journal.until(() =>
+      [0, 1, 2].every((ordinal) => hasLoggedMessage(journal, ordinal, 'gate answered')),
+    );
     const pids = await pidsOf(cluster);
     assert.equal(pids.length, 6);
     await cluster.stop();
@@ -58,7 +60,7 @@ describe('starting and stopping', () => {
 
   it('removes the state directory unless `keep` is set', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { keep: false });
-    await journal.until(() => hasSaid(journal, 0, 'gate answered'));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'gate answered'));
     await cluster.stop();
     assert.ok(!existsSync(cluster.template.paths.folder));
   });
@@ -91,10 +93,10 @@ describe('starting and stopping', () => {
 
   it('also stops a Pod that is in the middle of a long hook', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { agentEnv: { FAKE_LEAVE: 'hang' } });
-    await journal.until(() => hasSaid(journal, 0, 'gate answered'));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'gate answered'));
     const [pid] = await pidsOf(cluster);
     const gone = assert.rejects(cluster.deletePod(0), { code: 'CLUSTER_NOT_RUNNING' });
-    await journal.until(() => hasSaid(journal, 0, 'asked'));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'asked'));
     t.mock.timers.enable({ apis: ['setTimeout'] });
     const stopped = cluster.stop();
     await gone;
@@ -111,13 +113,13 @@ describe('a state directory', () => {
   it('preserves the size, Pods, addresses and volumes across a restart', async (t) => {
     const folder = temporaryFolder(t);
     const first = await aLocalCluster(t, { folder, size: 2, name: 'shop' });
-    await first.journal.until(() => hasSaid(first.journal, 1, 'gate answered'));
+    await first.journal.until(() => hasLoggedMessage(first.journal, 1, 'gate answered'));
     first.cluster.scale(3);
-    await first.journal.until(() => hasSaid(first.journal, 2, 'gate answered'));
+    await first.journal.until(() => hasLoggedMessage(first.journal, 2, 'gate answered'));
     const uids = await uidsOf(first.cluster);
     await first.cluster.stop();
     const second = await aLocalCluster(t, { folder });
-    await second.journal.until(() => hasSaid(second.journal, 2, 'gate answered'));
+    await second.journal.until(() => hasLoggedMessage(second.journal, 2, 'gate answered'));
     assert.deepEqual(await uidsOf(second.cluster), uids);
     assert.equal(second.cluster.template.block, first.cluster.template.block);
     assert.equal((await second.cluster.snapshot()).name, 'shop');
@@ -144,7 +146,7 @@ describe('a state directory', () => {
   it('uses a new etcd version for new Pods only, and saves it', async (t) => {
     const folder = temporaryFolder(t);
     const { cluster, journal } = await aLocalCluster(t, { folder, size: 2, etcdVersion: '3.5.35' });
-    await journal.until(() => [0, 1].every((ordinal) => hasSaid(journal, ordinal, 'gate answered')));
+    await journal.until(() => [0, 1].every((ordinal) => hasLoggedMessage(journal, ordinal, 'gate answered')));
     const runs = async (each: LocalCluster): Promise<readonly unknown[]> =>
       (await each.statuses(t.signal)).map(({ word }) =>
         word.kind === 'answers' ? word.status.etcd.version : word.kind,
@@ -153,7 +155,7 @@ describe('a state directory', () => {
     assert.deepEqual(await runs(cluster), ['3.5.35', '3.5.35']);
     await cluster.deletePod(0);
     // Do not wait for the gate, because on a busy machine the first agent may have answered one etcd twice.
-    await journal.until(() => hasSaid(journal, 0, 'agent started', 2));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'agent started', 2));
     assert.deepEqual(await runs(cluster), ['3.6.16', '3.5.35']);
     assert.equal(cluster.template.etcdVersion, '3.6.16');
     await assert.rejects(cluster.setEtcdVersion('3.4.1', t.signal), { code: 'ETCD_UNSUPPORTED' });
@@ -236,7 +238,7 @@ describe('a state directory', () => {
 describe('the fake Kubernetes services', () => {
   it('publish a DNS name for each Pod while the Pod exists', async (t) => {
     const { cluster, journal } = await aLocalCluster(t);
-    await journal.until(() => hasSaid(journal, 0, 'gate answered'));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'gate answered'));
     const resolver = new Resolver({ tries: 1 });
     resolver.setServers([`${serviceAddressOf(cluster.template.block)}:${PORTS.dns}`]);
     const name = dnsNameOf(cluster.template.names, 0);
@@ -265,7 +267,7 @@ describe('the fake Kubernetes services', () => {
 describe('watching a cluster', () => {
   it('queries all agents at once, or long-polls one agent', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { size: 2 });
-    await journal.until(() => [0, 1].every((ordinal) => hasSaid(journal, ordinal, 'gate answered')));
+    await journal.until(() => [0, 1].every((ordinal) => hasLoggedMessage(journal, ordinal, 'gate answered')));
     const statuses = await cluster.statuses(t.signal);
     assert.deepEqual(
       statuses.map(({ ordinal, word }) => [ordinal, word.kind]),
@@ -289,7 +291,7 @@ describe('watching a cluster', () => {
     const received: string[] = [];
     const stop = cluster.onEvent((event) => received.push(event.kind));
     cluster.scale(1);
-    await journal.until(() => hasSaid(journal, 0, 'gate answered'));
+    await journal.until(() => hasLoggedMessage(journal, 0, 'gate answered'));
     stop();
     await cluster.deletePod(0);
     assert.deepEqual(received, ['scaled', 'pod-created', 'container-started', 'container-started']);

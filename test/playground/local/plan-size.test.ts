@@ -3,8 +3,8 @@ import { describe, it } from 'node:test';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import { memberNameOf, peerUrlOf } from '../../../src/model/naming.ts';
 import { initialReplicas, planSize, type SizeFacts } from '../../../src/playground/local/plan-size.ts';
-import { NAMES } from '../../support/a-member-view.ts';
-import { anAgentStatus } from '../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../support/agent-status-fixture.ts';
+import { NAMES } from '../../support/member-view-fixture.ts';
 
 type Role = AgentStatus['members'][number]['role'];
 

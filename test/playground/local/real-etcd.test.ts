@@ -5,7 +5,7 @@ import { isInstallProblem } from '../../../src/playground/install/etcd-binaries.
 import { findEtcd } from '../../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../../src/playground/install/install-deps.ts';
 import { pause } from '../../../src/runtime/abort.ts';
-import { aLocalCluster } from '../../support/local-cluster-kit.ts';
+import { aLocalCluster } from '../../support/local-cluster-fixture.ts';
 
 async function etcdPath(signal: AbortSignal): Promise<string> {
   const version = parseEtcdVersion(DEFAULT_ETCD_VERSION);

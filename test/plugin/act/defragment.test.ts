@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defragment } from '../../../src/plugin/act/defragment.ts';
 import { readEndpointStatus } from '../../../src/plugin/act/endpoint-status.ts';
-import { anExamination } from '../../support/an-observation.ts';
+import { anExamination } from '../../support/examination-fixture.ts';
 
 /** IDs that exceed the precision of a JavaScript number. */
 const [CLUSTER, LEADER] = ['14841639068965178418', '10276657743932975437'];

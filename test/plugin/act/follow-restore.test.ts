@@ -4,7 +4,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { connect } from '../../../src/plugin/access.ts';
 import { followRestore } from '../../../src/plugin/act/follow-restore.ts';
 import { serveHttp } from '../../support/http-origin.ts';
-import { kubeconfigOf } from '../../support/kubeconfig-of.ts';
+import { kubeconfigOf } from '../../support/kubeconfig-fixture.ts';
 
 const MISSING = 'missing';
 

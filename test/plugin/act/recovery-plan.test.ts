@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { planRecovery } from '../../../src/plugin/act/recovery-plan.ts';
-import { aCondition, anExamination } from '../../support/an-observation.ts';
+import { aCondition, anExamination } from '../../support/examination-fixture.ts';
 
 const quorumLoss = {
   cause: 'VolumesLost',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type Finding, runDoctorChecks } from '../../../src/plugin/diagnose/doctor-checks.ts';
-import { aCondition, anExamination, aSeenPod, NOW_MS } from '../../support/an-observation.ts';
+import { aCondition, anExamination, anInspectedPod, NOW_MS } from '../../support/examination-fixture.ts';
 
 const PROGRAMS = { program: 'kubectl etcd', kubectl: 'kubectl' };
 const GIB = 1024 ** 3;
@@ -16,19 +16,23 @@ function complaints(error: string, atMs = NOW_MS - 1_000) {
 
 describe('doctor', () => {
   it('suggests a command for every finding that is not good, and only for those', () => {
-    const found = runDoctorChecks(anExamination({ pods: [aSeenPod(0)], storageClasses: [] }), PROGRAMS);
+    const found = runDoctorChecks(anExamination({ pods: [anInspectedPod(0)], storageClasses: [] }), PROGRAMS);
     assert.ok(found.length >= 13);
     assert.ok(found.every(({ verdict, remedy }) => (verdict === 'good') === (remedy === null)));
   });
 
   const cases: Readonly<Record<string, readonly [string, Parameters<typeof anExamination>[0], string]>> = {
-    'a lost majority': ['quorum', { pods: [aSeenPod(0)] }, 'bad'],
+    'a lost majority': ['quorum', { pods: [anInspectedPod(0)] }, 'bad'],
     'a majority on lost nodes whose Pods are still marked ready': [
       'quorum',
       { status: { conditions: [aCondition('QuorumLost', 'True', 'NoLeader')] } },
       'bad',
     ],
-    'a quorum that tolerates no further failure': ['quorum', { pods: [aSeenPod(0), aSeenPod(1)] }, 'warning'],
+    'a quorum that tolerates no further failure': [
+      'quorum',
+      { pods: [anInspectedPod(0), anInspectedPod(1)] },
+      'warning',
+    ],
     'names that do not resolve': [
       'DNS',
       { complaints: complaints('lookup demo-2: no such host') },
@@ -79,7 +83,7 @@ describe('doctor', () => {
   });
 
   it('ignores connection errors from the time when members were starting', () => {
-    const pods = [aSeenPod(0, { readySinceMs: NOW_MS - 20_000 })];
+    const pods = [anInspectedPod(0, { readySinceMs: NOW_MS - 20_000 })];
     const early = complaints('connection refused', NOW_MS - 30_000);
     assert.equal(finding('ports', { pods, complaints: early })?.verdict, 'good');
   });

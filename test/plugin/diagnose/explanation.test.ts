@@ -4,7 +4,13 @@ import { explain } from '../../../src/plugin/diagnose/explanation.ts';
 import { explanationText } from '../../../src/plugin/output/explanation-text.ts';
 import { readBackup } from '../../../src/resources/read/read-backup.ts';
 import { noPaint } from '../../../src/runtime/terminal/paint.ts';
-import { aCondition, aHappening, anExamination, aSeenPod, NOW_MS } from '../../support/an-observation.ts';
+import {
+  aCondition,
+  anExamination,
+  anInspectedPod,
+  aTimelineEntry,
+  NOW_MS,
+} from '../../support/examination-fixture.ts';
 
 const PROGRAMS = { program: 'kubectl etcd -n prod', kubectl: 'kubectl -n prod' };
 
@@ -49,7 +55,7 @@ describe('the first line names the cause and the next command', () => {
   const cases: Readonly<Record<string, readonly [Parameters<typeof anExamination>[0], string]>> = {
     'a missing image': [
       {
-        pods: [aSeenPod(2, { ready: false, problem: pulling })],
+        pods: [anInspectedPod(2, { ready: false, problem: pulling })],
         replicas: 1,
         status: { targetVersion: 'v3.6.99' },
       },
@@ -58,7 +64,7 @@ describe('the first line names the cause and the next command', () => {
     'too little memory': [
       {
         pods: [
-          aSeenPod(0, {
+          anInspectedPod(0, {
             ready: false,
             problem: crashing,
             ends: [{ container: 'etcd', reason: 'OOMKilled', exitCode: 137, atMs: NOW_MS }],
@@ -73,7 +79,7 @@ describe('the first line names the cause and the next command', () => {
       {
         claims: [claim],
         recentEvents: [
-          aHappening('data-demo-2', 'ProvisioningFailed', {
+          aTimelineEntry('data-demo-2', 'ProvisioningFailed', {
             message: 'storageclass.storage.k8s.io "fsat" not found',
           }),
         ],
@@ -82,9 +88,9 @@ describe('the first line names the cause and the next command', () => {
     ],
     'an exceeded ResourceQuota': [
       {
-        pods: [aSeenPod(0)],
+        pods: [anInspectedPod(0)],
         recentEvents: [
-          aHappening('demo', 'FailedCreate', {
+          aTimelineEntry('demo', 'FailedCreate', {
             message: 'pods "demo-1" is forbidden: exceeded quota: small, used: 1',
           }),
         ],
@@ -92,12 +98,12 @@ describe('the first line names the cause and the next command', () => {
       'demo cannot proceed: ResourceQuota small would be exceeded. Next: kubectl -n prod describe resourcequota',
     ],
     'a lost node': [
-      { pods: [aSeenPod(0), aSeenPod(1), aSeenPod(2, { ready: false, isNodeLost: true })] },
+      { pods: [anInspectedPod(0), anInspectedPod(1), anInspectedPod(2, { ready: false, isNodeLost: true })] },
       'demo-2: Node node2 is not responding. Next: kubectl describe node node2',
     ],
     'permanent quorum loss': [
       {
-        pods: [0, 1, 2].map((ordinal) => aSeenPod(ordinal, { ready: false })),
+        pods: [0, 1, 2].map((ordinal) => anInspectedPod(ordinal, { ready: false })),
         status: {
           phase: 'Failed',
           conditions: [lost],
@@ -224,7 +230,7 @@ describe('the first line names the cause and the next command', () => {
 describe('an explanation', () => {
   it('does not suggest a recovery if members only need to restart', () => {
     const parts = {
-      pods: [aSeenPod(0, { ready: false, problem: crashing })],
+      pods: [anInspectedPod(0, { ready: false, problem: crashing })],
       replicas: 1,
       status: { conditions: [lost] },
     };
@@ -274,7 +280,7 @@ describe('an explanation', () => {
   });
 
   it('covers only the named member', () => {
-    const pods = [aSeenPod(0), aSeenPod(1, { ready: false, problem: crashing })];
+    const pods = [anInspectedPod(0), anInspectedPod(1, { ready: false, problem: crashing })];
     assert.equal(firstLine({ pods, replicas: 2 }, 'demo-0'), 'demo-0 is serving.');
     assert.match(
       firstLine({ pods, replicas: 2 }, 'demo-1'),

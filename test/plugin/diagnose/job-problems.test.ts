@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { explain } from '../../../src/plugin/diagnose/explanation.ts';
 import { readBackup } from '../../../src/resources/read/read-backup.ts';
 import { readRestore } from '../../../src/resources/read/read-restore.ts';
-import { aCondition, ago, anExamination } from '../../support/an-observation.ts';
+import { aCondition, ago, anExamination } from '../../support/examination-fixture.ts';
 
 const PROGRAMS = { program: 'kubectl etcd -n prod', kubectl: 'kubectl -n prod' };
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { stalenessOf } from '../../../src/plugin/diagnose/stale-status.ts';
-import { anExamination, aSeenPod, NOW_MS } from '../../support/an-observation.ts';
+import { anExamination, anInspectedPod, NOW_MS } from '../../support/examination-fixture.ts';
 
 const signOf = (parts: Parameters<typeof anExamination>[0], more: object = {}): string | undefined =>
   stalenessOf({ ...anExamination(parts), ...more }, NOW_MS)?.sign;
@@ -19,7 +19,7 @@ describe('a status', () => {
   });
 
   it('is stale if it still shows a member as ready that became unready', () => {
-    const pods = [aSeenPod(0), aSeenPod(1, { ready: false, readySinceMs: NOW_MS - 120_000 })];
+    const pods = [anInspectedPod(0), anInspectedPod(1, { ready: false, readySinceMs: NOW_MS - 120_000 })];
     const staleness = stalenessOf(anExamination({ pods }), NOW_MS);
     assert.equal(staleness?.sinceMs, NOW_MS - 120_000);
     assert.match(staleness.sign, /^demo-1 .*unready/);

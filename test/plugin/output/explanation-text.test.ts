@@ -7,11 +7,11 @@ import { noPaint } from '../../../src/runtime/terminal/paint.ts';
 import {
   aCondition,
   ago,
-  aHappening,
   anExamination,
-  aSeenPod,
+  anInspectedPod,
+  aTimelineEntry,
   NOW_MS,
-} from '../../support/an-observation.ts';
+} from '../../support/examination-fixture.ts';
 
 type Parts = NonNullable<Parameters<typeof anExamination>[0]>;
 
@@ -24,13 +24,13 @@ const explanationOf = (parts: Parts, member?: string) => explain(anExamination(p
 const textOf = (parts: Parts, member?: string) => explanationText(explanationOf(parts, member), noPaint);
 const countOf = (part: string, text: string) => text.split(part).length - 1;
 const anEntry = (subject: string, reason: string, secondsAgo: number, isWarning = true) =>
-  aHappening(subject, reason, { by: 'agent', atMs: NOW_MS - secondsAgo * 1_000, isWarning });
+  aTimelineEntry(subject, reason, { by: 'agent', atMs: NOW_MS - secondsAgo * 1_000, isWarning });
 
 describe('why, if several members have the same problem', () => {
   const message = `${CAUSE}. ${ADVICE}.`;
   const parts: Parts = {
-    pods: [0, 1, 2].map((ordinal) => aSeenPod(ordinal, { ready: false })),
-    recentEvents: NAMES.map((name) => aHappening(name, 'VolumeFull', { by: 'agent', message })),
+    pods: [0, 1, 2].map((ordinal) => anInspectedPod(ordinal, { ready: false })),
+    recentEvents: NAMES.map((name) => aTimelineEntry(name, 'VolumeFull', { by: 'agent', message })),
     status: {
       members: NAMES.map((name) => ({ name, reason: 'VolumeFull', message })),
       conditions: [aCondition('Available', 'False', 'NoMemberServes', `demo-0: VolumeFull: ${message}`)],
@@ -59,7 +59,7 @@ describe('why, if several members have the same problem', () => {
 
   it('groups by cause even if the reasons differ, and keeps other causes apart', () => {
     const failing = (ordinal: number, reason: string, text: string) =>
-      aSeenPod(ordinal, { ready: false, problem: { reason, container: 'etcd', message: text } });
+      anInspectedPod(ordinal, { ready: false, problem: { reason, container: 'etcd', message: text } });
     const pods = [
       failing(0, 'ErrImagePull', 'failed to pull and unpack image "etcd:9": not found'),
       failing(1, 'CrashLoopBackOff', 'back-off 10s'), // prose-check: allow
@@ -106,8 +106,8 @@ describe('a cluster that is being created', () => {
   const unbound = { reason: 'Unschedulable', message: 'pod has unbound immediate PersistentVolumeClaims.' };
   const creating = (podAgeMs: number): Parts => ({
     pods: [
-      aSeenPod(0, { ready: false }),
-      aSeenPod(1, { ready: false, problem: unbound, createdAtMs: NOW_MS - podAgeMs }),
+      anInspectedPod(0, { ready: false }),
+      anInspectedPod(1, { ready: false, problem: unbound, createdAtMs: NOW_MS - podAgeMs }),
     ],
     status: {
       phase: 'Creating',

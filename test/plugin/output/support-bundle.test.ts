@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readEtcdLogWarnings } from '../../../src/plugin/inspect/examine-cluster.ts';
 import { supportBundle } from '../../../src/plugin/output/support-bundle.ts';
-import { anExamination } from '../../support/an-observation.ts';
+import { anExamination } from '../../support/examination-fixture.ts';
 
 const PLANTED = 'planted-secret';
 

@@ -1,6 +1,6 @@
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
 import type { ResolvedBackup } from '../../../src/resources/backup/resolved-backup.ts';
-import { versionOf } from '../../support/a-render-input.ts';
+import { versionOf } from '../../support/render-input-fixture.ts';
 import { someSettings } from '../resolved-spec-fixture.ts';
 
 const SPEC: EtcdBackupSpec = {

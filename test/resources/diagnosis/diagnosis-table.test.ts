@@ -13,7 +13,7 @@ import { PLUGIN_REASONS } from '../../../src/resources/diagnosis/plugin-reasons.
 import { QUORATE_ROWS } from '../../../src/resources/diagnosis/quorate-rows.ts';
 import { readBackup } from '../../../src/resources/read/read-backup.ts';
 import { readRestore } from '../../../src/resources/read/read-restore.ts';
-import { anExamination } from '../../support/an-observation.ts';
+import { anExamination } from '../../support/examination-fixture.ts';
 
 const programs = { program: 'kubectl etcd -n prod', kubectl: 'kubectl -n prod' };
 const metadata = { name: 'nightly', uid: 'u', resourceVersion: '1' };

@@ -9,9 +9,9 @@ import {
   readStatefulSet,
 } from '../../../src/resources/read/read-observed.ts';
 import { PLAIN } from '../../../src/resources/tls-mode.ts';
-import { formed } from '../../support/a-member-view.ts';
-import { version } from '../../support/an-observed-cluster.ts';
 import fc from '../../support/fast-check.ts';
+import { formed } from '../../support/member-view-fixture.ts';
+import { version } from '../../support/observed-cluster-fixture.ts';
 
 const PARTS = { cluster: 'demo', claims: 'data-demo', etcdContainer: 'etcd' };
 

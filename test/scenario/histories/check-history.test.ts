@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { temporaryFolder } from '../support/a-cluster.ts';
+import { temporaryFolder } from '../support/cluster-fixture.ts';
 import { checkHistory } from './check-history.ts';
 import type { Answer, Operation, Request } from './operation.ts';
 

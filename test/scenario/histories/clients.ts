@@ -3,9 +3,9 @@
 import { clientUrlOf } from '../../../src/model/naming.ts';
 import { createRandom, type Random } from '../../../src/playground/demo/random.ts';
 import { pause } from '../../../src/runtime/abort.ts';
-import type { Scenario } from '../support/a-cluster.ts';
-import { askEtcd } from './ask-etcd.ts';
+import type { Scenario } from '../support/cluster-fixture.ts';
 import type { Operation, Request } from './operation.ts';
+import { sendRequest } from './send-request.ts';
 
 export const KEYS = ['history/a', 'history/b', 'history/c'];
 const CLIENTS = 5;
@@ -34,7 +34,7 @@ export function startClients(scenario: Scenario, seed: number): Clients {
     const etcd = scenario.clients.of(clientUrlOf(names, ordinal));
     const call = now();
     try {
-      const answer = await askEtcd(etcd, request);
+      const answer = await sendRequest(etcd, request);
       const operation = { ...request, ...answer, client, call, return: now() };
       history.push(operation);
       return operation;

@@ -1,6 +1,6 @@
 import { pause } from '../../../src/runtime/abort.ts';
-import type { Scenario } from './a-cluster.ts';
-import { PATIENCE_MS } from './journal.ts';
+import type { Scenario } from './cluster-fixture.ts';
+import { WAIT_TIMEOUT_MS } from './journal.ts';
 
 /** After this time without an acknowledgment, the writer continues with another key and another member. */
 const WRITE_DEADLINE_MS = 1_000;
@@ -21,7 +21,7 @@ export type Writer = {
 };
 
 /** Starts a writer that stops when the test ends. No key is written twice, so no response is ambiguous. */
-export function aWriter(scenario: Scenario, prefix = 'w'): Writer {
+export function startWriter(scenario: Scenario, prefix = 'w'): Writer {
   const acknowledged = new Map<string, string>();
   const stopping = new AbortController();
   const waiting = new Set<() => void>();
@@ -84,9 +84,9 @@ async function waitForSize(
 ): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const timeout = setTimeout(() => {
-    const what = `only ${acknowledged.size} of ${size} writes were acknowledged within ${PATIENCE_MS / 1000} s`;
+    const what = `only ${acknowledged.size} of ${size} writes were acknowledged within ${WAIT_TIMEOUT_MS / 1000} s`;
     reject(new Error(`${what}\n${scenario.journal.describe()}`));
-  }, PATIENCE_MS);
+  }, WAIT_TIMEOUT_MS);
   const check = (): void => {
     if (acknowledged.size >= size) {
       resolve();

@@ -1,5 +1,5 @@
-import type { Scenario } from './a-cluster.ts';
-import { untilWhole } from './until-whole.ts';
+import type { Scenario } from './cluster-fixture.ts';
+import { waitUntilHealthy } from './wait-until-healthy.ts';
 
 /** Stops all members and restarts them with another etcd version, as after a node shutdown during an upgrade. */
 export async function changeVersionAtOnce(scenario: Scenario, version: string): Promise<void> {
@@ -20,7 +20,7 @@ export async function rollVersion(scenario: Scenario, version: string): Promise<
     const ordinal = ordinals.find((each) => !isLeader(scenario, each)) ?? ordinals[0] ?? 0;
     left.delete(ordinal);
     await scenario.local().deletePod(ordinal);
-    await untilWhole(scenario, size);
+    await waitUntilHealthy(scenario, size);
   }
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { formationNameOf } from '../../../src/playground/local/cluster-layout.ts';
-import type { Scenario } from './a-cluster.ts';
+import type { Scenario } from './cluster-fixture.ts';
 
 /** Returns the text of the formation record from the API, or undefined if the ConfigMap has no record. */
 export async function readFormation(scenario: Scenario): Promise<string | undefined> {

@@ -3,21 +3,21 @@ import type { AgentStatus } from '../../../src/model/agent-status.ts';
 import type { AgentLine } from '../../../src/playground/local/agent-log-line.ts';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 
-export type SaidLine = { readonly ordinal: number; readonly atMs: number; readonly line: AgentLine };
+export type LoggedLine = { readonly ordinal: number; readonly atMs: number; readonly line: AgentLine };
 
 /** The default timeout of a wait. It is generous, because it only turns a hang into a failure. */
-export const PATIENCE_MS = 60_000;
+export const WAIT_TIMEOUT_MS = 60_000;
 
 /** Records the events, log lines and statuses of one cluster, and lets a test wait for new ones. */
 export class Journal {
   readonly events: ClusterEvent[] = [];
-  readonly lines: SaidLine[] = [];
+  readonly lines: LoggedLine[] = [];
   /** The latest status of each agent that responds. */
   readonly statuses = new Map<number, AgentStatus>();
   /** Every cluster ID that any etcd has reported during this scenario. */
   readonly clusterIds = new Set<string>();
   readonly #waiting = new Set<() => void>();
-  readonly #lineListeners = new Set<(logged: SaidLine) => void>();
+  readonly #lineListeners = new Set<(logged: LoggedLine) => void>();
   readonly #describe: () => string;
 
   /** `describe` returns the state of the cluster for the message of a failed wait. */
@@ -62,13 +62,13 @@ export class Journal {
   /**
    * Calls `listener` with each new line, before any waiter is notified. Returns a function that removes the listener.
    */
-  onLine(listener: (logged: SaidLine) => void): () => void {
+  onLine(listener: (logged: LoggedLine) => void): () => void {
     this.#lineListeners.add(listener);
     return () => this.#lineListeners.delete(listener);
   }
 
   /** Resolves when `condition` is true. The condition is evaluated after every event, line and status. */
-  async until(what: string, condition: () => boolean, timeoutMs: number = PATIENCE_MS): Promise<void> {
+  async until(what: string, condition: () => boolean, timeoutMs: number = WAIT_TIMEOUT_MS): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const timeout = setTimeout(
       () =>
@@ -107,7 +107,7 @@ export class Journal {
     ordinal: number | undefined,
     matches: Readonly<Record<string, unknown>>,
     from = 0,
-  ): readonly SaidLine[] {
+  ): readonly LoggedLine[] {
     return this.lines
       .slice(from)
       .filter((each) => (ordinal === undefined || each.ordinal === ordinal) && hasFields(each.line, matches));
@@ -118,7 +118,7 @@ export class Journal {
     ordinal: number | undefined,
     matches: Readonly<Record<string, unknown>>,
     from = this.lines.length,
-  ): Promise<SaidLine> {
+  ): Promise<LoggedLine> {
     const who = ordinal === undefined ? 'any agent' : `agent ${ordinal}`;
     await this.until(
       `${who} logs ${JSON.stringify(matches)}`,

@@ -1,5 +1,5 @@
-import type { Scenario } from './a-cluster.ts';
-import type { SaidLine } from './journal.ts';
+import type { Scenario } from './cluster-fixture.ts';
+import type { LoggedLine } from './journal.ts';
 
 /** The processes to kill at a step: the agent, or both the agent and etcd, as when the node resets. */
 export type Victims = readonly ('agent' | 'etcd')[];
@@ -18,7 +18,7 @@ export type Steps = {
 export function killAtEachStep(
   scenario: Scenario,
   victims: Victims,
-  filter: (logged: SaidLine) => boolean = () => true,
+  filter: (logged: LoggedLine) => boolean = () => true,
 ): Steps {
   const killedAt = new Set<string>();
   const stop = scenario.journal.onLine((logged) => {
@@ -34,7 +34,7 @@ export function killAtEachStep(
   return { killedAt, stop };
 }
 
-function stepOf({ ordinal, line }: SaidLine): string | undefined {
+function stepOf({ ordinal, line }: LoggedLine): string | undefined {
   const what = line['decision'] ?? line['verdict'] ?? line['membershipCall'];
   return what === undefined || IDLE.has(String(what))
     ? undefined

@@ -3,8 +3,8 @@ import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-main
 import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 import type { EtcdId, Member } from '../../../src/model/member.ts';
 import { memberNameOf } from '../../../src/model/naming.ts';
-import type { Scenario } from './a-cluster.ts';
-import { confirmedList } from './until-whole.ts';
+import type { Scenario } from './cluster-fixture.ts';
+import { confirmedList } from './wait-until-healthy.ts';
 
 /** Returns the member ID of `ordinal` in `members`. */
 export function idOf(scenario: Scenario, members: readonly Member[], ordinal: number): EtcdId {

@@ -7,7 +7,7 @@ import { podAddressOf } from '../../../src/playground/local/cluster-layout.ts';
 import { answerQuery, type DnsFault } from '../../../src/playground/local/dns-answer.ts';
 import type { PodRecord } from '../../../src/playground/local/dns-zone.ts';
 import { urlHostOf } from '../../../src/runtime/ip-address.ts';
-import type { Scenario } from './a-cluster.ts';
+import type { Scenario } from './cluster-fixture.ts';
 
 const PORTS = [
   { name: 'peer', port: 2380 },
@@ -31,7 +31,7 @@ export type NameServer = {
 };
 
 /** Starts a name server for one test. Like a cache, the server repeats an NXDOMAIN response for `negativeTtlMs`. */
-export async function aNameServer(
+export async function startNameServer(
   t: TestContext,
   options: { readonly address?: string; readonly port?: number; readonly negativeTtlMs?: number } = {},
 ): Promise<NameServer> {

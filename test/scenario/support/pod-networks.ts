@@ -3,9 +3,9 @@ import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { type AddressBlock, addressBlockOf } from '../../../src/playground/local/cluster-layout.ts';
-import { type ClusterWish, temporaryFolder } from './a-cluster.ts';
-import { aResolvConf } from './own-names.ts';
-import { runInNamespaces } from './own-namespaces.ts';
+import { type ScenarioOptions, temporaryFolder } from './cluster-fixture.ts';
+import { writeResolvConf } from './dns-namespace.ts';
+import { runInNamespaces } from './linux-namespaces.ts';
 
 const VARIABLE = 'QUORATE_SCENARIO_POD_NETWORKS';
 
@@ -20,7 +20,7 @@ export async function runWithPodNetworks(t: TestContext, file: string): Promise<
   await runInNamespaces(t, file, {
     kinds: ['--net', '--mount'],
     setUp: readFileSync(join(import.meta.dirname, 'pod-networks.sh'), 'utf8'),
-    arguments: [aResolvConf(t, NAME_SERVER_OF_PODS)],
+    arguments: [writeResolvConf(t, NAME_SERVER_OF_PODS)],
     environment: { [VARIABLE]: 'yes' },
   });
 }
@@ -44,7 +44,7 @@ export const POD_NETWORKS = {
 } as const satisfies Readonly<Record<string, PodNetwork>>;
 
 /** Returns the options that run each agent and etcd in the network of its Pod, with the environment of a Pod. */
-export function inPodNetwork(t: TestContext, { name, blocks }: PodNetwork): Omit<ClusterWish, 'size'> {
+export function inPodNetwork(t: TestContext, { name, blocks }: PodNetwork): Omit<ScenarioOptions, 'size'> {
   const [block] = blocks;
   return {
     ...(block === undefined ? {} : { block }),

@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import type { TestContext } from 'node:test';
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3SnapshotApi } from '../../../src/adapters/etcd/etcd3-snapshot-api.ts';
-import { type Scenario, temporaryFolder } from './a-cluster.ts';
+import { type Scenario, temporaryFolder } from './cluster-fixture.ts';
 
 /** Saves a snapshot of member 0, as `etcdctl snapshot save` does, and returns the path of the file. */
 export async function saveSnapshot(t: TestContext, { clients, clientUrl }: Scenario): Promise<string> {

@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { RECORD_TYPE, readRecord } from '../../../src/adapters/etcd/wal-record.ts';
 import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
-import type { Scenario } from './a-cluster.ts';
+import type { Scenario } from './cluster-fixture.ts';
 
 /** Deletes the Kubernetes objects of a stopped cluster, and keeps its volumes. */
-export function forgetCluster(scenario: Scenario): void {
+export function deleteClusterObjects(scenario: Scenario): void {
   const { clusterFile, apiFile } = pathsOf(scenario.folder);
   rmSync(clusterFile);
   rmSync(apiFile);

@@ -1,7 +1,7 @@
 /** What users and the environment do to a cluster. Each action checks its own precondition. */
 import { crashNode, killPod } from '../kubelet.ts';
 import { deletePod, forceDeletePod, replaceVolume } from '../stateful-set.ts';
-import type { Judge } from './judge.ts';
+import type { InvariantChecker } from './invariant-checker.ts';
 import { IN_USE } from './member-objects.ts';
 import type { Json } from './object-store.ts';
 import { CLUSTER, isFinished, later, type Stage } from './stage.ts';
@@ -60,7 +60,7 @@ function recreate(stage: Stage, old: Json, next: Json): void {
 }
 
 /** Removes up to `count` members with their data, but never the last copy. */
-function loseMembers(stage: Stage, checker: Judge, count: number): void {
+function loseMembers(stage: Stage, checker: InvariantChecker, count: number): void {
   const { world, store } = stage;
   const running = () =>
     world.kube.pods.filter(
@@ -130,11 +130,11 @@ export const ACTIONS = {
     });
   },
   recover,
-  loseQuorumAndRecover: (stage: Stage, checker: Judge) => {
+  loseQuorumAndRecover: (stage: Stage, checker: InvariantChecker) => {
     loseMembers(stage, checker, 2);
     later(stage, stage.world.random.between(0, 40_000), () => recover(stage));
   },
-  loseMember: (stage: Stage, checker: Judge) => loseMembers(stage, checker, 1),
+  loseMember: (stage: Stage, checker: InvariantChecker) => loseMembers(stage, checker, 1),
   cancel: (stage: Stage) =>
     stage.store.remove(
       'EtcdRestore',
@@ -187,4 +187,4 @@ export const ACTIONS = {
   hibernate: (stage: Stage) => !stage.isEphemeral && editSpec(stage, { size: 0 }),
   upgrade: (stage: Stage) => editSpec(stage, { version: `3.6.${stage.world.random.between(16, 20)}` }),
   copyNamespace,
-} satisfies Record<string, (stage: Stage, checker: Judge) => unknown>;
+} satisfies Record<string, (stage: Stage, checker: InvariantChecker) => unknown>;

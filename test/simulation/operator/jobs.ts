@@ -8,9 +8,9 @@ import {
 } from '../../../src/resources/restore/restore-job-config.ts';
 import { indexAt } from '../etcd-state.ts';
 import { createRestoredData } from '../foreign-cluster.ts';
-import { revisionAt } from './agent-shell.ts';
+import { revisionAt } from './connect-agent.ts';
 import type { Json } from './object-store.ts';
-import { CLUSTER, type Copy, later, ownedBy, type Stage, say, sleep } from './stage.ts';
+import { CLUSTER, type Copy, later, ownedBy, type Stage, sleep, traceLine } from './stage.ts';
 
 /** The content of the object store. Any other path is a damaged backup. */
 const BACKUPS: Readonly<Record<string, { readonly revision: number; readonly bytes: number }>> = {
@@ -117,7 +117,7 @@ async function runPod(stage: Stage, job: Json, config: RestoreJobConfig): Promis
     endedAtMs: undefined,
   };
   stage.copies.set(dir.clusterId, copy);
-  say(stage, `Job Pod ${name} serves ${dir.clusterId}`);
+  traceLine(stage, `Job Pod ${name} serves ${dir.clusterId}`);
   const data = {
     url,
     listSha256: copy.listSha256,

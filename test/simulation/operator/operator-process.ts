@@ -8,7 +8,7 @@ import { someSettings } from '../../resources/resolved-spec-fixture.ts';
 import { addressOf } from './member-objects.ts';
 import { type Connection, objectApiOf } from './object-api.ts';
 import type { Json } from './object-store.ts';
-import { later, type Stage, say, sleep } from './stage.ts';
+import { later, type Stage, sleep, traceLine } from './stage.ts';
 
 const NEVER = (): Promise<never> => new Promise(() => undefined);
 const metrics = createOperatorMetrics(() => 0);
@@ -19,7 +19,7 @@ export function startOperator(stage: Stage): void {
   setMaxListeners(0, stop.signal);
   stage.killOperator = () => {
     if (!stop.signal.aborted) {
-      say(stage, 'the operator dies');
+      traceLine(stage, 'the operator dies');
       stop.abort();
       later(stage, world.random.between(200, 15_000), () => startOperator(stage));
     }
@@ -33,7 +33,7 @@ export function startOperator(stage: Stage): void {
     if (stop.signal.aborted) {
       return;
     }
-    say(stage, `operator: ${message}`);
+    traceLine(stage, `operator: ${message}`);
     if (err instanceof TypeError) {
       world.failure ??= err;
     }

@@ -1,5 +1,5 @@
 /** Known bugs of restores, each as an edit of the production source text. The simulator must catch all of them. */
-import type { Invariant } from './judge.ts';
+import type { Invariant } from './invariant-checker.ts';
 import type { Focus } from './run-stage.ts';
 
 export type PlantedBug = {

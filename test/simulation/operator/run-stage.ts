@@ -6,9 +6,9 @@ import { createWorld } from '../create-world.ts';
 import { armTimers } from '../etcd-election.ts';
 import { changeApi } from '../kube-api.ts';
 import { ACTIONS, createObject, createRestore, editSpec, STORE } from './actions.ts';
-import { connectAgent } from './agent-shell.ts';
+import { connectAgent } from './connect-agent.ts';
+import { type Invariant, InvariantChecker, Violation } from './invariant-checker.ts';
 import { runControllers } from './jobs.ts';
-import { type Invariant, Judge, Violation } from './judge.ts';
 import { mirrorMembers } from './member-objects.ts';
 import { type Json, ObjectStore } from './object-store.ts';
 import { startOperator } from './operator-process.ts';
@@ -17,10 +17,10 @@ import {
   FORMATION,
   isFinished,
   later,
-  NO_TROUBLE,
+  NO_FAULTS,
   restoreRecordOf,
   type Stage,
-  say,
+  traceLine,
 } from './stage.ts';
 import { useVirtualTimers } from './virtual-timers.ts';
 
@@ -44,7 +44,7 @@ export type Focus = {
 type Run = {
   readonly focus: Focus;
   readonly stage: Stage;
-  readonly checker: Judge;
+  readonly checker: InvariantChecker;
   readonly seen: Set<string>;
   /** Runs the simulation, and returns whether `isOver` became true within `minutes`. */
   readonly until: (minutes: number, isOver?: () => boolean) => Promise<boolean>;
@@ -103,13 +103,13 @@ function createRun(seed: number, focus: Focus, trace: ((line: string) => void) |
       isEphemeral,
       store: new ObjectStore(() => world.nowMs),
       // Volumes never shrink, so the agents' first reports already have this size.
-      faults: { ...NO_TROUBLE, areVolumesSmall: true },
+      faults: { ...NO_FAULTS, areVolumesSmall: true },
       mayLoseQuorum: false,
     },
     ...{ publishers: new WeakMap(), copies: new Map(), copiedData: new Set(), downSinceMs: new Map() },
     killOperator: () => undefined,
   };
-  const checker = new Judge(stage);
+  const checker = new InvariantChecker(stage);
   const mirror = mirrorMembers(stage);
   runControllers(stage);
   startOperator(stage);
@@ -146,7 +146,7 @@ function recordEvents(stage: Stage): Set<string> {
     const line = `${kind === 'deleted' ? 'deleted' : (status?.phase ?? '')} ${status?.state ?? ''} ${status?.message ?? ready?.message ?? ''}`;
     if (object.kind.startsWith('Etcd') && lines.get(metadata.uid) !== line) {
       lines.set(metadata.uid, line);
-      say(stage, `${object.kind} ${metadata.name}: ${line}`);
+      traceLine(stage, `${object.kind} ${metadata.name}: ${line}`);
     }
   });
   return seen;
@@ -223,13 +223,13 @@ async function injectFaults({ focus, stage, checker, seen, until }: Run): Promis
   const act = (name: keyof typeof ACTIONS, withinMs: number): void =>
     later(stage, random.below(withinMs), () => {
       if (!world.isHealed) {
-        say(stage, `ACTION ${name}`);
+        traceLine(stage, `ACTION ${name}`);
         seen.add(name);
         ACTIONS[name](stage, checker);
       }
     });
   stage.faults = {
-    ...NO_TROUBLE,
+    ...NO_FAULTS,
     operatorCrashes: random.pick([0, 0.02, 0.1]),
     lagMs: random.pick([0, 2_000, 8_000]),
     areVolumesSmall: true,
@@ -259,9 +259,9 @@ async function heal(run: Run): Promise<void> {
   const { stage, until } = run;
   const { world, store } = stage;
   const haveEnded = (): boolean => store.all('EtcdRestore').every(isFinished);
-  say(stage, 'HEALED');
+  traceLine(stage, 'HEALED');
   world.isHealed = true;
-  stage.faults = NO_TROUBLE;
+  stage.faults = NO_FAULTS;
   editSpec(stage, { size: Math.max(3, world.kube.api.replicas) });
   await until(1);
   await until(4, haveEnded);

@@ -3,7 +3,7 @@ import type { StatusPublisher } from '../../../src/agent/http/status-publisher.t
 import type { EtcdId } from '../../../src/model/member.ts';
 import { parseRestoreRecord, type RestoreRecord } from '../../../src/model/restore-record.ts';
 import type { Agent } from '../agent-state.ts';
-import { note, schedule } from '../base-world.ts';
+import { schedule, writeTrace } from '../base-world.ts';
 import type { DataDir } from '../etcd-log.ts';
 import type { Pod } from '../kube-state.ts';
 import type { World } from '../world.ts';
@@ -37,13 +37,13 @@ export type Stage = {
   /** Pods whose node is down, and since when. */
   readonly downSinceMs: Map<Pod, number>;
   /** The current faults. Healing resets them. */
-  faults: Trouble;
+  faults: ActiveFaults;
   /** Whether a fault has removed or stopped a member, so that the quorum may really be lost. */
   mayLoseQuorum: boolean;
   killOperator: () => void;
 };
 
-export type Trouble = {
+export type ActiveFaults = {
   /** The probability that the operator dies after a write, or loses its response. */
   readonly operatorCrashes: number;
   /** The longest delay of a watch event or an agent's report. */
@@ -53,7 +53,7 @@ export type Trouble = {
   readonly areVolumesSmall: boolean;
 };
 
-export const NO_TROUBLE: Trouble = {
+export const NO_FAULTS: ActiveFaults = {
   operatorCrashes: 0,
   lagMs: 0,
   isDownloadBlocked: false,
@@ -72,8 +72,8 @@ export function sleep(stage: Pick<Stage, 'world'>, ms: number): Promise<void> {
   return new Promise((resolve) => later(stage, ms, resolve));
 }
 
-export function say({ world }: Stage, text: string): void {
-  note(world, () => text);
+export function traceLine({ world }: Stage, text: string): void {
+  writeTrace(world, () => text);
 }
 
 export function restoreRecordOf(configMap: Json): RestoreRecord | undefined {

@@ -16,8 +16,8 @@ import { systemClock } from '../../../../src/runtime/clock.ts';
 import {
   aPage,
   type ScriptedApiServer,
+  type ScriptedRequest,
   serveScriptedApi,
-  type Visit,
 } from '../../../support/scripted-api-server.ts';
 
 /** Long timeouts and quick retries. */
@@ -41,9 +41,9 @@ export type ReflectorFixture = {
   readonly stop: AbortController;
   readonly ended: Promise<void>;
   /** Responds to the next list request, and opens the watch that follows it. */
-  readonly listed: (items: readonly KubeObject[], resourceVersion: number) => Promise<Visit>;
+  readonly listed: (items: readonly KubeObject[], resourceVersion: number) => Promise<ScriptedRequest>;
   /** Opens and returns the next watch. */
-  readonly watched: () => Promise<Visit>;
+  readonly watched: () => Promise<ScriptedRequest>;
   /** Waits until the reflector has cached this version. */
   readonly seen: (name: string, resourceVersion: number | undefined) => Promise<void>;
 };
@@ -88,7 +88,7 @@ export async function startReflector(
     await ended;
     await transport.close();
   });
-  const watched = async (): Promise<Visit> => {
+  const watched = async (): Promise<ScriptedRequest> => {
     const visit = await server.next();
     assert.equal(visit.query.get('watch'), 'true', `expected a watch, but got ${visit.path}?${visit.query}`);
     visit.beginWatch();

@@ -12,7 +12,7 @@ import {
   type RecorderNotification,
   type RecorderRules,
 } from '../../../../src/adapters/controller-runtime/events/event-recorder.ts';
-import { aManualClock, type ManualClock } from '../../../support/a-clock.ts';
+import { aManualClock, type ManualClock } from '../../../support/manual-clock.ts';
 import { type FakeRecords, fakeRecords } from '../election/fake-records.ts';
 
 const SUBJECT: EventSubject = {

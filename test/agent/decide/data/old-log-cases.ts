@@ -13,7 +13,7 @@ import {
   memberId,
   NOW_MS,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 export const OLD_LOG: LogTail = { kind: 'read', entries: 12n, lastIndex: 12n, lastV2Index: 4n };

@@ -13,7 +13,7 @@ import {
   emptyVolume,
   memberId,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { anOldLog, anUnmarkedVoter, CLEAN_LOG, OLD_LOG, OLD_LOG_CASES, selfOf } from './old-log-cases.ts';
 

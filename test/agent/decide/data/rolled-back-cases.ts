@@ -1,5 +1,11 @@
 import type { MemberView } from '../../../../src/model/member-view.ts';
-import { aMember, aQuorum, CLUSTER, FOREIGN_CLUSTER, memberId } from '../../../support/a-member-view.ts';
+import {
+  aMember,
+  aQuorum,
+  CLUSTER,
+  FOREIGN_CLUSTER,
+  memberId,
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aRestart } from '../startup/gate-cases.ts';
 

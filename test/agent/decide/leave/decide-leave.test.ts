@@ -12,7 +12,7 @@ import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { EtcdId } from '../../../../src/model/member.ts';
 import type { Volume } from '../../../../src/model/volume.ts';
 import type { PeerContact } from '../../../../src/model/voters-report.ts';
-import { aLeaveView, LEAVE_BUDGET_MS, ledBy } from '../../../support/a-leave-view.ts';
+import { aLeaveView, LEAVE_BUDGET_MS, ledBy } from '../../../support/leave-view-fixture.ts';
 import {
   AT_GATE,
   aMember,
@@ -25,7 +25,7 @@ import {
   NOW_MS,
   running,
   STARTING,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { leaveCases } from './leave-table.ts';
 
 const REFUSES: PeerContact = { kind: 'refuses' };

@@ -9,7 +9,8 @@ import { type Known, unknown } from '../../../../src/model/known.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
 import type { Intent } from '../../../../src/model/member-view.ts';
 import type { PeerContact, VotersReport } from '../../../../src/model/voters-report.ts';
-import { aLeaveView, LEAVE_BUDGET_MS, ledBy } from '../../../support/a-leave-view.ts';
+import { keysOf } from '../../../support/keys-of.ts';
+import { aLeaveView, LEAVE_BUDGET_MS, ledBy } from '../../../support/leave-view-fixture.ts';
 import {
   AT_GATE,
   aMember,
@@ -20,8 +21,7 @@ import {
   NOW_MS,
   running,
   STARTING,
-} from '../../../support/a-member-view.ts';
-import { keysOf } from '../../../support/keys-of.ts';
+} from '../../../support/member-view-fixture.ts';
 
 /** The kind and the reason of a verdict. */
 export type ExpectedVerdict = `${LeaveVerdict['kind']} ${LeaveReason}`;

@@ -12,7 +12,7 @@ import {
   memberId,
   NAMES,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aLeadingView, COMPARED } from '../running/housekeeping-cases.ts';
 import { aVoter } from '../running/running-cases.ts';

@@ -4,7 +4,7 @@ import { decide } from '../../../../src/agent/decide/decide.ts';
 import { decideLeave } from '../../../../src/agent/decide/leave/decide-leave.ts';
 import { planObservation } from '../../../../src/agent/decide/observation-plan.ts';
 import { peerUrlOf } from '../../../../src/model/naming.ts';
-import { aLeaveView, ledBy } from '../../../support/a-leave-view.ts';
+import { aLeaveView, ledBy } from '../../../support/leave-view-fixture.ts';
 import {
   aMember,
   anAnsweringAgent,
@@ -13,7 +13,7 @@ import {
   aSibling,
   memberId,
   NAMES,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases, kindAndReasonOf } from '../decision-case.ts';
 import { aLeaderWithMember, aMislistedVoter, PEER_URL_CASES, PLAIN_URL } from './peer-url-cases.ts';
 import { aLearner } from './promotion-cases.ts';

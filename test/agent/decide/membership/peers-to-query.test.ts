@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { peerOrdinalsToQuery } from '../../../../src/agent/decide/membership/peers-to-query.ts';
 import { unknown } from '../../../../src/model/known.ts';
-import { aMember, anIntent, aQuorum, aSelf } from '../../../support/a-member-view.ts';
+import { aMember, anIntent, aQuorum, aSelf } from '../../../support/member-view-fixture.ts';
 
 const alone = { self: aSelf({ ordinal: 0 }), intent: anIntent({ replicas: 1 }) };
 const ALL_OTHERS = [1, 2, 3, 4, 5, 6, 7, 8];

@@ -23,7 +23,7 @@ import {
   NOW_MS,
   recorded,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 const LEADER_INDEX = 1_000n;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { memberId } from '../../../support/a-member-view.ts';
+import { memberId } from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { aLearner, PROMOTION_CASES } from './promotion-cases.ts';
 

@@ -14,7 +14,7 @@ import {
   recorded,
   running,
   unformed,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 const HELD = known(

@@ -21,7 +21,7 @@ import {
   NOW_MS,
   RESTORE,
   recorded,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 const SILENT = { kind: 'silent', why: 'connection refused' } as const;

@@ -10,7 +10,7 @@ import {
   memberId,
   recorded,
   UID,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { aCopy, aRolledBackView, RESTORE_ROLLBACK_CASES } from './restore-rollback-cases.ts';
 import { ROLLBACK_PEERS_CASES } from './rollback-peers-cases.ts';

@@ -10,7 +10,7 @@ import {
   FOREIGN_CLUSTER,
   memberId,
   NOW_MS,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import {
   AT_THE_GATE,

@@ -1,6 +1,6 @@
 import type { HashCheck, MemberView } from '../../../../src/model/member-view.ts';
 import { clientUrlOf } from '../../../../src/model/naming.ts';
-import { aHistory, NAMES, NOW_MS } from '../../../support/a-member-view.ts';
+import { aHistory, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aLeadingView, COMPARED } from './housekeeping-cases.ts';
 

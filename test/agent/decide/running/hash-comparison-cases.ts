@@ -1,6 +1,6 @@
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { clientUrlOf } from '../../../../src/model/naming.ts';
-import { aSelf, NAMES, NOW_MS } from '../../../support/a-member-view.ts';
+import { aSelf, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aLeadingView } from './housekeeping-cases.ts';
 

@@ -14,7 +14,7 @@ import {
   memberId,
   NOW_MS,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { HASH_COMPARISON_CASES } from './hash-comparison-cases.ts';
 import { aLeadingView, HOUSEKEEPING_CASES } from './housekeeping-cases.ts';

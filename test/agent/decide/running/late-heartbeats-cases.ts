@@ -1,6 +1,6 @@
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { MemberView } from '../../../../src/model/member-view.ts';
-import { aHistory, memberId, NOW_MS, running } from '../../../support/a-member-view.ts';
+import { aHistory, memberId, NOW_MS, running } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { COMPARED } from './housekeeping-cases.ts';
 import { aViewWithDisks } from './slow-disk-cases.ts';

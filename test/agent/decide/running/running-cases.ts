@@ -16,7 +16,7 @@ import {
   recorded,
   running,
   SEED_TOKEN,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 const UNAVAILABLE = unknown('connection refused');

@@ -10,7 +10,7 @@ import {
   running,
   SEED_TOKEN,
   UID,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { aSeed, aVoter, RUNNING_CASES } from './running-cases.ts';
 

@@ -7,7 +7,7 @@ import {
   aSibling,
   memberId,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aLeadingView } from './housekeeping-cases.ts';
 

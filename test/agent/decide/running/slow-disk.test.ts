@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { planObservation } from '../../../../src/agent/decide/observation-plan.ts';
-import { memberId } from '../../../support/a-member-view.ts';
+import { memberId } from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { aViewWithDisks, SLOW_DISK_CASES } from './slow-disk-cases.ts';
 

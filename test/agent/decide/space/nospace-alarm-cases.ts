@@ -9,7 +9,7 @@ import {
   dataVolume,
   memberId,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aLeadingView } from '../running/housekeeping-cases.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { planObservation } from '../../../../src/agent/decide/observation-plan.ts';
-import { aMember, aQuorum, memberId, running } from '../../../support/a-member-view.ts';
+import { aMember, aQuorum, memberId, running } from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { aLeadingView } from '../running/housekeeping-cases.ts';
 import { anExhaustedView, FRAGMENTED, LOW, SPACE_CASES } from './nospace-alarm-cases.ts';

@@ -12,7 +12,7 @@ import {
   emptyVolume,
   memberId,
   running,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 
 const SIZE_BYTES = 512 * 1024 ** 2;
 

@@ -26,7 +26,7 @@ import {
   SEED_TOKEN,
   UID,
   unformed,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { type DecisionCase, describeCases } from '../decision-case.ts';
 import { anUnformedView } from './forming-cases.ts';
 

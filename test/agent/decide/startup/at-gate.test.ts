@@ -15,7 +15,7 @@ import {
   recorded,
   UID,
   unformed,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { ROLLED_BACK_CASES } from '../data/rolled-back-cases.ts';
 import { describeCases } from '../decision-case.ts';
 import { FAILED_STARTS_CASES } from './failed-starts-cases.ts';

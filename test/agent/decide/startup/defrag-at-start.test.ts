@@ -4,7 +4,14 @@ import { decide } from '../../../../src/agent/decide/decide.ts';
 import { emptyHistory, updateHistory } from '../../../../src/agent/decide/history.ts';
 import type { Decision } from '../../../../src/model/decision.ts';
 import type { History, MemberView } from '../../../../src/model/member-view.ts';
-import { aMember, anIntent, aQuorum, dataVolume, memberId, NOW_MS } from '../../../support/a-member-view.ts';
+import {
+  aMember,
+  anIntent,
+  aQuorum,
+  dataVolume,
+  memberId,
+  NOW_MS,
+} from '../../../support/member-view-fixture.ts';
 import { aLeadingView } from '../running/housekeeping-cases.ts';
 import { aRestart } from './gate-cases.ts';
 

@@ -12,7 +12,7 @@ import {
   dataVolume,
   emptyVolume,
   NOW_MS,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aVoter } from '../running/running-cases.ts';
 import { aRestart } from './gate-cases.ts';

@@ -13,7 +13,7 @@ import {
   aSibling,
   emptyVolume,
   memberId,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 const HOUR_MS = 3_600_000;

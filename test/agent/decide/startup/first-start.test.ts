@@ -14,7 +14,7 @@ import {
   id,
   memberId,
   NAMES,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases, kindAndReasonOf } from '../decision-case.ts';
 import { aRegistered, FIRST_START_CASES } from './first-start-cases.ts';
 

@@ -5,6 +5,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
+import { aRecord } from '../../../support/arbitraries.ts';
+import fc from '../../../support/fast-check.ts';
 import {
   AT_GATE,
   aMemberView,
@@ -14,9 +16,7 @@ import {
   recorded,
   running,
   UID,
-} from '../../../support/a-member-view.ts';
-import { aRecord } from '../../../support/arbitraries.ts';
-import fc from '../../../support/fast-check.ts';
+} from '../../../support/member-view-fixture.ts';
 
 const self = aSelf({ clusterUid: UID });
 

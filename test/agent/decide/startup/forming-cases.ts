@@ -20,7 +20,7 @@ import {
   recorded,
   SEED_TOKEN,
   unformed,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 /** Pods of ordinal 0 that may never run, and whose agents do not respond. */

@@ -10,7 +10,7 @@ import {
   SEED_TOKEN,
   UID,
   VOLUME_ID,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
 import { anUnformedView, aRestoringView, FORMING_CASES } from './forming-cases.ts';
 

@@ -17,7 +17,7 @@ import {
   SEED_TOKEN,
   STARTING,
   unformed,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 const UNAVAILABLE = unknown('connection refused');

@@ -20,7 +20,7 @@ import {
   recorded,
   SEED_TOKEN,
   unformed,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 
 export const VOLUMES = {
   unreadable: { kind: 'unreadable', why: 'EACCES' },

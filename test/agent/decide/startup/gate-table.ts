@@ -1,5 +1,5 @@
-import { aMemberView } from '../../../support/a-member-view.ts';
 import { keysOf } from '../../../support/keys-of.ts';
+import { aMemberView } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase, ExpectedDecision } from '../decision-case.ts';
 import { RECORDS, VOLUMES, VOTERS } from './gate-states.ts';
 

@@ -8,7 +8,7 @@ import {
   aSibling,
   formed,
   recorded,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aNewcomer } from './registration-cases.ts';
 

@@ -4,6 +4,7 @@ import { type Ownership, ownershipOf } from '../../../../src/agent/decide/startu
 import type { VersionedRecord } from '../../../../src/model/formation-record.ts';
 import { type Known, known, unknown } from '../../../../src/model/known.ts';
 import type { MarkerFinding } from '../../../../src/model/volume.ts';
+import { keysOf } from '../../../support/keys-of.ts';
 import {
   aMarker,
   aMemberView,
@@ -21,8 +22,7 @@ import {
   SEED_TOKEN,
   UID,
   unformed,
-} from '../../../support/a-member-view.ts';
-import { keysOf } from '../../../support/keys-of.ts';
+} from '../../../support/member-view-fixture.ts';
 
 const RECORDS = {
   unknown: unknown('the API server timed out'),

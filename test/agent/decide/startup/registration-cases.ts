@@ -17,7 +17,7 @@ import {
   memberId,
   NAMES,
   NOW_MS,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 
 /** Returns an empty volume that intends to join a cluster that does not list it yet. */

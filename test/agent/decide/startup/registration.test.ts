@@ -18,7 +18,7 @@ import {
   memberId,
   NAMES,
   NOW_MS,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { describeCases, kindAndReasonOf } from '../decision-case.ts';
 import { LEARNER_LIMIT_CASES } from './learner-limit-cases.ts';
 import { aNewcomer, REGISTRATION_CASES } from './registration-cases.ts';

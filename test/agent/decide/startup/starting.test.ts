@@ -13,7 +13,7 @@ import {
   recorded,
   running,
   SEED_TOKEN,
-} from '../../../support/a-member-view.ts';
+} from '../../../support/member-view-fixture.ts';
 import { aRegistered } from './first-start-cases.ts';
 import { aRestart } from './gate-cases.ts';
 

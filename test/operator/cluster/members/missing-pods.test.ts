@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { whyPodsAreMissing } from '../../../../src/operator/cluster/members/missing-pods.ts';
-import { aNewCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
+import { aNewCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { assertFacts } from '../message-facts.ts';
 
 const NO_CLASS = 'storageclass.storage.k8s.io "standrad" not found';

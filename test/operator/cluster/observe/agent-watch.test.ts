@@ -5,11 +5,15 @@ import { describe, it, type TestContext } from 'node:test';
 import type { AgentStatus } from '../../../../src/model/agent-status.ts';
 import { AgentWatch, type FollowedPod } from '../../../../src/operator/cluster/observe/agent-watch.ts';
 import { createHttpClient } from '../../../../src/runtime/http-client.ts';
-import { aManualClock, type ManualClock } from '../../../support/a-clock.ts';
-import { anAgentStatus } from '../../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../../support/agent-status-fixture.ts';
+import {
+  createFakeAgentServers,
+  type FakeAgentServer,
+  type FakeAgentServers,
+} from '../../../support/fake-agent-servers.ts';
+import { NO_IPV6_LOOPBACK } from '../../../support/ipv6-loopback.ts';
 import { claimLoopbackAddresses, type LoopbackAddresses } from '../../../support/loopback-address.ts';
-import { createPlayedVoices, type PlayedVoice, type PlayedVoices } from '../../../support/played-voices.ts';
-import { NO_SIX_ON_LOOPBACK } from '../../../support/six-on-loopback.ts';
+import { aManualClock, type ManualClock } from '../../../support/manual-clock.ts';
 
 const PORT = 2382;
 const CLUSTER = 'ns/demo';
@@ -17,7 +21,7 @@ const CLUSTER = 'ns/demo';
 type Followed = {
   readonly watch: AgentWatch;
   readonly addresses: LoopbackAddresses;
-  readonly voices: PlayedVoices;
+  readonly voices: FakeAgentServers;
   readonly clock: ManualClock;
   readonly pod: FollowedPod;
   /** The number of `onChange` calls so far. */
@@ -31,7 +35,7 @@ type Followed = {
 /** Creates a watch for a cluster with the single Pod `pod-0`. */
 async function follow(t: TestContext): Promise<Followed> {
   const addresses = await claimLoopbackAddresses();
-  const voices = createPlayedVoices(PORT);
+  const voices = createFakeAgentServers(PORT);
   const http = createHttpClient();
   const stop = new AbortController();
   const clock = aManualClock();
@@ -85,7 +89,7 @@ const statusWith = (etag: string, fields: Partial<AgentStatus> = {}): AgentStatu
   ...fields,
 });
 
-async function startAgent({ voices, pod }: Followed, status: AgentStatus): Promise<PlayedVoice> {
+async function startAgent({ voices, pod }: Followed, status: AgentStatus): Promise<FakeAgentServer> {
   const agent = await voices.open(pod.address, status);
   assert.ok(agent !== undefined);
   return agent;
@@ -246,7 +250,7 @@ describe('the set of polled Pods', () => {
     await followed.until(() => followed.lastReport()?.etag === 'e7');
   });
 
-  it('may include an IPv6 address', { skip: NO_SIX_ON_LOOPBACK }, async (t) => {
+  it('may include an IPv6 address', { skip: NO_IPV6_LOOPBACK }, async (t) => {
     const followed = await follow(t);
     await followed.voices.open('::1', statusWith('e6'));
     followed.watch.follow(CLUSTER, [{ ...followed.pod, address: '::1' }]);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { FollowedPod } from '../../../../src/operator/cluster/observe/agent-watch.ts';
 import { followAgents } from '../../../../src/operator/cluster/observe/follow-agents.ts';
-import { type AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 const TLS = { client: 'tls', peer: 'tls' } as const;
 

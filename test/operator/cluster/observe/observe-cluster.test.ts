@@ -4,7 +4,7 @@ import { observeCluster } from '../../../../src/operator/cluster/observe/observe
 import { OwnWrites } from '../../../../src/operator/cluster/observe/own-writes.ts';
 import { CONFIG_MAP } from '../../../../src/resources/kinds.ts';
 import { ownerReferenceOf } from '../../../../src/resources/object-metadata.ts';
-import { aManualClock } from '../../../support/a-clock.ts';
+import { aManualClock } from '../../../support/manual-clock.ts';
 import { aClusterObjectSet, type ClusterObjectSet, viewsOf } from '../../cluster-objects-fixture.ts';
 
 /** Returns how the formation record is observed if its owner has this UID. */

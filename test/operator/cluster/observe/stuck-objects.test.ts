@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findStuckObjects } from '../../../../src/operator/cluster/observe/stuck-objects.ts';
-import { type AnObservedCluster, anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
+import {
+  type AnObservedCluster,
+  anObservedCluster,
+  NOW_MS,
+} from '../../../support/observed-cluster-fixture.ts';
 
 function named(cluster: AnObservedCluster): readonly string[] {
   return findStuckObjects(cluster.observed).stuck.map(({ name }) => name);

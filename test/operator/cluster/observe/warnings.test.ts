@@ -4,7 +4,7 @@ import type { LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { ObjectPage, PageQuery } from '../../../../src/adapters/kube/object-api.ts';
 import type { Outcome } from '../../../../src/adapters/kube/outcome.ts';
 import { Warnings } from '../../../../src/operator/cluster/observe/warnings.ts';
-import { aManualClock, type ManualClock } from '../../../support/a-clock.ts';
+import { aManualClock, type ManualClock } from '../../../support/manual-clock.ts';
 
 const KEY = 'ns/demo';
 const START_MS = Date.parse('2026-01-02T03:04:05Z');

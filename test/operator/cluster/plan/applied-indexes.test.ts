@@ -6,13 +6,19 @@ import {
   planAppliedIndexes,
 } from '../../../../src/operator/cluster/plan/applied-indexes.ts';
 import { quorumLostCondition } from '../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
-import { CLUSTER, FOREIGN_CLUSTER, formed, memberId, unformed } from '../../../support/a-member-view.ts';
+import {
+  CLUSTER,
+  FOREIGN_CLUSTER,
+  formed,
+  memberId,
+  unformed,
+} from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
   anObservedCluster,
   aRow,
   NOW_MS,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 const RECORDED = { a0: '800', a1: '800', a2: '800' };
 

@@ -1,5 +1,9 @@
-import { type AnObservedCluster, anObservedCluster, version } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
+import {
+  type AnObservedCluster,
+  anObservedCluster,
+  version,
+} from '../../../support/observed-cluster-fixture.ts';
 
 /** The possible states of one Pod. */
 const STATES: Readonly<Record<string, (cluster: AnObservedCluster, ordinal: number) => AnObservedCluster>> = {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
+import fc from '../../../support/fast-check.ts';
 import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
   version,
-} from '../../../support/an-observed-cluster.ts';
-import fc from '../../../support/fast-check.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 
 /** A cluster whose size, version and template all differ from the spec. */

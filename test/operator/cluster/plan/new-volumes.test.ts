@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planNewVolumes } from '../../../../src/operator/cluster/plan/new-volumes.ts';
-import { unformed } from '../../../support/a-member-view.ts';
-import { type AnObservedCluster, anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
+import { unformed } from '../../../support/member-view-fixture.ts';
+import {
+  type AnObservedCluster,
+  anObservedCluster,
+  NOW_MS,
+} from '../../../support/observed-cluster-fixture.ts';
 
 const CREATED_AT = new Date(NOW_MS - 60_000).toISOString();
 

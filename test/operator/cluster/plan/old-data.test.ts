@@ -4,7 +4,7 @@ import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../../../src/api/annota
 import type { AgentStatus } from '../../../../src/model/agent-status.ts';
 import type { FormationRecord } from '../../../../src/model/formation-record.ts';
 import { type OldDataPlan, planOldData } from '../../../../src/operator/cluster/plan/old-data.ts';
-import { type AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 const BLOCKED: FormationRecord = {
   phase: 'Blocked',

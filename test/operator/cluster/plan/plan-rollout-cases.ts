@@ -4,7 +4,7 @@ import {
   anObservedCluster,
   aRow,
   NOW_MS,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 const MISNAMED = 'http://demo-0.demo-peer.default.svc.corp.internal:2380';
 

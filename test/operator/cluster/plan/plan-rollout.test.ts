@@ -7,8 +7,8 @@ import {
   planRollout,
   type RolloutPlan,
 } from '../../../../src/operator/cluster/plan/plan-rollout.ts';
-import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
+import { anObservedCluster, NOW_MS } from '../../../support/observed-cluster-fixture.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 import { CASES, edited, leaderless } from './plan-rollout-cases.ts';
 

@@ -1,4 +1,4 @@
-import { forming, unformed as unformedRecord } from '../../../support/a-member-view.ts';
+import { forming, unformed as unformedRecord } from '../../../support/member-view-fixture.ts';
 import {
   AnObservedCluster,
   aNewCluster,
@@ -6,7 +6,7 @@ import {
   aRow,
   NOW_MS,
   version,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 type Case = readonly [behavior: string, observed: AnObservedCluster, expected: string];
 

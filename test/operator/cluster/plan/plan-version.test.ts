@@ -3,15 +3,15 @@ import { describe, it } from 'node:test';
 import { formatEtcdVersion } from '../../../../src/model/etcd-version.ts';
 import { versionStep } from '../../../../src/model/version-step.ts';
 import { isVersionRolling, planVersion } from '../../../../src/operator/cluster/plan/plan-version.ts';
-import { blocked, forming } from '../../../support/a-member-view.ts';
+import fc from '../../../support/fast-check.ts';
+import { blocked, forming } from '../../../support/member-view-fixture.ts';
 import {
   AnObservedCluster,
   aNewCluster,
   anObservedCluster,
   aRow,
   version,
-} from '../../../support/an-observed-cluster.ts';
-import fc from '../../../support/fast-check.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 
 type Case = readonly [behavior: string, observed: AnObservedCluster, expected: string];

@@ -5,16 +5,16 @@ import { quorumOf } from '../../../../src/model/member.ts';
 import { clusterEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
 import { statusChange } from '../../../../src/operator/cluster/status/status-change.ts';
 import type { ObservedPod } from '../../../../src/resources/read/observed-cluster.ts';
-import { formed, unformed } from '../../../support/a-member-view.ts';
-import { anAgentStatus } from '../../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../../support/agent-status-fixture.ts';
+import { formed, unformed } from '../../../support/member-view-fixture.ts';
 import {
   AnObservedCluster,
   aNewCluster,
+  anAgentReport,
   aPod,
   aRow,
-  heard,
   version,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 /** A user's edit of the spec. */
 export type Edit = { readonly size: number; readonly version: string };
@@ -164,7 +164,7 @@ export class ScaleUpgradeSimulation {
     return {
       ...facts,
       ready: pod.state === 'serving',
-      agent: heard({ ...status, podUid: pod.uid, etcd, members: [...members] }, nowAt(this.#ticks)),
+      agent: anAgentReport({ ...status, podUid: pod.uid, etcd, members: [...members] }, nowAt(this.#ticks)),
     };
   }
 

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { claimsToDelete, volumesToDelete } from '../../../../src/operator/cluster/plan/scaled-volumes.ts';
-import { unformed } from '../../../support/a-member-view.ts';
-import { type AnObservedCluster, anObservedCluster, aRow } from '../../../support/an-observed-cluster.ts';
+import { unformed } from '../../../support/member-view-fixture.ts';
+import {
+  type AnObservedCluster,
+  anObservedCluster,
+  aRow,
+} from '../../../support/observed-cluster-fixture.ts';
 
 const DELETE = { storage: { retentionPolicy: { whenScaled: 'Delete' } } } as const;
 const three = anObservedCluster(3).withSpec(DELETE);

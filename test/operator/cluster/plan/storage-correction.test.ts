@@ -4,8 +4,8 @@ import type { StorageSpec } from '../../../../src/api/types/storage-spec.ts';
 import { planStorageCorrection } from '../../../../src/operator/cluster/plan/storage-correction.ts';
 import { claimTemplateOf } from '../../../../src/resources/claim-template.ts';
 import { aResolvedSpec } from '../../../resources/resolved-spec-fixture.ts';
-import { blocked, unformed } from '../../../support/a-member-view.ts';
-import { type AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
+import { blocked, unformed } from '../../../support/member-view-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 const ORIGINAL: StorageSpec = { size: '1Gi', storageClassName: 'standard' };
 const NO_CLASS = 'storageclass.storage.k8s.io "standard" not found';

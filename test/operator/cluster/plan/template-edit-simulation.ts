@@ -1,12 +1,12 @@
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
 import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
-import { unformed } from '../../../support/a-member-view.ts';
+import { unformed } from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
   anObservedCluster,
   aRow,
   SETTINGS,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 /** Defects of the Pod template. Each has different symptoms. */
 export const DEFECTS = {

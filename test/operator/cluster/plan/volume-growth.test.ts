@@ -5,7 +5,7 @@ import {
   planVolumeGrowth,
   volumesGrowing,
 } from '../../../../src/operator/cluster/plan/volume-growth.ts';
-import { AnObservedCluster, anObservedCluster } from '../../../support/an-observed-cluster.ts';
+import { AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 const GIB = 1024 ** 3;
 

@@ -6,7 +6,7 @@ import { RESTORE_RULES } from '../../../../src/api/validation/restore-rules.ts';
 import { findViolatedRule } from '../../../../src/api/validation/rule.ts';
 import { beginRecovery } from '../../../../src/operator/cluster/reconcile/begin-recovery.ts';
 import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/reconcile-step.ts';
-import { anObservedCluster } from '../../../support/an-observed-cluster.ts';
+import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 /**
  * Runs the step for a cluster of generation 1 with this `spec.recovery`. Returns the result and the created objects.

@@ -16,14 +16,14 @@ import { findingsOf } from '../../../../src/operator/cluster/status/conditions/f
 import { authEvents } from '../../../../src/operator/cluster/status/events/auth-events.ts';
 import { OperatorIdentities } from '../../../../src/operator/tls/operator-identities.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
+import { fakeAuthApi } from '../../../support/fake-auth-api.ts';
 import {
   type AnObservedCluster,
   anObservedCluster,
   aRow,
   SETTINGS,
   version,
-} from '../../../support/an-observed-cluster.ts';
-import { fakeAuthApi } from '../../../support/fake-auth-api.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 const KEY = 'default/demo';
 const TLS = { client: 'tls', peer: 'tls' } as const;

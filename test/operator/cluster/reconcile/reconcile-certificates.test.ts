@@ -12,7 +12,7 @@ import { findingsOf } from '../../../../src/operator/cluster/status/conditions/f
 import { CertificateReconciler } from '../../../../src/operator/tls/certificate-reconciler.ts';
 import { OperatorIdentities } from '../../../../src/operator/tls/operator-identities.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
-import { anObservedCluster, version } from '../../../support/an-observed-cluster.ts';
+import { anObservedCluster, version } from '../../../support/observed-cluster-fixture.ts';
 import { seededRandom } from '../../../support/test-seed.ts';
 
 const KEY = 'default/demo';

@@ -4,7 +4,11 @@ import {
   type ClusterStats,
   computeClusterStats,
 } from '../../../../src/operator/cluster/status/cluster-stats.ts';
-import { type AnObservedCluster, anObservedCluster, aRow } from '../../../support/an-observed-cluster.ts';
+import {
+  type AnObservedCluster,
+  anObservedCluster,
+  aRow,
+} from '../../../support/observed-cluster-fixture.ts';
 
 const statsOf = ({ observed, plan, status }: AnObservedCluster): ClusterStats =>
   computeClusterStats(observed, plan, status);

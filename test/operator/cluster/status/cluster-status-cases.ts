@@ -1,11 +1,11 @@
-import { blocked, forming } from '../../../support/a-member-view.ts';
+import { blocked, forming } from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
   aRow,
   version,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 type Case = readonly [situation: string, observed: AnObservedCluster, phase: string, message: RegExp];
 

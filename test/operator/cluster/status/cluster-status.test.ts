@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { blocked, unformed } from '../../../support/a-member-view.ts';
+import fc from '../../../support/fast-check.ts';
+import { blocked, unformed } from '../../../support/member-view-fixture.ts';
 import {
   AnObservedCluster,
   aNewCluster,
   anObservedCluster,
   aRow,
-} from '../../../support/an-observed-cluster.ts';
-import fc from '../../../support/fast-check.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 import { assertFacts } from '../message-facts.ts';
 import { anyFormedCluster } from '../plan/arbitrary-formed-cluster.ts';
 import { CASES, healthy, twoVolumesLost } from './cluster-status-cases.ts';

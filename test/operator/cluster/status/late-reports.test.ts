@@ -6,13 +6,13 @@ import { it } from 'node:test';
 import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
 import type { Stage } from '../../../../src/model/decision.ts';
 import { clusterEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
-import { formed } from '../../../support/a-member-view.ts';
+import { formed } from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
   anObservedCluster,
   aRow,
   NOW_MS,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 type Report = (cluster: AnObservedCluster, ordinal: number) => AnObservedCluster;
 

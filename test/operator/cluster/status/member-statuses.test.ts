@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { MemberStatus } from '../../../../src/api/types/cluster-status.ts';
-import { formed } from '../../../support/a-member-view.ts';
-import { anAgentStatus } from '../../../support/an-agent-status.ts';
+import { anAgentStatus } from '../../../support/agent-status-fixture.ts';
+import { formed } from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
+  anAgentReport,
   anObservedCluster,
   aPod,
   aRow,
-  heard,
   NOW_MS,
-} from '../../../support/an-observed-cluster.ts';
+} from '../../../support/observed-cluster-fixture.ts';
 
 /** Formats each member, for example as `demo-0 a0 Leader ready`. */
 function rowsOf({ status }: AnObservedCluster): readonly string[] {
@@ -166,7 +166,7 @@ describe('the member list', () => {
 
   it('comes from the latest non-empty report if no member is serving', () => {
     const late = (ordinal: number, ageMs: number) => ({
-      agent: { ...heard(anAgentStatus({ ordinal })), reportedAtMs: NOW_MS - ageMs },
+      agent: { ...anAgentReport(anAgentStatus({ ordinal })), reportedAtMs: NOW_MS - ageMs },
     });
     const down = anObservedCluster(2)
       .pod(0, late(0, 9_000))

@@ -7,8 +7,8 @@ import {
   MESSAGES_WRITE_MS_MIN,
   statusChange,
 } from '../../../../src/operator/cluster/status/status-change.ts';
-import { anObservedCluster, NOW_MS } from '../../../support/an-observed-cluster.ts';
 import fc from '../../../support/fast-check.ts';
+import { anObservedCluster, NOW_MS } from '../../../support/observed-cluster-fixture.ts';
 import { anyFormedCluster } from '../plan/arbitrary-formed-cluster.ts';
 
 const fresh = anObservedCluster().status;

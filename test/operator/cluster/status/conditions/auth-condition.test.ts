@@ -5,7 +5,7 @@ import type { AuthResult } from '../../../../../src/operator/cluster/plan/reconc
 import { clusterPhase } from '../../../../../src/operator/cluster/status/cluster-phase.ts';
 import { authVerdict } from '../../../../../src/operator/cluster/status/conditions/auth-condition.ts';
 import { findingsOf } from '../../../../../src/operator/cluster/status/conditions/findings.ts';
-import { type AnObservedCluster, anObservedCluster } from '../../../../support/an-observed-cluster.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
 
 const secure = anObservedCluster(3).set({ tls: { client: 'tls', peer: 'tls' } });
 const withAuth = secure.withSpec({ security: { tls: {}, auth: { enabled: true } } });

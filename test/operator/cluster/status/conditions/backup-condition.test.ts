@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { backupVerdict } from '../../../../../src/operator/cluster/status/conditions/backup-condition.ts';
-import { anObservedCluster } from '../../../../support/an-observed-cluster.ts';
+import { anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
 
 const NIGHTLY = { name: 'nightly', lastSuccessMs: undefined, lastVerifiedMs: undefined, late: undefined };
 

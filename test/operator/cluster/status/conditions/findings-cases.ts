@@ -4,7 +4,7 @@ import {
   anObservedCluster,
   aRow,
   version,
-} from '../../../../support/an-observed-cluster.ts';
+} from '../../../../support/observed-cluster-fixture.ts';
 import { type Case, QUORUM_LOSS_CASES } from './quorum-loss-cases.ts';
 
 const healthy = anObservedCluster(3);

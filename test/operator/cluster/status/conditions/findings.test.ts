@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { worstMessage } from '../../../../../src/operator/cluster/status/conditions/conditions.ts';
+import fc from '../../../../support/fast-check.ts';
 import {
   AnObservedCluster,
   aNewCluster,
   anObservedCluster,
   NOW_MS,
-} from '../../../../support/an-observed-cluster.ts';
-import fc from '../../../../support/fast-check.ts';
+} from '../../../../support/observed-cluster-fixture.ts';
 import { anyFormedCluster } from '../../plan/arbitrary-formed-cluster.ts';
 import { TABLE } from './findings-cases.ts';
 

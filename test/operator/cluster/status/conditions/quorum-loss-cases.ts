@@ -1,11 +1,11 @@
-import { formed, unformed } from '../../../../support/a-member-view.ts';
+import { formed, unformed } from '../../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
   aRow,
   NOW_MS,
-} from '../../../../support/an-observed-cluster.ts';
+} from '../../../../support/observed-cluster-fixture.ts';
 
 export type Case = readonly [situation: string, observed: AnObservedCluster, expected: string];
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { quorumStartupDeadlineMs } from '../../../../../src/operator/cluster/members/quorum-state.ts';
 import { quorumLostCondition } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
 import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-facts.ts';
-import { anObservedCluster, NOW_MS } from '../../../../support/an-observed-cluster.ts';
+import { anObservedCluster, NOW_MS } from '../../../../support/observed-cluster-fixture.ts';
 
 it('reports the survivors of a lost quorum, the recovery command, and how to follow a recovery', () => {
   const missing = { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' } as const;

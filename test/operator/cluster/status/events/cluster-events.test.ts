@@ -4,7 +4,8 @@ import { REASONS } from '../../../../../src/model/reason.ts';
 import { clusterEvents } from '../../../../../src/operator/cluster/status/events/cluster-events.ts';
 import { EVENT_REASONS } from '../../../../../src/operator/cluster/status/events/event-reasons.ts';
 import { statusChange } from '../../../../../src/operator/cluster/status/status-change.ts';
-import { unformed } from '../../../../support/a-member-view.ts';
+import fc from '../../../../support/fast-check.ts';
+import { unformed } from '../../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
   aNewCluster,
@@ -12,8 +13,7 @@ import {
   aRow,
   NOW_MS,
   version,
-} from '../../../../support/an-observed-cluster.ts';
-import fc from '../../../../support/fast-check.ts';
+} from '../../../../support/observed-cluster-fixture.ts';
 import { assertFacts } from '../../message-facts.ts';
 import { anyFormedCluster } from '../../plan/arbitrary-formed-cluster.ts';
 
