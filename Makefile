@@ -149,7 +149,7 @@ test-scenario: bundle etcd ## Run real agents and real etcd through the failure 
 	$(NODE) scripts/run-tests.ts scenario
 
 .PHONY: test-e2e
-test-e2e: bundle etcd manifests ## Run the end-to-end tests on a real cluster; needs KUBECONFIG and QUORATE_E2E_LOAD_IMAGE (see CONTRIBUTING.md)
+test-e2e: bundle etcd manifests ## Run the end-to-end tests on a real cluster; needs KUBECONFIG and QUORATE_E2E_LOAD_IMAGE (see test/e2e/README.md)
 	$(NODE) scripts/run-tests.ts e2e $(ARGS)
 
 .PHONY: test-on-call

@@ -9,7 +9,7 @@ type Row = {
   readonly target?: { readonly text: string; readonly isMet: (figures: ScaleFigures) => boolean };
 };
 
-/** The limits from issue 4, for many clusters and for few clusters. */
+/** The targets for many clusters and for few clusters. */
 const MANY = { clusters: 1_000, residentMB: 300 };
 const FEW = { clusters: 5, residentMB: 100 };
 const QUIET_CALLS_PER_SECOND = 1;

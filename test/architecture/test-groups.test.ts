@@ -94,7 +94,7 @@ describe('generated test input', () => {
     const unseeded = [...SOURCES.values()].filter(({ code }) => /Math\.random\b/.test(code));
     assert.deepEqual(
       unseeded.map(({ path }) => path),
-      ['test/support/loopback-address.ts', 'test/support/fake-pod-addresses.ts'],
+      ['test/support/fake-pod-addresses.ts', 'test/support/loopback-address.ts'],
     );
   });
 });

@@ -44,7 +44,8 @@ export type Terminal = {
 /** Returns a terminal. The `kubectl` wrapper is written to `folder`. */
 export function openTerminal({ facts, signal }: Testbed, folder: string): Terminal {
   const program = join(folder, 'kubectl');
-  writeFileSync(program, `${KUBECTL}exec ${facts.kubectl} "$@"\n`);
+  // The original PATH keeps the wrapper from finding itself.
+  writeFileSync(program, `${KUBECTL}PATH='${process.env['PATH']}' exec ${facts.kubectl} "$@"\n`);
   chmodSync(program, 0o755);
   const kubectl = createKubectl(program, undefined, signal);
   const shell = createKubectl('/bin/sh', undefined, signal);
