@@ -53,7 +53,7 @@ export function createAgentMetrics(nowMs: () => number = Date.now): AgentMetrics
   });
   const decisions = new Counter({
     name: 'quorate_agent_decisions_total',
-    help: 'Number of times the agent changed its decision, by decision and reason.',
+    help: 'Number of times the agent changed its decision about what to do next, by decision and reason.',
     labelNames: ['decision', 'reason'],
     registers,
   });

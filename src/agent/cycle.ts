@@ -130,7 +130,7 @@ export class Cycle {
       case 'outdated':
         logger.warn(
           { decision: decision.kind, reason: decision.reason, ageMs: result.ageMs },
-          `skipped ${decision.kind}: the agent stalled for ${Math.round(result.ageMs / 1_000)} s after observing the cluster; observing again`,
+          `skipped ${decision.kind}: the agent stalled for ${Math.round(result.ageMs / 1_000)} s after observing the cluster, so the decision may be outdated; observing again`,
         );
         return 0;
       case 'failed':

@@ -91,7 +91,7 @@ async function openGate(
   signal: AbortSignal,
 ): Promise<NamedPipeGate> {
   await mkdir(dirname(config.gate), { recursive: true }).catch((cause: unknown) => {
-    const problem = `failed to create the directory for the gate ${config.gate} (${errorText(cause)})`;
+    const problem = `failed to create the directory for the gate, the named pipe from which etcd reads its configuration, at ${config.gate} (${errorText(cause)})`;
     throw new GateUnusableError(problem, 'set QUORATE_GATE to a path that the agent can write to', cause);
   });
   const gate = new NamedPipeGate({

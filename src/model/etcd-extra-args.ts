@@ -95,7 +95,7 @@ export const EXTRA_ARGS: ReadonlyMap<string, ExtraArg> = new Map<string, ExtraAr
 
 /** Options that the agent or another field controls. The first matching pattern gives the reason. */
 const RESERVED: readonly (readonly [RegExp, string])[] = [
-  [/^(name|data-dir|wal-dir|config-file)$/, 'the agent derives it from the Pod and its volume'],
+  [/^(name|data-dir|wal-dir|config-file)$/, 'the agent derives this option from the Pod and its volume'],
   [/^(listen|advertise|initial-advertise)-/, 'URLs are derived from the names of the Pod and the cluster'],
   [
     /^(initial-cluster|discovery|enable-v2|proxy)/,
@@ -104,9 +104,9 @@ const RESERVED: readonly (readonly [RegExp, string])[] = [
   [/^force-new-cluster$/, 'use a restore to create a new cluster from existing data'],
   [
     /^(experimental-)?max-learners$/,
-    'it is fixed for the lifetime of the cluster, and different values on members break the cluster',
+    'the learner limit is fixed for the lifetime of the cluster, and different values on members break the cluster',
   ],
-  [/^(strict-reconfig-check|pre-vote)$/, 'without it, scaling could cause a loss of quorum'],
+  [/^(strict-reconfig-check|pre-vote)$/, 'without this safeguard, scaling could cause a loss of quorum'],
   [/^unsafe-no-fsync$/, 'acknowledged writes could be lost'],
   [
     /^(feature-gates$|experimental-(initial-corrupt|compact-hash-check-enabled))/,

@@ -86,7 +86,7 @@ const finishedSchema = v.object({
 });
 
 const recordSchema = v.object({
-  format: v.literal(FORMAT, 'a newer release wrote it; run that release'),
+  format: v.literal(FORMAT, 'a newer release wrote it; run that release of quorate'),
   active: v.exactOptional(transactionSchema),
   /** Oldest first. */
   history: v.array(finishedSchema),

@@ -10,7 +10,7 @@ const STORED_FORMAT = 1;
 export function newerFormat(stored: unknown): string | undefined {
   const format = isObject(stored) ? stored['format'] : undefined;
   return typeof format === 'number' && format > STORED_FORMAT
-    ? `a newer release wrote it in format ${format}, but this release supports only format ${STORED_FORMAT}; run the newer release`
+    ? `a newer release wrote it in format ${format}, but this release supports only format ${STORED_FORMAT}; run the newer release of quorate`
     : undefined;
 }
 

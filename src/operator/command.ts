@@ -39,11 +39,11 @@ function scopeOptions(): readonly Option[] {
     ),
     new Option(
       '--secrets-role <name>',
-      'ClusterRole that lets the operator manage Secrets in a namespace; shown in the command that grants this access',
+      'ClusterRole that lets the operator manage Secrets in a namespace; named in the kubectl command that the operator suggests if it lacks this access',
     ).env('QUORATE_SECRETS_ROLE'),
     new Option(
       '--service-account <name>',
-      'ServiceAccount that the operator runs as; shown in the command that grants access to Secrets',
+      'ServiceAccount that the operator runs as; named in the kubectl command that the operator suggests if it lacks access to Secrets',
     ).env('POD_SERVICE_ACCOUNT'),
     new Option('--workers <n>', 'number of clusters to reconcile concurrently')
       .argParser(wholeNumber(1, WORKERS_MAX))
@@ -89,7 +89,7 @@ function webhookOptions(): readonly Option[] {
       .default(parseWebhookAddress(WEBHOOK_ADDRESS), WEBHOOK_ADDRESS),
     new Option(
       '--webhook-service <name or url>',
-      'Service in the Lease’s namespace, or https://HOST:PORT, through which the API server reaches the webhook; defaults to the Lease name followed by "-webhook"',
+      'how the API server reaches the webhook: a Service in the namespace of the leader election Lease, or https://HOST:PORT; defaults to the Lease name followed by "-webhook"',
     )
       .env('QUORATE_WEBHOOK_SERVICE')
       .argParser(parseWebhookTarget),

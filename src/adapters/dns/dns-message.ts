@@ -99,12 +99,12 @@ function recordsOf(name: string, type: AddressType, reply: Buffer): Records | No
     return { kind: 'no-such-name' };
   }
   if (rcode !== 0) {
-    return { kind: 'unknown', why: `the server returned ${RCODES[rcode] ?? `error ${rcode}`}` };
+    return { kind: 'unknown', why: `the DNS server returned ${RCODES[rcode] ?? `error ${rcode}`}` };
   }
   const answers = packet.answers ?? [];
   const aliases = aliasesOf(name, type, answers);
   if (aliases.length > ALIASES_MAX) {
-    return { kind: 'unknown', why: `its answer has more than ${ALIASES_MAX} aliases, or an alias loop` };
+    return { kind: 'unknown', why: `the DNS answer has more than ${ALIASES_MAX} aliases, or an alias loop` };
   }
   const records = ownedBy(ownerAfter(name, aliases), type, answers);
   return records.length > 0
@@ -122,7 +122,7 @@ function interpretNoRecords(packet: DecodedPacket): NotFound {
   const isEmpty = answers.length === 0 && !authorities.some((record) => record.type === 'NS');
   return hasSoa || isEmpty
     ? { kind: 'no-data' }
-    : { kind: 'unknown', why: 'its answer does not cover the queried name' };
+    : { kind: 'unknown', why: 'the DNS answer does not cover the queried name' };
 }
 
 /** Returns undefined if `reply` is malformed. */

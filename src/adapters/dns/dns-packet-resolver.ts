@@ -151,7 +151,7 @@ async function queryServer(
     ? await withTimeout(timeoutMs, signal, (limited) => queryOverTcp(request, limited))
     : udpOutcome;
   if (outcome.kind === 'answered' && isTruncated(outcome.reply)) {
-    return { kind: 'unknown', why: 'its answer is truncated even over TCP' };
+    return { kind: 'unknown', why: 'the DNS answer is truncated even over TCP' };
   }
   return outcome.kind === 'answered' ? outcome : unanswered(outcome, timeoutMs);
 }

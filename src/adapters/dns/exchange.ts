@@ -60,7 +60,7 @@ export function queryOverTcp(request: Request, signal: AbortSignal): Promise<Exc
     });
     socket.on('error', (error) => settle({ kind: 'failed', why: error.message }));
     socket.on('close', () =>
-      settle({ kind: 'failed', why: 'the server closed the connection without an answer' }),
+      settle({ kind: 'failed', why: 'the DNS server closed the connection without an answer' }),
     );
     socket.write(withLength(query));
     return () => socket.destroy();
@@ -81,7 +81,7 @@ function readStream(received: Buffer, isReply: (reply: Buffer) => boolean): Exch
   }
   const length = received.readUInt16BE(0);
   if (length > ANSWER_BYTES_MAX) {
-    return { kind: 'failed', why: `its answer is longer than ${ANSWER_BYTES_MAX} bytes` };
+    return { kind: 'failed', why: `the DNS answer is longer than ${ANSWER_BYTES_MAX} bytes` };
   }
   if (received.length < LENGTH_BYTES + length) {
     return undefined;
@@ -89,7 +89,7 @@ function readStream(received: Buffer, isReply: (reply: Buffer) => boolean): Exch
   const reply = received.subarray(LENGTH_BYTES, LENGTH_BYTES + length);
   return isReply(reply)
     ? { kind: 'answered', reply }
-    : { kind: 'failed', why: 'its answer does not match the query' };
+    : { kind: 'failed', why: 'the DNS answer does not match the query' };
 }
 
 /**

@@ -51,7 +51,7 @@ async function readPage(reader: Reader, id: number): Promise<Buffer> {
   const bytes = (overflowPages + 1) * pageBytes;
   reader.leftBytes -= bytes;
   if (reader.leftBytes < 0) {
-    throw new Error(`the bucket is larger than ${READ_BYTES_MAX} bytes`);
+    throw new Error(`the bbolt bucket is larger than ${READ_BYTES_MAX} bytes`);
   }
   return readAt(file, id * pageBytes, bytes);
 }
@@ -73,7 +73,7 @@ async function entriesOf(reader: Reader, page: Buffer): Promise<readonly (readon
         page.subarray(valueAt, valueAt + page.readUInt32LE(at + 12)),
       ]);
     } else {
-      throw new Error(`a page has the unexpected type ${flags}`);
+      throw new Error(`a bbolt page has the unexpected type ${flags}`);
     }
   }
   return entries;

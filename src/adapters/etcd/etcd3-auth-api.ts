@@ -92,7 +92,7 @@ function statusOf(answer: Answer<Awaited<ReturnType<AuthClient['authStatus']>>>)
   const { header, enabled, authRevision } = answer.value;
   const clusterId = etcdIdOfDecimal(header.cluster_id);
   return clusterId === undefined
-    ? { kind: 'unknown', why: 'the status response has an ID of zero' }
+    ? { kind: 'unknown', why: 'etcd returned an invalid status, with an ID of zero' }
     : { kind: 'answered', value: { clusterId, enabled, revision: BigInt(authRevision) } };
 }
 

@@ -84,7 +84,7 @@ async function readStatus(
   const clusterId = etcdIdOfDecimal(wire.header.cluster_id);
   const memberId = etcdIdOfDecimal(wire.header.member_id);
   if (clusterId === undefined || memberId === undefined) {
-    return { kind: 'unknown', why: 'the status response has an ID of zero' };
+    return { kind: 'unknown', why: 'etcd returned an invalid status, with an ID of zero' };
   }
   return {
     kind: 'answered',

@@ -100,7 +100,7 @@ function listOf(result: CallResult<WireList>): Answer<MemberList> {
   const clusterId = etcdIdOfDecimal(result.value.header.cluster_id);
   const members = result.value.members.map(memberOf);
   return clusterId === undefined || members.includes(undefined)
-    ? { kind: 'unknown', why: 'the member list has an ID of zero' }
+    ? { kind: 'unknown', why: 'etcd returned an invalid member list, with an ID of zero' }
     : { kind: 'answered', value: { clusterId, members: members.filter((member) => member !== undefined) } };
 }
 

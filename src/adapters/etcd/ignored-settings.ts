@@ -22,7 +22,7 @@ export function describeIgnoredSettings(
   return [
     ...(peerName !== undefined && isOlder(PEER_NAME_SINCE_PATCH)
       ? [
-          `${etcd} accepts client certificates on the peer port; 3.5.${PEER_NAME_SINCE_PATCH} and later require the common name ${peerName}.`,
+          `${etcd} accepts client certificates on the peer port, so a client could pose as a member; 3.5.${PEER_NAME_SINCE_PATCH} and later require the common name ${peerName}.`,
         ]
       : []),
     ...Object.keys(extraArgs).flatMap((name) => {

@@ -19,7 +19,7 @@ export async function inspectData(
 ): Promise<EtcdId> {
   if (!isSecure && (await isAuthEnabledIn(dataDirectory))) {
     throw new NeedsTlsError(
-      'the data has authentication enabled, and a cluster without TLS cannot manage it; restore it with TLS, which you can disable afterwards',
+      'the data has authentication enabled, and the operator needs TLS to manage authentication; restore it with TLS enabled on the cluster (you can disable TLS afterwards)',
     );
   }
   const wal = await readWal(dataDirectory, signal);

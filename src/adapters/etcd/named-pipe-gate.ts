@@ -97,7 +97,9 @@ export class NamedPipeGate implements EtcdGate {
 
   async answer(document: string): Promise<GateAnswer> {
     if (!document.startsWith('{') || Buffer.byteLength(document) > DOCUMENT_BYTES_MAX) {
-      throw new TypeError(`the configuration must be a JSON object of at most ${DOCUMENT_BYTES_MAX} bytes`);
+      throw new TypeError(
+        `the etcd configuration must be a JSON object of at most ${DOCUMENT_BYTES_MAX} bytes`,
+      );
     }
     const reader = this.#reader;
     if (reader === undefined) {

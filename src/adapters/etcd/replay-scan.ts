@@ -33,7 +33,7 @@ export class ReplayScan {
       case RECORD_TYPE.entry:
         return this.#addEntry(record, previousCrc);
       default:
-        return `record type ${record.type} is unknown`;
+        return `WAL record type ${record.type} is unknown`;
     }
   }
 
@@ -52,7 +52,10 @@ export class ReplayScan {
       return { kind: 'read', entries: 0n, lastIndex: snapshot.index, lastV2Index: null };
     }
     if ((this.#firstIndex ?? 0n) > next || this.#gapAt > next) {
-      return { kind: 'unknown', why: `entries are missing after the snapshot at index ${snapshot.index}` };
+      return {
+        kind: 'unknown',
+        why: `entries are missing after the snapshot at index ${snapshot.index}`,
+      };
     }
     const lastV2 = this.#v2Indexes.at(-1) ?? 0n;
     const lastV2Index = lastV2 >= next ? lastV2 : null;
@@ -69,7 +72,7 @@ export class ReplayScan {
   #addState(state: ProtobufFields | undefined): string | undefined {
     const commit = state?.get(3) ?? 0n;
     if (state === undefined || typeof commit !== 'bigint') {
-      return 'a state record is corrupt';
+      return 'a raft state record is corrupt';
     }
     this.#commit = commit;
     return undefined;

@@ -47,7 +47,7 @@ export async function waitUntilApplied(
     }
     if (clock.nowMs() - movedAtMs > STALLED_MS) {
       throw new ReplayStalledError(
-        `the temporary etcd has been stuck at revision ${seen.revision} for ${STALLED_MS / 1_000} s while replaying to revision ${revision}; check its log for the cause`,
+        `the temporary etcd has been stuck at revision ${seen.revision} for ${STALLED_MS / 1_000} s while replaying backed-up changes to revision ${revision}; check its log for the cause`,
       );
     }
     await clock.pause(POLL_MS, signal);

@@ -117,7 +117,7 @@ export class WalDecoder {
     const previousCrc = this.#crc;
     if (record.type === RECORD_TYPE.crc) {
       if (previousCrc !== 0 && record.crc !== previousCrc) {
-        return this.#damaged('its checksum does not continue from the previous segment');
+        return this.#damaged('its checksum does not continue from the previous segment of the WAL');
       }
     } else if ((isSuspect || record.type !== RECORD_TYPE.entry) && !isWalChecksumValid(previousCrc, record)) {
       return isSuspect ? 'over' : this.#damaged('the checksum of a record is wrong');

@@ -62,13 +62,13 @@ function recordAt(
     case 'record':
       return { record: reading.record, end: offset + reading.size };
     case 'end':
-      return { why: `it is zero-filled where its ${name} record should be` };
+      return { why: `the file is zero-filled where its ${name} record should be` };
     case 'garbled':
       return { why: `its ${name} record is corrupt` };
     case 'short': {
       const available = head.length - offset - FRAME_BYTES;
       return reading.bodySize === undefined
-        ? { why: `it ends before its ${name} record` }
+        ? { why: `the file ends before its ${name} record` }
         : {
             why: `its ${name} record declares ${reading.bodySize} bytes, but only ${available} could be read`,
           };

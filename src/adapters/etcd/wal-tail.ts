@@ -104,7 +104,7 @@ async function scanSegments(
     const why =
       gap === undefined
         ? `the WAL has an unexpected size of ${bytes} bytes`
-        : `the segment before ${gap.name} is missing`;
+        : `the WAL segment before ${gap.name} is missing`;
     return { kind: 'unknown', why };
   }
   const replay = new ReplayScan();

@@ -4,15 +4,18 @@ import type { AzureSettings } from './store-settings.ts';
 
 const DENIED: StoreErrorMapping = [
   'STORE_FORBIDDEN',
-  'the store denies access; grant the role Storage Blob Data Contributor, or a SAS with the permissions rwdl',
+  'the backup store denies access; grant the role Storage Blob Data Contributor, or a SAS with the permissions rwdl',
 ];
 
 const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
   ContainerNotFound: [
     'STORE_PLACE_MISSING',
-    'the container does not exist; create it, or correct azure.container',
+    'the Azure Blob container does not exist; create it, or correct azure.container',
   ],
-  ContainerBeingDeleted: ['STORE_PLACE_MISSING', 'the container is being deleted; correct azure.container'],
+  ContainerBeingDeleted: [
+    'STORE_PLACE_MISSING',
+    'the Azure Blob container is being deleted; correct azure.container',
+  ],
   BlobAlreadyExists: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
   BlobImmutableDueToPolicy: LOCKED,
   BlobImmutableDueToLegalHold: LOCKED,
@@ -20,7 +23,7 @@ const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
   BlobBeingRehydrated: ARCHIVED,
   AuthenticationFailed: [
     'STORE_FORBIDDEN',
-    'the account key or SAS is wrong or has expired, or the clock of the node is wrong; correct the Secret of azure.credentialsSecret',
+    'the account key or SAS is wrong or has expired, or the clock of the node is wrong; correct the Secret named in azure.credentialsSecret',
   ],
   AuthorizationFailure: [
     'STORE_FORBIDDEN',

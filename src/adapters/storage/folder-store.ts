@@ -185,7 +185,7 @@ async function listFiles(folder: string, prefix: string, directory = ''): Promis
 
 const DENIED: StoreErrorMapping = [
   'STORE_FORBIDDEN',
-  'the user of this process has no read and write permission on the directory; change the owner of the directory, or securityContext in podTemplate',
+  'the user of this process has no read and write permission on the backup directory; change the owner of the directory, or securityContext in podTemplate',
 ];
 
 const BY_ERROR_CODE: Readonly<Record<string, readonly [code: StoreErrorCode, remedy: string]>> = {
@@ -193,11 +193,11 @@ const BY_ERROR_CODE: Readonly<Record<string, readonly [code: StoreErrorCode, rem
   EEXIST: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
   EACCES: DENIED,
   EPERM: DENIED,
-  EROFS: ['STORE_FORBIDDEN', 'the volume is read-only; set local.claimName to a writable PVC'],
-  ENOSPC: ['STORE_FULL', 'the volume is full; expand it, or keep fewer backups'],
-  EDQUOT: ['STORE_FULL', 'the quota of the volume is exceeded; raise it, or keep fewer backups'],
-  EIO: ['STORE_BUSY', 'the volume reports an I/O error'],
-  ESTALE: ['STORE_BUSY', 'the file handle of the volume is stale'],
+  EROFS: ['STORE_FORBIDDEN', 'the backup volume is read-only; set local.claimName to a writable PVC'],
+  ENOSPC: ['STORE_FULL', 'the backup volume is full; expand it, or keep fewer backups'],
+  EDQUOT: ['STORE_FULL', 'the quota of the backup volume is exceeded; raise it, or keep fewer backups'],
+  EIO: ['STORE_BUSY', 'the backup volume reports an I/O error'],
+  ESTALE: ['STORE_BUSY', 'the file handle of the backup volume is stale'],
 };
 
 /** Translates a file system error into a StoreError. Errors from the data source are returned unchanged. */
@@ -208,7 +208,7 @@ function storeErrorOf(error: unknown, name: string): unknown {
   }
   const [code, remedy] = BY_ERROR_CODE[errorCode(error) ?? ''] ?? [
     'STORE_REFUSED',
-    'the volume rejects the operation',
+    'the backup volume rejects the operation',
   ];
   return new StoreError(code, `${remedy} (${name}: ${errorText(error)})`, error);
 }

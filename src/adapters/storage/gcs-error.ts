@@ -6,7 +6,7 @@ import type { GcsSettings } from './store-settings.ts';
 const BY_MESSAGE_PART: Readonly<Record<string, StoreErrorMapping>> = {
   invalid_grant: [
     'STORE_FORBIDDEN',
-    'Google rejects the service account key, or the clock of the node is wrong; correct the Secret of gcs.credentialsSecret',
+    'Google rejects the service account key, or the clock of the node is wrong; correct the Secret named in gcs.credentialsSecret',
   ],
   'Could not load the default credentials': noIdentity('gcs'),
   'Could not refresh access token': noIdentity('gcs'),
@@ -21,7 +21,7 @@ const BY_MESSAGE_PART: Readonly<Record<string, StoreErrorMapping>> = {
     'STORE_FORBIDDEN',
     'the KMS key cannot be used; correct gcs.kmsKeyName, or the permissions on that key',
   ],
-  'Retry limit exceeded': ['STORE_BUSY', 'the store failed repeatedly'],
+  'Retry limit exceeded': ['STORE_BUSY', 'the backup store failed repeatedly'],
 };
 
 /**

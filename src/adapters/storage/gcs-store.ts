@@ -77,7 +77,7 @@ function parseCredentials(text: string): object {
   if (typeof credentials !== 'object' || credentials === null) {
     throw new StoreError(
       'STORE_FORBIDDEN',
-      'the service account key is not valid JSON; correct the Secret of gcs.credentialsSecret',
+      'the service account key is not valid JSON; correct the Secret named in gcs.credentialsSecret',
     );
   }
   return credentials;

@@ -46,21 +46,21 @@ function mapHttpStatus(
 ): StoreErrorMapping | undefined {
   const identity = `${field}.credentialsSecret or serviceAccountName`;
   const mappings: Readonly<Record<number, StoreErrorMapping>> = {
-    401: ['STORE_FORBIDDEN', `the store does not accept the credentials; correct ${identity}`],
+    401: ['STORE_FORBIDDEN', `the backup store does not accept the credentials; correct ${identity}`],
     403: [
       'STORE_FORBIDDEN',
-      `the store denies access; grant the permissions that the documentation lists, or correct ${identity}`,
+      `the backup store denies access; grant the permissions that the documentation lists, or correct ${identity}`,
     ],
     404: ['STORE_OBJECT_MISSING', 'the object does not exist'],
-    408: ['STORE_BUSY', 'the store timed out'],
-    409: ['STORE_BUSY', 'the store reports a conflicting operation'],
+    408: ['STORE_BUSY', 'the backup store timed out'],
+    409: ['STORE_BUSY', 'the backup store reports a conflicting operation'],
     412: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
-    429: ['STORE_BUSY', 'the store limits the request rate'],
-    500: ['STORE_BUSY', 'the store reports an internal error'],
-    502: ['STORE_BUSY', 'the store is unavailable'],
-    503: ['STORE_BUSY', 'the store is unavailable'],
-    504: ['STORE_BUSY', 'the store is unavailable'],
-    507: ['STORE_FULL', 'the store is full; add capacity, or keep fewer backups'],
+    429: ['STORE_BUSY', 'the backup store limits the request rate'],
+    500: ['STORE_BUSY', 'the backup store reports an internal error'],
+    502: ['STORE_BUSY', 'the backup store is unavailable'],
+    503: ['STORE_BUSY', 'the backup store is unavailable'],
+    504: ['STORE_BUSY', 'the backup store is unavailable'],
+    507: ['STORE_FULL', 'the backup store is full; add capacity, or keep fewer backups'],
   };
   return mappings[status ?? 0];
 }
@@ -87,14 +87,14 @@ export function remoteErrorOf(error: unknown, request: FailedStoreRequest): unkn
   }
   return status === undefined
     ? error
-    : new StoreError('STORE_REFUSED', `the store rejects the request: ${detail} (${url})`, error);
+    : new StoreError('STORE_REFUSED', `the backup store rejects the request: ${detail} (${url})`, error);
 }
 
 function mapSystemError(
   error: Error,
   { field, endpoint }: FailedStoreRequest,
 ): StoreErrorMapping | undefined {
-  const target = endpoint ?? 'the store';
+  const target = endpoint ?? 'the backup store';
   const code = errorCode(error) ?? '';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const pathStyle = field === 's3' ? ', or set s3.forcePathStyle to true' : '';

@@ -9,7 +9,7 @@ const WRONG_REGION: StoreErrorMapping = [
 ];
 const EXPIRED: StoreErrorMapping = [
   'STORE_FORBIDDEN',
-  'the session token is invalid or has expired; renew the Secret of s3.credentialsSecret',
+  'the session token is invalid or has expired; renew the Secret named in s3.credentialsSecret',
 ];
 const KMS: StoreErrorMapping = [
   'STORE_FORBIDDEN',
@@ -21,18 +21,18 @@ const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
   NoSuchBucket: ['STORE_PLACE_MISSING', 'the bucket does not exist; create it, or correct s3.bucket'],
   InvalidBucketName: [
     'STORE_PLACE_MISSING',
-    'the store does not accept the name of the bucket; correct s3.bucket',
+    'the backup store does not accept the name of the bucket; correct s3.bucket',
   ],
   PermanentRedirect: WRONG_REGION,
   AuthorizationHeaderMalformed: WRONG_REGION,
   IllegalLocationConstraintException: WRONG_REGION,
   InvalidAccessKeyId: [
     'STORE_FORBIDDEN',
-    'the store does not recognize the access key; correct the Secret of s3.credentialsSecret',
+    'the backup store does not recognize the access key; correct the Secret named in s3.credentialsSecret',
   ],
   SignatureDoesNotMatch: [
     'STORE_FORBIDDEN',
-    'the secret key does not match the access key; correct the Secret of s3.credentialsSecret',
+    'the secret key does not match the access key; correct the Secret named in s3.credentialsSecret',
   ],
   ExpiredToken: EXPIRED,
   InvalidToken: EXPIRED,
@@ -43,19 +43,19 @@ const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
   ObjectLocked: LOCKED,
   RequestTimeTooSkewed: [
     'STORE_CLOCK_SKEWED',
-    "the node's clock differs from the store's clock by more than S3 allows; synchronize the node's clock",
+    "the node's clock differs from the backup store's clock by more than S3 allows; synchronize the node's clock",
   ],
-  XMinioStorageFull: ['STORE_FULL', 'the store is full; add capacity, or keep fewer backups'],
+  XMinioStorageFull: ['STORE_FULL', 'the backup store is full; add capacity, or keep fewer backups'],
   XMinioAdminBucketQuotaExceeded: [
     'STORE_FULL',
     'the quota of the bucket is exceeded; raise it, or keep fewer backups',
   ],
   QuotaExceeded: ['STORE_FULL', 'the quota of the bucket is exceeded; raise it, or keep fewer backups'],
-  SlowDown: ['STORE_BUSY', 'the store limits the request rate'],
-  RequestTimeout: ['STORE_BUSY', 'the store timed out'],
+  SlowDown: ['STORE_BUSY', 'the backup store limits the request rate'],
+  RequestTimeout: ['STORE_BUSY', 'the backup store timed out'],
   TimeoutError: [
     'STORE_UNREACHABLE',
-    'the store does not respond; check s3.endpoint, network policies and the proxy',
+    'the backup store does not respond; check s3.endpoint, network policies and the proxy',
   ],
 };
 
@@ -88,7 +88,7 @@ function mapErrorMessage(
     ];
   }
   if (message.includes('HTTP request to an HTTPS server')) {
-    return ['STORE_REFUSED', 'the store requires TLS; use https:// in s3.endpoint'];
+    return ['STORE_REFUSED', 'the backup store requires TLS; use https:// in s3.endpoint'];
   }
   const isBucketHost = endpoint !== undefined && !forcePathStyle && message.includes(`${bucket}.`);
   return isBucketHost && errorCode(error) === 'ENOTFOUND'

@@ -56,7 +56,10 @@ export async function withStallTimeout<T>(
   const timer = setTimeout(() => {
     if (!isSuspended) {
       stalled.reject(
-        new StoreError('STORE_UNREACHABLE', `the store did not respond for ${limitMs / 1_000} s (${url})`),
+        new StoreError(
+          'STORE_UNREACHABLE',
+          `the backup store did not respond for ${limitMs / 1_000} s (${url})`,
+        ),
       );
       scope.abort();
     }

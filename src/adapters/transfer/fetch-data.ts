@@ -53,7 +53,7 @@ export async function fetchData(
   const digest = createHash('sha256').update(list).digest('hex');
   if (digest !== (source.listSha256 ?? digest)) {
     throw new Error(
-      `the data that ${source.url} serves does not match the digest recorded in the formation ConfigMap`,
+      `the restore data that ${source.url} serves does not match the digest recorded in the formation ConfigMap`,
     );
   }
   const files = parseRestoredFiles(list);
@@ -139,7 +139,7 @@ async function fetchFile(
   }
   if (count !== bytes || hash.digest('hex') !== sha256) {
     throw new Error(
-      `${path} does not match its size or checksum in the file list (received ${count} of ${bytes} bytes)`,
+      `the downloaded file ${path} does not match its size or checksum in the file list from the sender (received ${count} of ${bytes} bytes)`,
     );
   }
 }

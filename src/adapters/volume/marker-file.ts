@@ -14,7 +14,7 @@ export async function readMarker(path: string): Promise<MarkerFinding> {
   try {
     const { size } = await stat(path);
     if (size > MARKER_BYTES_MAX) {
-      return { kind: 'invalid', why: `it is ${size} bytes long` };
+      return { kind: 'invalid', why: `the file is ${size} bytes long` };
     }
     const parsed = parseMarker(await readFile(path, 'utf8'));
     if (!('invalid' in parsed)) {

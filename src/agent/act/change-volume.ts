@@ -57,7 +57,7 @@ export async function changeVolume(
     case 'prune-quarantine':
       logger.info(
         { pruned: await volume.pruneQuarantine(decision.keep) },
-        'deleted old copies from quarantine',
+        'deleted old copies of etcd data from the quarantine directory',
       );
       return { kind: 'done' };
     default:

@@ -147,7 +147,7 @@ function recordWriteFailure(why: string): ActionResult {
   return {
     kind: 'failed',
     reason: 'FormationUnwritable',
-    why: `failed to write the formation record: ${why}`,
+    why: `failed to write the formation record (ConfigMap): ${why}`,
   };
 }
 

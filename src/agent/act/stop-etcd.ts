@@ -21,6 +21,6 @@ export async function stopEtcd(gate: string): Promise<void> {
     }
   }
   throw new Error(
-    'the etcd process is not visible; the containers must share a process namespace and run as the same user',
+    'the etcd process is not visible to the agent, so the agent cannot stop etcd; the containers must share a process namespace and run as the same user',
   );
 }

@@ -163,7 +163,7 @@ function decideEmpty(view: MemberView): Decision {
     return wait(
       'gated',
       'FormationUnknown',
-      `Cannot determine whether this cluster was already created: the volume is empty, and ${why}. etcd is not started until the formation record can be read.`,
+      `Cannot determine whether this cluster was already created: the volume is empty, and ${why}. etcd is not started until the formation record (ConfigMap ${view.self.names.cluster}-formation) can be read.`,
     );
   }
   const { record, resourceVersion } = view.record.value;
@@ -205,7 +205,7 @@ function decideEmpty(view: MemberView): Decision {
     return wait(
       'gated',
       'FormationUnknown',
-      `The formation record has the phase ${record.phase}, but this empty volume belonged to the formed cluster ${marker.clusterId}. The record is stale or was reset manually. No new cluster is created, because it could replace the existing one.`,
+      `The formation record (a ConfigMap) says that the cluster has not been created yet (phase ${record.phase}), but this empty volume belonged to the formed cluster ${marker.clusterId}. The record is stale or was reset manually. No new cluster is created, because it could replace the existing one.`,
     );
   }
   return record.phase === 'Unformed'
@@ -243,8 +243,8 @@ function initializeVolume(view: MemberView): Decision {
     reason: 'NewVolume',
     message:
       finding?.kind === 'invalid'
-        ? `The volume is empty, and its marker cannot be parsed (${finding.why}). Initializing it as a new volume.`
-        : 'The volume is new and empty. Writing the volume marker.',
+        ? `The volume is empty, and its marker file cannot be parsed (${finding.why}). Initializing it as a new volume.`
+        : 'The volume is new and empty. Writing the marker file, which records the cluster that the volume belongs to.',
     marker,
   };
 }

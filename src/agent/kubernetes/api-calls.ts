@@ -32,7 +32,10 @@ export function createApiCaller({ http, clock, readAccess }: ApiCallsDeps): Call
   let backoffUntilMs = Number.NEGATIVE_INFINITY;
   return async (method, url, signal, body) => {
     if (clock.nowMs() < backoffUntilMs) {
-      return { kind: 'unknown', why: 'it reported too many requests, so the agent is backing off' };
+      return {
+        kind: 'unknown',
+        why: 'the API server reported too many requests, so the agent is backing off',
+      };
     }
     let access: ApiAccess;
     try {

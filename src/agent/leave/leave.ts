@@ -67,7 +67,7 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
     if (deps.rules.isOutdated(askedAtMs, deps.clock.nowMs())) {
       deps.logger.warn(
         { verdict: verdict.kind },
-        'the agent stalled after observing the cluster; observing again',
+        'the agent stalled after observing the cluster, so its decision may be outdated; observing again',
       );
       continue;
     }

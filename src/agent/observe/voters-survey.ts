@@ -207,7 +207,7 @@ async function contactMember(
   if (duplicate >= 0) {
     return {
       kind: 'misdirected',
-      why: `it resolves to ${address}, the same address as another member's peer URL`,
+      why: `the URL resolves to ${address}, the same address as another member's peer URL`,
     };
   }
   return deps.peers.contact(peerUrl, signal);

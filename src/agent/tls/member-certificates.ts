@@ -91,7 +91,10 @@ export class MemberCertificates {
     const missing = [...this.#watches.keys()].filter((side) => this.materialOf(side) === undefined);
     const [first] = missing;
     if (first !== undefined) {
-      return { kind: 'unusable', why: this.#unreadable.get(first) ?? 'they have not been read yet' };
+      return {
+        kind: 'unusable',
+        why: this.#unreadable.get(first) ?? 'the certificate files have not been read yet',
+      };
     }
     return this.#isWaitingForCas()
       ? { kind: 'unusable', why: 'the CAs mounted in the Pod do not match the expected CAs yet' }

@@ -14,7 +14,7 @@ export function unlessAborted(running: Running, action: RestoreAction): RestoreA
     return action;
   }
   const cause = action.kind === 'wait' ? (action.progress?.message ?? '') : '';
-  const message = `The state ${active.state} took more than ${minutesMaxOf(active)} minutes. ${cause}`;
+  const message = `The restore timed out: its state ${active.state} took more than ${minutesMaxOf(active)} minutes. ${cause}`;
   return abort(running, { reason: 'TimedOut', message: message.trim() });
 }
 

@@ -15,14 +15,14 @@ export function checkQuorumLoss(request: RestoreRequest, cluster: ClusterFacts):
     return { reason: 'QuorumServes', message, isFinal: true };
   }
   if (cluster.quorum === 'unclear') {
-    const message = `Members of ${cluster.name} are starting or may still serve. The recovery waits until the quorum is known to be lost. Kubernetes notices a lost node within a minute.`;
+    const message = `Members of ${cluster.name} are starting or may still serve clients. The recovery waits until the quorum is known to be lost. If a node was lost, Kubernetes notices within a minute.`;
     return { reason: 'MembersReady', message };
   }
   const usable = cluster.survivors
     .filter(({ isFenced, rolledBackFrom, isCopy }) => isFenced && rolledBackFrom === undefined && !isCopy)
     .map(({ name }) => name);
   if (request.survivor === NEWEST && usable.length >= cluster.quorumSize) {
-    const message = `${usable.join(', ')} have their data and can form a quorum, so they resume without any loss. To recover anyway, name one of them as the survivor.`;
+    const message = `${usable.join(', ')} have their data and can form a quorum, so they resume without any loss. To recover anyway, name one of them as the survivor (the member whose data is used).`;
     return { reason: 'QuorumLeft', message, isFinal: true };
   }
   return undefined;
@@ -30,7 +30,7 @@ export function checkQuorumLoss(request: RestoreRequest, cluster: ClusterFacts):
 
 export function checkSurvivors({ name, survivors }: ClusterFacts): Objection | undefined {
   if (survivors.length === 0) {
-    const message = `No member of ${name} that has data responds. Start one of its Pods, or restore a backup.`;
+    const message = `No member of ${name} that has data responds. Start the Pod of such a member, or restore a backup.`;
     return { reason: 'NobodyHeard', message };
   }
   return checkLogEnds(survivors.filter(({ last }) => last === undefined).map((survivor) => survivor.name));
@@ -41,7 +41,7 @@ export function checkLogEnds(unreported: readonly string[]): Objection | undefin
     ? undefined
     : {
         reason: 'AgentsNotReady',
-        message: `Waiting for ${unreported.join(', ')} to report the end of the raft log. This takes seconds, unless the agent is from an older release.`,
+        message: `Waiting for ${unreported.join(', ')} to report the last entry of the raft log, which shows how recent the data is. This takes seconds, unless the agent is from an older release.`,
       };
 }
 

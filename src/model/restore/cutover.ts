@@ -76,7 +76,7 @@ export function planSeeding(running: Running): RestoreAction {
     ({ runs }) => typeof runs === 'object' && runs.generation === formation.generation,
   );
   return isAboutToSeal && formation.phase === 'Forming' && !isOverdue(running)
-    ? wait('Seeding', 'The seed has started etcd on the restored data.')
+    ? wait('Seeding', 'The seed (first member) has started etcd on the restored data.')
     : unlessAborted(
         running,
         withServingJob(running, (job) => continueOffering(running, job)),
@@ -140,7 +140,7 @@ export function planJoining(running: Running): RestoreAction {
     return wait('MembersJoin', 'The restore is committed. Waiting for the first member to serve.');
   }
   const when = isOverdue(running) ? `after ${minutesMaxOf(active)} minutes` : 'yet';
-  const message = `The restore was committed as cluster ${clusterId}, but no member serves ${when}.${missing} It is not rolled back, because clients may have written. Any old data is in quarantine/ on the volumes.`;
+  const message = `The restore was committed as cluster ${clusterId}, but no member serves ${when}.${missing} The restore is not rolled back, because clients may already have written to the restored cluster. Any old data is in quarantine/ on the volumes.`;
   return finish(running, 'Failed', { reason: 'NotServing', message });
 }
 

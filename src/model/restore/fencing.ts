@@ -22,7 +22,10 @@ function chooseWhenFenced(running: Running): RestoreAction {
     (name) => (requested === NEWEST || name === requested) && !stopped.some((each) => each.name === name),
   );
   if (awaited.length > 0) {
-    return wait('MembersStop', `Waiting for ${awaited.join(', ')} to stop etcd and report the raft log.`);
+    return wait(
+      'MembersStop',
+      `Waiting for ${awaited.join(', ')} to stop etcd and report the last entry of the raft log.`,
+    );
   }
   const chosen = chooseSurvivor(requested, stopped);
   if (chosen === undefined) {
@@ -45,7 +48,7 @@ export function checkLateSurvivors({ request, active, cluster }: Running): Objec
   const others = cluster.survivors.filter((each) => each !== chosen);
   const newer = others.find(({ last }) => mayHaveMore(last, chosen.last));
   if (newer !== undefined) {
-    const message = `${survivorText(newer)} returned, and may have writes that ${survivorText(chosen)} lacks. Start another recovery to use its data.`;
+    const message = `${survivorText(newer)} is back, and may have writes that the chosen survivor ${survivorText(chosen)} lacks. Start another recovery to use the data of the member that is back.`;
     return { reason: 'NewerSurvivor', message, isFinal: true };
   }
   return checkLogEnds(others.filter(({ last }) => last === undefined).map(({ name }) => name));

@@ -77,6 +77,6 @@ function checkFormation(running: Running): RestoreAction | undefined {
     ? undefined
     : finish(running, 'Failed', {
         reason: 'OtherData',
-        message: `The restore was abandoned, because ${cluster.name} received other data while it ran (generation ${formation.generation}).`,
+        message: `The restore was abandoned, because ${cluster.name} received other data while the restore was running (the data now has generation ${formation.generation}).`,
       });
 }

@@ -39,7 +39,8 @@ export function ownerCheckingWriter(
         : {
             kind: 'conflict',
             reason: 'NameTaken',
-            message: 'an object with this name belongs to another owner; rename one of them',
+            message:
+              'an object with this name belongs to another owner; rename that object or this EtcdBackup',
           };
     },
   };

@@ -85,7 +85,7 @@ async function findTemplate(
     return found.kind === 'not-found'
       ? {
           kind: 'given-up',
-          why: `EtcdBackup ${templateName}, which specifies the store, does not exist in this namespace`,
+          why: `EtcdBackup ${templateName}, which specifies the backup store, does not exist in this namespace`,
         }
       : templateIn(found);
   }

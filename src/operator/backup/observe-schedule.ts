@@ -83,7 +83,7 @@ export async function observeSchedule(
     isSettling: nowMs - (cache.desired?.sinceMs ?? nowMs) < START_MS_MAX,
     backups: backups.map(runOf('The backup Job')),
     drills: drills.map(runOf('The restore test')),
-    check: needsCheck ? { problem: check && runOf('The store check')(check).problem } : undefined,
+    check: needsCheck ? { problem: check && runOf('The backup store check')(check).problem } : undefined,
     cronWarning: cronJob && ofPods.warningOf(cronJob.uid)?.message,
     archivePod: archivePodProblem(workloads.deploymentOf(archiveNameOf(backup)), {
       ...ofPods,

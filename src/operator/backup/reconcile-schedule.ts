@@ -201,9 +201,13 @@ async function expireArchiveStatus(
     cluster !== undefined && isPaused({ backup, cluster })
       ? {
           reason: 'Suspended',
-          message: 'The archive is stopped while the schedule is suspended or the cluster is hibernated.',
+          message:
+            'Continuous backup is stopped while the schedule is suspended or the cluster is hibernated.',
         }
-      : { reason: ARCHIVE_SILENT, message: 'The archive has stopped reporting.' };
+      : {
+          reason: ARCHIVE_SILENT,
+          message: 'The archive Pod for continuous backup has stopped reporting its progress.',
+        };
   const isExpired =
     verdict.reason === 'Suspended' || (report !== undefined && nowMs - report.seenAtMs > SILENCE_MS_MAX);
   if (

@@ -172,7 +172,7 @@ function archiveProblem(facts: ScheduleFacts, maxLagMs: number): BackupProblem |
     const since = status.archive?.reportTime === undefined ? '' : ` since ${status.archive.reportTime}`;
     return {
       reason: ARCHIVE_SILENT,
-      message: `The archive has not reported${since}, so recent changes may not be stored.`,
+      message: `The archive Pod for continuous backup has not reported${since}, so recent changes may not be stored.`,
     };
   }
   const lagMs = status.archive?.lagSeconds === undefined ? undefined : status.archive.lagSeconds * 1_000;
@@ -187,7 +187,7 @@ function archiveProblem(facts: ScheduleFacts, maxLagMs: number): BackupProblem |
     return nowMs - Date.parse(archiving.lastTransitionTime) > limitMs
       ? {
           reason: 'ArchiveBehind',
-          message: `The archive has stored no changes since ${archiving.lastTransitionTime}: ${archiving.message}`,
+          message: `Continuous backup has stored no changes since ${archiving.lastTransitionTime}: ${archiving.message}`,
         }
       : facts.previous.archive;
   }
@@ -195,7 +195,7 @@ function archiveProblem(facts: ScheduleFacts, maxLagMs: number): BackupProblem |
     ? {
         reason: 'ArchiveBehind',
         message:
-          'The archive is further behind than continuous.maxLag allows; check the speed of the store, rateLimit and resources.',
+          'Continuous backup is further behind than continuous.maxLag allows; check the speed of the backup store, and the rateLimit and resources fields.',
       }
     : undefined;
 }

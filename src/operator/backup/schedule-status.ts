@@ -61,8 +61,8 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
   const last = ranges?.at(-1)?.to;
   const end = last === undefined ? '' : `, up to revision ${last.revision} of ${last.time}`;
   return [
-    `The store has backups of an earlier cluster named ${spec.clusterName} (history ${id}${end}), and this cluster was not restored from them.`,
-    `To ignore them, run \`kubectl -n ${namespace} annotate --overwrite etcdbackup ${name} ${IGNORE_PREDECESSOR_ANNOTATION}=${id}\`.`,
+    `The backup store has backups of an earlier cluster named ${spec.clusterName} (backup history ${id}${end}), and this cluster was not restored from them.`,
+    `To ignore those backups, run \`kubectl -n ${namespace} annotate --overwrite etcdbackup ${name} ${IGNORE_PREDECESSOR_ANNOTATION}=${id}\`.`,
     `To restore them, run: kubectl etcd restore ${spec.clusterName} -n ${namespace} --backup ${name} --history ${id}`,
   ].join(' ');
 }

@@ -63,7 +63,7 @@ export function archivePodProblem(
   deployment: CachedDeployment | undefined,
   context: PodContext,
 ): BackupProblem | undefined {
-  const subject = 'The archive';
+  const subject = 'The archive Pod for continuous backup';
   const pods = context.pods.filter(
     ({ isDeleted, phase }) => !isDeleted && phase !== 'Failed' && phase !== 'Succeeded',
   );

@@ -172,7 +172,11 @@ function addMemberGauges(addGauge: AddGauge): void {
       (state) => (state.figures?.members ?? []).map((member) => [{ member: member.name }, of(member, state)]),
       'member',
     );
-  each('serving', 'Whether a desired or listed member is serving clients.', ({ serves }) => flag(serves));
+  each(
+    'serving',
+    'Whether a member is serving clients. Covers every member that spec.size requires or that is in the etcd member list.',
+    ({ serves }) => flag(serves),
+  );
   each('agent_answering', 'Whether the agent of a member responds to the operator.', ({ agentAnswers }) =>
     flag(agentAnswers),
   );

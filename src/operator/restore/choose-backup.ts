@@ -61,7 +61,7 @@ export function chooseBackup(
     };
   }
   if (pointInTime !== undefined) {
-    const message = `EtcdBackup ${name} is a single backup, so pointInTime cannot select another point. Remove pointInTime, or set backupName to a schedule.`;
+    const message = `EtcdBackup ${name} is a single backup, so pointInTime cannot select another point in time. Remove pointInTime, or set backupName to a schedule.`;
     return { reason: 'SpecInvalid', message, isFinal: true };
   }
   const { storagePath = '', phase } = status;

@@ -90,7 +90,7 @@ export async function findBackup(
 
 function sourceOf({ survivor }: Transaction, { formation }: StoredState) {
   return survivor === undefined
-    ? 'No survivor has been chosen yet.'
+    ? 'No surviving member has been chosen for the recovery yet.'
     : { survivor: survivor.name, maxLearners: formation.maxLearners };
 }
 

@@ -52,7 +52,10 @@ export async function reconcileRestores(
   const action = planRestores(gathered.facts);
   if (action.kind === 'write') {
     const data = applyStateChange(dataOf(live), action.change);
-    valueOrRetry('the restore record', await deps.records.update(CONFIG_MAP, { ...live, data }, signal));
+    valueOrRetry(
+      'the restore record in the formation ConfigMap',
+      await deps.records.update(CONFIG_MAP, { ...live, data }, signal),
+    );
     return { kind: 'again', afterMs: 0 };
   }
   await stopMembers(deps, observed, gathered.facts, signal);
@@ -95,7 +98,7 @@ async function readFormation(
     return undefined;
   }
   const place = { namespace, name: objectNamesOf(name).formation };
-  const live = valueOrRetry('the formation record', await reader.read(CONFIG_MAP, place, signal));
+  const live = valueOrRetry('the formation ConfigMap', await reader.read(CONFIG_MAP, place, signal));
   return live === undefined || isOwnedByOtherCluster(ownerUidOf(live), uid) ? undefined : live;
 }
 

@@ -33,7 +33,7 @@ function defectOf({ invalid, status, spec }: CachedRestore): Progress | undefine
     ? undefined
     : {
         reason: 'ClusterDeleted',
-        message: `The EtcdCluster ${spec.clusterName}, or its formation record, was deleted while the restore ran.`,
+        message: `The EtcdCluster ${spec.clusterName}, or its formation record (ConfigMap ${spec.clusterName}-formation), was deleted while the restore ran.`,
       };
 }
 

@@ -75,7 +75,8 @@ async function prepareCluster(
   }
   if (observed !== undefined) {
     const { metadata, status } = observed.cluster;
-    const message = `Waiting for the formation record of ${clusterName}. ${status?.message ?? ''}`.trim();
+    const message =
+      `Waiting for the formation record of ${clusterName} (ConfigMap ${clusterName}-formation). ${status?.message ?? ''}`.trim();
     return (
       nameConflictOf(restore, metadata.annotations?.[RESTORE_ANNOTATION], undefined) ?? {
         reason: 'ClusterForming',

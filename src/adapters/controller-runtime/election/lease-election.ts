@@ -142,7 +142,7 @@ class Election {
       const attempt: Attempt =
         leftMs > 0
           ? await this.#attempt(Math.min(leftMs, renewDeadlineMs / 2), signal)
-          : { kind: 'failed', why: 'the Lease was not renewed before the deadline' };
+          : { kind: 'failed', why: 'the leader election Lease was not renewed before the renew deadline' };
       if (attempt.kind === 'held') {
         held.untilMs = startedMs + renewDeadlineMs;
         periodMs = renewPeriodMs;
@@ -166,7 +166,7 @@ class Election {
     const done = new AbortController();
     const bounded = AbortSignal.any([signal, done.signal]);
     const deadline = this.#options.pause(deadlineMs, bounded).then((): Attempt => {
-      return { kind: 'failed', why: 'the API server did not respond before the deadline' };
+      return { kind: 'failed', why: 'the API server did not respond to the Lease request in time' };
     });
     const attempt = await Promise.race([this.#lock.hold(bounded), deadline]);
     done.abort();

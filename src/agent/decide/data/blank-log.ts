@@ -23,7 +23,7 @@ export function decideBlankLog(
         kind: 'set-data-aside',
         stage: 'forming',
         reason: 'SeedInterrupted',
-        message: `etcd was killed before it wrote the first entry of cluster ${wal.clusterId}. No client has used that cluster. Quarantining the blank WAL and creating the cluster again.`,
+        message: `etcd was killed before it wrote the first entry of cluster ${wal.clusterId}. No client has used that cluster, so no data is lost. Quarantining the blank WAL and creating the cluster again.`,
       }
     : decideLostLog(view, wal);
 }
@@ -55,7 +55,7 @@ function decideLostLog(
     return wait(
       'gated',
       'DataUnreadable',
-      `The WAL of member ${memberId} is blank, and no quorum is available to confirm whether it lost data. etcd is not started, and the data is not changed. Bring the other members back, or restore the volume or a snapshot.`,
+      `The WAL of member ${memberId} is blank, and no quorum is available to confirm whether the member lost data. etcd is not started, and the data is not changed. Bring the other members back, or restore the volume or a snapshot.`,
     );
   }
   const listed = voters.members.find((member) => member.id === memberId);
@@ -65,6 +65,6 @@ function decideLostLog(
         kind: 'set-data-aside',
         stage: 'gated',
         reason: 'DataUnreadable',
-        message: `Member ${memberId} is a voter, but its WAL is blank. A quorum has all committed entries, so the data is quarantined and the member rejoins as a new member.`,
+        message: `Member ${memberId} is a voter, but its WAL is blank. A quorum of the other members has all committed entries, so this member's data is quarantined and the member rejoins as a new member.`,
       };
 }

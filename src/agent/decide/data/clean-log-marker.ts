@@ -20,7 +20,7 @@ export function markLogClean(view: MemberView, status: EtcdStatus): Decision | u
     kind: 'write-marker',
     stage: 'serving',
     reason: 'LogClean',
-    message: `The WAL of member ${status.memberId} is compatible with etcd 3.7. Recording this in the volume marker.`,
+    message: `The WAL of member ${status.memberId} is compatible with etcd 3.7. Recording this in the marker file on the volume.`,
     marker: { ...fields, logCleanFor: minor },
   };
 }

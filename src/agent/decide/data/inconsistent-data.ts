@@ -90,7 +90,7 @@ export function compareHashes(view: MemberView, quorum: Quorum): Decision | unde
         ? compare(
             quorum,
             'HashesUnverified',
-            'The set of voters has changed. Comparing their hashes at a common revision.',
+            'The set of voters has changed. Comparing their data hashes at a common revision to verify that all voters have the same data.',
           )
         : undefined;
   }

@@ -75,7 +75,7 @@ function clearCleanMark({ volumeId: _volumeId, logCleanFor: _wrong, ...marker }:
     stage: 'gated',
     reason: 'DataTooOld',
     message:
-      'The volume marker records the WAL as compatible with etcd 3.7, but the WAL contains v2 requests. Correcting the marker.',
+      'The marker file on the volume records the WAL as compatible with etcd 3.7, but the WAL contains v2 requests. Correcting the marker.',
     marker,
   };
 }

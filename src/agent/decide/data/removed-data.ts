@@ -43,7 +43,7 @@ export function markRemoval({ volumeId: _volumeId, ...fields }: Marker, memberId
     kind: 'write-marker',
     stage: 'gated',
     reason: 'RemovedData',
-    message: `Member ${memberId} has been removed from the cluster. Recording the removal in the volume marker.`,
+    message: `Member ${memberId} has been removed from the cluster. Recording the removal in the marker file on the volume.`,
     marker: { ...fields, removedMember: memberId },
   };
 }
@@ -106,7 +106,7 @@ function waitForVoters(view: MemberView, memberId: EtcdId): Decision | undefined
   return wait(
     'gated',
     finding.wait.reason,
-    `The volume marker records that member ${memberId} was removed, so etcd is not started on this data. Rejoining as a new member requires a quorum. ${finding.wait.message}`,
+    `The marker file on the volume records that member ${memberId} was removed, so etcd is not started on this data. Rejoining as a new member requires a quorum. ${finding.wait.message}`,
   );
 }
 
@@ -122,7 +122,7 @@ function clearRemovalMark(
     kind: 'write-marker',
     stage: 'gated',
     reason: 'OwnData',
-    message: `The volume marker records that member ${memberId} was removed, but the cluster still lists the member. Correcting the marker.`,
+    message: `The marker file on the volume records that member ${memberId} was removed, but the cluster still lists the member. Correcting the marker.`,
     marker: fields,
   };
 }

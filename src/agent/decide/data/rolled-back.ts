@@ -23,7 +23,7 @@ export function decideRolledBack(view: MemberView): Decision | undefined {
   if (from === undefined) {
     return undefined;
   }
-  const seen = `The volume was rolled back: its WAL ends at entry ${logEnd.index}, but member ${volume.wal.memberId} had applied entry ${from}.`;
+  const seen = `The volume was rolled back to an earlier state: its WAL ends at entry ${logEnd.index}, but member ${volume.wal.memberId} had applied entry ${from}.`;
   return view.voters.kind === 'linearizable'
     ? {
         kind: 'set-data-aside',

@@ -44,7 +44,7 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
     return {
       kind: 'stay',
       reason: 'DeadlineReached',
-      message: `The grace period is ending, so etcd must stop before this member could leave the cluster. The leader's agent will remove the member. If the other members have no quorum without it, scale the cluster to ${view.self.ordinal + 1} or more to bring it back.`,
+      message: `The Pod's termination grace period is ending, so etcd must stop although this member has not left the cluster yet. The leader's agent will remove the member. If the other members have no quorum without it, scale the cluster to ${view.self.ordinal + 1} or more to bring it back.`,
     };
   }
   const stayReason = view.intent.known ? findReasonToStay(view.self, view.intent.value) : undefined;
@@ -54,7 +54,7 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
   if (!view.intent.known) {
     return retryLeave(
       'IntentUnknown',
-      `Cannot determine whether this is a restart or a scale-down (${view.intent.why}). Retrying the Kubernetes API.`,
+      `Cannot determine whether this Pod is stopping for a restart or a scale-down (${view.intent.why}). Retrying the Kubernetes API.`,
     );
   }
   const { replicas } = view.intent.value;

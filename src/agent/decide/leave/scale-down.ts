@@ -65,7 +65,7 @@ function riskOfLeaving(
         : `none of the ${replicas} remaining members is a voter`;
     return retryLeave(
       'LastVoter',
-      `This member cannot leave yet, because ${missingVoter}. Leaving now would soon leave the cluster without voters. Waiting for a promotion.`,
+      `This member cannot leave yet, because ${missingVoter}. Leaving now would soon leave the cluster without voters. Waiting for a learner to be promoted to voter.`,
     );
   }
   const healthy = others.filter((member) => member.contact.kind === 'answers');
@@ -134,7 +134,7 @@ function leave(view: LeaveView, quorum: Quorum, self: EtcdId, replicas: number):
     (member) => member.id !== self && staysFor(view, member, replicas),
   );
   const how = isPastLeader
-    ? ` The request goes to voter ${id}, because leader ${quorum.leader.id} did not accept it in time.`
+    ? ` The removal request goes to voter ${id}, because leader ${quorum.leader.id} did not accept it in time.`
     : '';
   return {
     kind: 'leave',

@@ -33,7 +33,7 @@ export function waitForListChange(view: MemberView, quorum: Quorum): Decision | 
     ? wait(
         'registered',
         'StartTurn',
-        `Waiting for ${ahead.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} to register before starting etcd. The member list must not change during a first start.`,
+        `Waiting for ${ahead.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} to register with the cluster before starting etcd. The member list must not change while a new member starts for the first time.`,
       )
     : undefined;
 }
@@ -64,7 +64,7 @@ export function waitForFirstStarts(view: MemberView, quorum: Quorum): Decision |
     ? wait(
         'joining',
         'JoinTurn',
-        `Waiting for new learners to start before changing the member list: ${starting.map((member) => member.id).join(', ')}. The list must not change during a first start.`,
+        `Waiting for new learners to start before changing the member list: ${starting.map((member) => member.id).join(', ')}. The list must not change while a new member starts for the first time.`,
       )
     : undefined;
 }

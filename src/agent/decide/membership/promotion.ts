@@ -148,7 +148,7 @@ function waitForSiblingsToRegister(view: MemberView, quorum: Quorum): Decision |
     ? wait(
         'promoting',
         'HoldingDoor',
-        `This learner has caught up. Delaying its promotion briefly so that ${missing.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} can register first.`,
+        `This learner has caught up. Delaying its promotion briefly so that ${missing.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} can register with the cluster first.`,
       )
     : undefined;
 }

@@ -17,7 +17,7 @@ type QuorumFinding =
 export function findQuorum(report: VotersReport): QuorumFinding {
   switch (report.kind) {
     case 'unasked':
-      return noQuorum('PeersUnreachable', 'Waiting for the first query of the voters.');
+      return noQuorum('PeersUnreachable', 'The agent has not queried the voting members yet.');
     case 'silent':
       return noQuorum(
         'PeersUnreachable',
@@ -26,7 +26,7 @@ export function findQuorum(report: VotersReport): QuorumFinding {
     case 'foreign':
       return noQuorum(
         'ForeignCluster',
-        `${report.from} belongs to cluster ${report.clusterId}, which is not the cluster in the formation record. Its response is ignored.`,
+        `${report.from} belongs to cluster ${report.clusterId}, which is not the cluster in the formation record (the ConfigMap that holds this cluster's ID). Its response is ignored.`,
       );
     case 'local-list':
       return noQuorum(

@@ -87,7 +87,7 @@ function writeRollbackMarker(
     kind: 'write-marker',
     stage: 'gated',
     reason: 'DataTakenBack',
-    message: `The restore was rolled back. Member ${memberId} resumes with its previous data (cluster ${clusterId}, generation ${generation}); updating the volume marker.`,
+    message: `The restore was rolled back. Member ${memberId} resumes with its previous data (cluster ${clusterId}, generation ${generation}); updating the marker file on the volume.`,
     marker: { ...fields, clusterUid, generation, maxLearners, clusterId },
   };
 }

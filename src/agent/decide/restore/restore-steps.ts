@@ -67,7 +67,7 @@ export function commitRestoredData(
     kind: 'seal',
     stage: 'forming',
     reason: 'DataRestored',
-    message: `The restored data is on the volume. Committing it as cluster ${clusterId} before etcd starts.`,
+    message: `The restored data is on the volume. Committing the restore by recording the new cluster ID ${clusterId} in the formation ConfigMap before etcd starts.`,
     resourceVersion: versioned.resourceVersion,
     record: { phase: 'Formed', clusterUid, generation, maxLearners, clusterId },
   };

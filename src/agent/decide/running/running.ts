@@ -26,7 +26,7 @@ export function decideRunning(view: MemberView, etcd: Extract<LocalEtcd, { kind:
     return wait(
       'serving',
       'ForeignCluster',
-      `etcd runs in cluster ${etcd.status.clusterId}, but the formation record names cluster ${versioned.record.clusterId}. The agent makes no changes.`,
+      `etcd runs in cluster ${etcd.status.clusterId}, but the formation record (ConfigMap ${view.self.names.cluster}-formation) names cluster ${versioned.record.clusterId}. The agent makes no changes.`,
     );
   }
   if (etcd.status.isLearner) {
@@ -48,7 +48,7 @@ function decideSeal(
     return wait(
       'forming',
       'SeedElsewhere',
-      `etcd runs in cluster ${status.clusterId}, but the formation record shows that ${memberNameOf(view.self.names, record.seed.ordinal)} is still creating the cluster. This volume is not the recorded seed, so the record is not changed.`,
+      `etcd runs in cluster ${status.clusterId}, but the formation record (a ConfigMap) shows that ${memberNameOf(view.self.names, record.seed.ordinal)} is still creating the cluster. This volume does not belong to the recorded seed (first member), so the agent does not change the record.`,
     );
   }
   if (view.voters.kind !== 'linearizable') {
@@ -62,7 +62,7 @@ function decideSeal(
     kind: 'seal',
     stage: 'forming',
     reason: 'QuorumProven',
-    message: `The first member serves linearizable reads. Recording cluster ${status.clusterId} as formed.`,
+    message: `The first member serves linearizable reads. Recording cluster ${status.clusterId} as formed in the formation ConfigMap.`,
     resourceVersion,
     record: {
       phase: 'Formed',
@@ -95,7 +95,7 @@ function markFormation(view: MemberView, versioned: VersionedRecord | undefined)
     kind: 'write-marker',
     stage: 'serving',
     reason: 'FormationSeen',
-    message: `Cluster ${record.clusterId} is formed. Recording this in the volume marker.`,
+    message: `Cluster ${record.clusterId} is formed. Recording this in the marker file on the volume.`,
     marker: {
       clusterUid: record.clusterUid,
       generation: record.generation,

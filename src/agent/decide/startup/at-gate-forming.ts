@@ -27,7 +27,7 @@ export function decideUnformed(
       : wait(
           'forming',
           'ForeignData',
-          `The volume of ${memberNameOf(view.self.names, holder.ordinal)} holds etcd data, although the formation record has the phase Unformed. No new cluster is created while that data exists.`,
+          `The volume of ${memberNameOf(view.self.names, holder.ordinal)} holds etcd data, although the formation record (a ConfigMap) says that the cluster was never created (phase Unformed). No new cluster is created while that data exists.`,
         );
   }
   return (
@@ -63,7 +63,7 @@ export function decideForming(
       stage: 'forming',
       reason: 'SeedClaimed',
       message:
-        'This member is the seed (first member) of the new cluster. Recording this in the volume marker before etcd starts.',
+        'This member is the seed (first member) of the new cluster. Recording this in the marker file on the volume before etcd starts.',
       marker: {
         clusterUid: record.clusterUid,
         generation: record.generation,
@@ -85,7 +85,7 @@ export function decideForming(
       kind: 'take-restored-data',
       stage: 'forming',
       reason: 'DataRestored',
-      message: `This member is the seed (first member) of the restored cluster, generation ${record.generation}. Downloading the restored data.`,
+      message: `This member is the seed (first member) of the restored cluster (data generation ${record.generation}). Downloading the restored data.`,
       source,
     };
   }
@@ -157,8 +157,8 @@ function claimSeed(
     reason: attempt === 1 ? 'Unformed' : 'SeedVolumeLost',
     message:
       attempt === 1
-        ? 'The cluster does not exist yet. Claiming the role of seed (first member) in the formation record.'
-        : `The data of the seed (first member) was lost before the cluster was formed. Starting attempt ${attempt} with a new cluster token.`,
+        ? 'The cluster does not exist yet. Claiming the role of seed (first member) in the formation record, a ConfigMap, so that only this member creates the cluster.'
+        : `The data of the seed (first member) was lost before the cluster was formed. Creating the cluster again with a new cluster token (attempt ${attempt}).`,
     resourceVersion,
     record: {
       phase: 'Forming',

@@ -34,7 +34,7 @@ export function decideJoining(view: MemberView, record: FormedRecord, marker: Ma
           record,
           'JoinIntent',
           null,
-          'This Pod is not a member of the cluster yet. Recording its intent to join in the volume marker.',
+          'This Pod is not a member of the cluster yet. Recording its intent to join in the marker file on the volume.',
         );
   }
   return decideListed(view, record, marker, quorum, listed);
@@ -89,7 +89,7 @@ function decideListed(
       record,
       'RegistrationSeen',
       listed.id,
-      `Registered as learner ${listed.id}. Recording the member ID in the volume marker.`,
+      `Registered as learner ${listed.id}. Recording the member ID in the marker file on the volume.`,
     );
   }
   return decideFirstStart(view, record, quorum, listed);

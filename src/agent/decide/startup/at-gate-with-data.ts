@@ -27,7 +27,7 @@ export function decideWithData(view: MemberView, wal: Extract<Wal, { kind: 'pres
         quarantine(
           wal,
           'ForeignData',
-          `The volume holds data of another cluster or generation (cluster ID ${wal.clusterId}). Moving the data to quarantine/.`,
+          `The volume holds data of another cluster, or data that a restore or recovery has superseded (cluster ID ${wal.clusterId}). Moving the data to quarantine/.`,
         )
       );
     case 'unclaimed':
@@ -51,7 +51,7 @@ export function decideUnreadableData(view: MemberView, wal: Extract<Wal, { kind:
     return quarantine(
       wal,
       'DataUnreadable',
-      `The WAL cannot be read (${wal.why}). A quorum has all committed entries, so the data is quarantined and the member rejoins as a new member.`,
+      `The WAL cannot be read (${wal.why}). A quorum of the other members has all committed entries, so this member's data is quarantined and the member rejoins as a new member.`,
     );
   }
   if (holdsRolledBackRestore(view)) {
@@ -229,7 +229,7 @@ function blockFormation(
 ): Decision {
   const message =
     `Volume of ordinal ${view.self.ordinal} holds ${found}, ` +
-    'but this cluster was never formed. Adopt the data or discard it; nothing starts until then.';
+    'but this cluster was never formed. Adopt the data or discard it, as the EtcdCluster status explains; no member starts until then.';
   return {
     kind: 'block-formation',
     stage: 'gated',
@@ -256,6 +256,6 @@ function waitForFormation(view: MemberView, wal: Extract<Wal, { kind: 'present' 
   return wait(
     'gated',
     'FormationUnknown',
-    `Cannot verify that the data on the volume (cluster ${wal.clusterId}) belongs to this cluster: ${why}. etcd is not started until the formation record can be read.`,
+    `Cannot verify that the data on the volume (cluster ${wal.clusterId}) belongs to this cluster: ${why}. etcd is not started until the formation record (ConfigMap ${view.self.names.cluster}-formation) can be read.`,
   );
 }

@@ -56,7 +56,7 @@ export function defragBeforeReady(view: MemberView, status: EtcdStatus): Decisio
         stage: 'serving',
         reason: 'DefragBeforeReady',
         message:
-          'The database still has too much free space after the restart for defragmentation. Defragmenting it again before the Pod becomes ready.',
+          'etcd was restarted to defragment its database, but the database file still has too much unused space. Defragmenting it again before the Pod becomes ready.',
         clientUrl: clientUrlOf(self.names, self.ordinal),
       }
     : undefined;

@@ -75,7 +75,7 @@ function waitForUnresponsivePeer(view: MemberView, others: readonly ContactedMem
   return wait(
     'registered',
     'PeerNotAnswering',
-    `Member ${stuck.id} ${what}. Waiting to start etcd, because a first start would hang on that member.`,
+    `Member ${stuck.id} ${what}. Waiting to start etcd, because a new etcd member would hang at startup while it contacts that member.`,
   );
 }
 

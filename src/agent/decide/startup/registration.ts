@@ -25,7 +25,7 @@ export function decideRegistration(view: MemberView, record: FormedRecord, quoru
       'gated',
       'OwnNameUnpublished',
       view.ownName === 'elsewhere'
-        ? "This Pod's DNS name resolves to another address. Waiting to register as a learner, because the voters would connect to that address."
+        ? "This Pod's DNS name resolves to another address, not to this Pod. Registration as a learner waits until the name is correct, because the voters would connect to the wrong address."
         : `Waiting for ${dnsNameOf(view.self.names, view.self.ordinal)} to resolve before registering as a learner. An unresolvable peer would delay every other joining member by 30 s.`,
     );
   }
@@ -96,7 +96,7 @@ function waitForPeerUrlUpdate(view: MemberView, quorum: Quorum): Decision | unde
     ? wait(
         'joining',
         'PeerUrlDiffers',
-        `Waiting for the agent of member ${elsewhere.id} (${elsewhere.name}) to update its outdated peer URL ${elsewhere.peerUrls.join(', ')} before registering.`,
+        `Waiting for the agent of member ${elsewhere.id} (${elsewhere.name}) to update its outdated peer URL ${elsewhere.peerUrls.join(', ')}. This member registers as a learner afterward.`,
       )
     : undefined;
 }
@@ -132,7 +132,7 @@ function waitForJoinTurn(view: MemberView, quorum: Quorum): Decision | undefined
     ? wait(
         'joining',
         'JoinTurn',
-        `Waiting for ${ahead.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} to register first.`,
+        `Waiting for ${ahead.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} to register first. This member registers as a learner afterward.`,
       )
     : undefined;
 }

@@ -21,7 +21,7 @@ export function waitForVolumes(view: MemberView, record: UnformedRecord): Decisi
     : wait(
         'forming',
         'VolumeUnheard',
-        `Waiting for ${unconfirmed.join(', ')} to confirm that ${volumes} empty before creating the cluster. A volume could hold data of an earlier cluster. If this wait continues, get the Pods running. If you do not need any data that they may hold, run \`${commandFor(view.self, unconfirmed)}\`.`,
+        `Waiting for ${unconfirmed.join(', ')} to confirm that ${volumes} empty before creating the cluster. A volume could hold data of an earlier cluster. If this wait continues, find out why those Pods are not running. If you do not need any data that their volumes may hold, run \`${commandFor(view.self, unconfirmed)}\`.`,
       );
 }
 

@@ -151,7 +151,9 @@ function whichToAdopt(
       : { problem: `Cannot adopt cluster ${clusterId}: no volume is known to hold its data.` };
   }
   if (unreported.length > 0) {
-    return { problem: `Waiting for ${unreported.join(', ')} to report before adopting the data.` };
+    return {
+      problem: `Waiting for ${unreported.join(', ')} to report the volume contents before adopting the existing data.`,
+    };
   }
   const [clusterId] = ids;
   if (clusterId === undefined) {
@@ -192,7 +194,7 @@ function adoptedRecord(
   const [maxLearners = 1] = limits;
   return limits.size > 1
     ? {
-        problem: `Cannot adopt cluster ${clusterId}: its volumes were written with different learner limits (${[...limits].join(', ')}). If these members were started together, their member lists could diverge.`,
+        problem: `Cannot adopt cluster ${clusterId}: its volumes were written with different learner limits (${[...limits].join(', ')}), set by the etcd option max-learners. If these members were started together, their member lists could diverge.`,
       }
     : { phase: 'Formed', clusterUid, generation, maxLearners, clusterId };
 }

@@ -79,7 +79,7 @@ function whyNotNext(observed: ObservedCluster, due: readonly ObservedPod[]): str
     return `waiting for ${formatHealthGaps(gaps)}`;
   }
   if (isTooSmallToRoll(observed)) {
-    return `the rollout is blocked because a cluster this small would lose its ephemeral data. Set spec.size to ${FAULT_TOLERANT_VOTERS_MIN} first`;
+    return `the rollout is blocked because a cluster this small would lose its ephemeral data when a Pod is replaced. Set spec.size to ${FAULT_TOLERANT_VOTERS_MIN} first`;
   }
   const decisions = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.decision ?? []);
   const differs = decisions.find(({ reason }) => isDataMismatchReason(reason));

@@ -170,7 +170,7 @@ function planSurvey(observed: ObservedCluster, desired: number): SizePlan {
     ? blocked(
         claimed,
         'SurveyingVolumes',
-        `Inspecting the existing volumes, up to the volume of ${observed.cluster.metadata.name}-${claimed - 1}. Each volume gets a Pod whose agent reads it without starting etcd.`,
+        `Checking the existing volumes for old etcd data, up to the volume of ${observed.cluster.metadata.name}-${claimed - 1}. Each volume gets a Pod whose agent reads it without starting etcd.`,
       )
     : { replicas: desired };
 }

@@ -21,6 +21,6 @@ export const applyOldDataDecision: ReconcileStep = {
     // A conflict means that an agent updated the record in the meantime. The next reconcile decides again.
     return outcome.kind === 'done' || outcome.kind === 'conflict'
       ? CONTINUE
-      : failed('the formation record', outcome);
+      : failed('the formation ConfigMap', outcome);
   },
 };

@@ -19,7 +19,7 @@ export const confirmNewVolumes: ReconcileStep = {
     if (plan.kind === 'early') {
       return {
         kind: 'wait',
-        why: 'waiting for all members of the new cluster to report',
+        why: 'waiting for all members of the new cluster to report whether their volumes are empty',
         afterMs: plan.afterMs,
       };
     }
@@ -31,6 +31,6 @@ export const confirmNewVolumes: ReconcileStep = {
     // A conflict means that an agent claimed the seed role, or a user edited the ConfigMap, in the meantime.
     return outcome.kind === 'done' || outcome.kind === 'conflict'
       ? CONTINUE
-      : failed('the formation record', outcome);
+      : failed('the formation ConfigMap', outcome);
   },
 };

@@ -32,7 +32,7 @@ export const ensureRecord: ReconcileStep = {
     const record = recordToCreate(context, old.names);
     if (record === undefined) {
       const why =
-        'the formation record is missing and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
+        'the formation record is missing (the ConfigMap that states whether the cluster was ever created), and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
       return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
     }
     const object = formationConfigMap(resolved, record);
@@ -41,7 +41,7 @@ export const ensureRecord: ReconcileStep = {
     if (exists) {
       return checkExistingRecord(context, object.metadata.name, signal);
     }
-    return outcome.kind === 'done' ? CONTINUE : failed('the formation record', outcome);
+    return outcome.kind === 'done' ? CONTINUE : failed('the formation ConfigMap', outcome);
   },
 };
 
@@ -56,7 +56,7 @@ async function checkExistingRecord(
 ): Promise<ReconcileStepResult> {
   const found = await reader.read(CONFIG_MAP, { namespace: observed.namespace, name }, signal);
   if (found.kind !== 'done') {
-    return failed('the formation record', found);
+    return failed('the formation ConfigMap', found);
   }
   if (!isManagedForCluster(found.value, observed.name)) {
     return blockedBy(nameTaken(`ConfigMap ${name}`));

@@ -16,7 +16,7 @@ export const recordAppliedIndexes: ReconcileStep = {
     }
     const live = await records.read(CONFIG_MAP, { namespace, name: objectNamesOf(name).formation }, signal);
     if (live.kind !== 'done' || live.value.metadata.resourceVersion !== record.resourceVersion) {
-      return unlessChanged('the formation record', live);
+      return unlessChanged('the formation ConfigMap', live);
     }
     const before = live.value['data'] as Readonly<Record<string, string>>;
     const data = { ...before, [APPLIED_KEY]: formatAppliedIndexRecord(plan.note) };
@@ -27,6 +27,6 @@ export const recordAppliedIndexes: ReconcileStep = {
         `The volumes of all members were rolled back to raft index ${plan.index}, and the cluster continues from there. The etcd revision has decreased, so restart all clients that watch or cache data.`,
       );
     }
-    return unlessChanged('the formation record', outcome);
+    return unlessChanged('the formation ConfigMap', outcome);
   },
 };

@@ -73,7 +73,7 @@ const removeRecord: Step<TeardownContext> = {
     }
     const place = { namespace: observed.namespace, name: key.metadata.name };
     const outcome = await writer.remove(CONFIG_MAP, place, { uid: live.uid }, signal);
-    return unlessChanged('the formation record', outcome);
+    return unlessChanged('the formation ConfigMap', outcome);
   },
 };
 
