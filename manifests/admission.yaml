@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:09467ac0785f8cb178f150906d162e59cca6ffe16ed17f9d06476df5eee50081
+# Sources: sha256:5d7c1418a9b1738fd5a8b3c1dab8f5242ea358beca3dee217e78e36d3e53f963
 #
 #   kubectl apply --server-side -f admission.yaml
 ---
@@ -86,7 +86,8 @@ spec:
         has(oldObject.metadata.annotations) && 'etcd.etcd.io/adopt' in oldObject.metadata.annotations &&
         has(oldObject.metadata.annotations) && 'etcd.etcd.io/discard' in oldObject.metadata.annotations)
       message: "the annotations etcd.etcd.io/adopt and etcd.etcd.io/discard must not both be set, because existing
-        data is either adopted or quarantined: remove one of them"
+        data on the volumes is either adopted (used by this cluster) or quarantined (moved aside): remove one of
+        them"
       reason: Invalid
     - expression: request.kind.kind != 'EtcdCluster' || object != null || !(has(oldObject.metadata.annotations) &&
         'etcd.etcd.io/delete-protection' in oldObject.metadata.annotations &&

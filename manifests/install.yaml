@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:09467ac0785f8cb178f150906d162e59cca6ffe16ed17f9d06476df5eee50081
+# Sources: sha256:5d7c1418a9b1738fd5a8b3c1dab8f5242ea358beca3dee217e78e36d3e53f963
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -91,7 +91,7 @@ spec:
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
                 clusterNamespace:
-                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                  description: Accepted for compatibility. If set, the value must be the namespace of this EtcdBackup, because
                     cross-namespace references are not supported.
                   type: string
                   maxLength: 63
@@ -149,15 +149,15 @@ spec:
                   type: boolean
                   default: false
                 drill:
-                  description: Periodically restores the newest backup as a test, to verify that it can be restored. Requires
-                    `schedule`.
+                  description: Periodically restores the newest backup as a test, to verify that the backup can be restored.
+                    Requires `schedule`.
                   type: object
                   required:
                     - schedule
                   properties:
                     schedule:
-                      description: "When to run the test: a five-field cron expression or a macro such as `@weekly`, in the time
-                        zone of the backup schedule."
+                      description: "When to run the restore test: a five-field cron expression or a macro such as `@weekly`, in the
+                        time zone of the backup schedule."
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
@@ -216,8 +216,8 @@ spec:
                           message: "retentionPolicy.maxAge must be a duration of integers with the units s, m, h, d or w, such as 30s,
                             1h30m or 90d: use 365d for a year, and 30d for a month"
                     keep:
-                      description: Keeps only the last backup of each of the most recent hours, days, weeks and months, and deletes
-                        all other backups.
+                      description: Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you
+                        specify. All other backups are deleted.
                       type: object
                       properties:
                         hourly:
@@ -247,13 +247,14 @@ spec:
                 continuous:
                   description: "Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled
                     backups is also stored, so you can restore any revision or time since the oldest retained
-                    backup. Changes to users and roles are not stored: a restore has the users and roles of
-                    the preceding backup. Requires `schedule`."
+                    backup. Changes to users and roles are not stored: a restored cluster has the users and
+                    roles of the last scheduled backup before the restored point. Requires `schedule`."
                   type: object
                   properties:
                     maxLag:
-                      description: The maximum period of recent changes that a restore may lose, such as `10s`. Values below one
-                        second are treated as one second.
+                      description: The maximum time that a change may wait before continuous backup stores it, such as `10s`. A
+                        restore can lose the changes of this last period. Values below one second are treated
+                        as one second.
                       type: string
                       maxLength: 16
                       default: 10s
@@ -281,15 +282,15 @@ spec:
                   properties:
                     keySecret:
                       description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
-                        Additional lines can hold previous encryption keys, which are used only for
-                        decryption."
+                        Additional lines of the value can hold previous encryption keys, which are used only
+                        for decryption."
                       type: object
                       required:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the default key in the description of the parent
-                            field."
+                          description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                            the parent field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -299,15 +300,15 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                 serviceAccountName:
-                  description: The ServiceAccount of the backup Pod, such as one that a cloud provider grants access to the
-                    store. The operator grants it permission to report the backup's status. If not set, the
-                    operator creates a ServiceAccount.
+                  description: The ServiceAccount of the backup Pod, for example a ServiceAccount with cloud permissions for the
+                    backup store. The operator grants this ServiceAccount permission to report the backup's
+                    status. If not set, the operator creates a ServiceAccount.
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
                   description: Settings for the Pods of this backup, applied on top of the cluster's `jobPodTemplate`. Restores
-                    of this backup inherit them.
+                    of this backup inherit these settings.
                   type: object
                   properties:
                     metadata:
@@ -362,9 +363,9 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 resources:
-                  description: "The compute resources of each container in the backup Pods. They replace the defaults and are
-                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
-                    if etcd has one."
+                  description: "The compute resources of each container in the backup Pods. The values that you set replace the
+                    defaults completely, and are not merged with the defaults. When absent: built-in defaults
+                    for each container, with a CPU limit if etcd has one."
                   type: object
                   properties:
                     requests:
@@ -424,8 +425,9 @@ spec:
                       message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
                         Pod: increase the limit, or decrease the request"
                 ttl:
-                  description: How long to keep the EtcdBackup object after the backup completes, such as `72h`. For a schedule,
-                    it applies to the object of each run. The stored backup is not deleted.
+                  description: How long to keep the EtcdBackup object after the backup completes, such as `72h`. With a
+                    schedule, this time applies to the EtcdBackup object that each scheduled run creates. The
+                    stored backup is not deleted.
                   type: string
                   maxLength: 16
                   x-kubernetes-validations:
@@ -480,20 +482,20 @@ spec:
                           type: object
                           properties:
                             accessKey:
-                              description: "The key with the access key ID. When absent: `accessKey`, `AWS_ACCESS_KEY_ID` or
-                                `ACCESS_KEY_ID`."
+                              description: "The key of the Secret that holds the access key ID. When absent: `accessKey`,
+                                `AWS_ACCESS_KEY_ID` or `ACCESS_KEY_ID`."
                               type: string
                               minLength: 1
                               maxLength: 253
                             secretKey:
-                              description: "The key with the secret access key. When absent: `secretKey`, `AWS_SECRET_ACCESS_KEY` or
-                                `SECRET_ACCESS_KEY`."
+                              description: "The key of the Secret that holds the secret access key. When absent: `secretKey`,
+                                `AWS_SECRET_ACCESS_KEY` or `SECRET_ACCESS_KEY`."
                               type: string
                               minLength: 1
                               maxLength: 253
                             sessionToken:
-                              description: "The key with the session token of temporary credentials. When absent: `sessionToken` or
-                                `AWS_SESSION_TOKEN`, if the Secret has one of them."
+                              description: "The key of the Secret that holds the session token of temporary credentials. When absent:
+                                `sessionToken` or `AWS_SESSION_TOKEN`, if the Secret has one of them."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -522,8 +524,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the default key in the description of the parent
-                            field."
+                          description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                            the parent field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -587,8 +589,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the default key in the description of the parent
-                            field."
+                          description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                            the parent field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -647,13 +649,14 @@ spec:
                           type: object
                           properties:
                             accountKey:
-                              description: "The key with the account key. When absent: `accountKey`, `AZURE_STORAGE_KEY` or
-                                `AZURE_STORAGE_ACCOUNT_KEY`."
+                              description: "The key of the Secret that holds the storage account key. When absent: `accountKey`,
+                                `AZURE_STORAGE_KEY` or `AZURE_STORAGE_ACCOUNT_KEY`."
                               type: string
                               minLength: 1
                               maxLength: 253
                             sasToken:
-                              description: "The key with the SAS token. When absent: `sasToken` or `AZURE_STORAGE_SAS_TOKEN`."
+                              description: "The key of the Secret that holds the SAS token. When absent: `sasToken` or
+                                `AZURE_STORAGE_SAS_TOKEN`."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -706,8 +709,8 @@ spec:
                 - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                     has(self.azure) == (self.storageType == 'Azure') && has(self.local) == (self.storageType
                     == 'Local')
-                  message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
-                    Azure or local for Local, and remove the others"
+                  message: "exactly one backup store must be set, and it must match storageType: set s3 for S3, gcs for GCS,
+                    azure for Azure or local for Local, and remove the others"
                 - rule: "!has(self.timeZone) || !has(self.schedule) || !self.schedule.contains('=')"
                   message: "timeZone and CRON_TZ in schedule must not both be set: remove one of them"
                 - rule: "!has(self.rateLimit) || (type(self.rateLimit) == int ? double(self.rateLimit) :
@@ -858,15 +861,15 @@ spec:
                   type: object
                   properties:
                     history:
-                      description: The ID of the history that changes are written to.
+                      description: The ID of the backup history (see `catalog.histories`) that continuous backup writes changes to.
                       type: string
                     reportTime:
-                      description: When the archive Pod wrote this status. If the Pod stops reporting, the operator sets the
-                        `Archiving` condition to False.
+                      description: When the continuous backup Pod wrote this status. If the Pod stops reporting, the operator sets
+                        the `Archiving` condition to False.
                       type: string
                       format: date-time
                     confirmedTime:
-                      description: Every change up to this time is stored.
+                      description: The time up to which continuous backup has stored every change.
                       type: string
                       format: date-time
                     newestRevision:
@@ -878,7 +881,7 @@ spec:
                       type: string
                       format: date-time
                     segments:
-                      description: The number of objects in the store that hold changes.
+                      description: The number of objects in the backup store that hold the changes from continuous backup.
                       type: integer
                       format: int64
                     lagSeconds:
@@ -890,7 +893,7 @@ spec:
                   type: string
                   format: date-time
                 catalog:
-                  description: The backups in the store. `kubectl etcd backups` shows them as a table.
+                  description: The backups in the backup store. `kubectl etcd backups` shows them as a table.
                   type: object
                   required:
                     - time
@@ -900,36 +903,39 @@ spec:
                     - histories
                   properties:
                     time:
-                      description: When the listing started.
+                      description: When the Pod started to list the backup store.
                       type: string
                       format: date-time
                     location:
                       description: The URL or directory that was listed.
                       type: string
                     observedGeneration:
-                      description: The `metadata.generation` of the EtcdBackup that the listing Pod was created from.
+                      description: The `metadata.generation` of the EtcdBackup that the Pod that listed the backup store was created
+                        from.
                       type: integer
                       format: int64
                     clusterUID:
-                      description: The UID of the EtcdCluster that the listing Pod was created for.
+                      description: The UID of the EtcdCluster that the Pod that listed the backup store was created for.
                       type: string
                     lastBackupTime:
                       description: When this schedule took its newest snapshot of this cluster.
                       type: string
                       format: date-time
                     predecessor:
-                      description: The ID of the newest history of another cluster with the same name. Not set if this cluster was
-                        restored from that cluster.
+                      description: If the backup store has backups of another cluster with the same name, the ID of that cluster's
+                        newest backup history. Not set if this cluster was restored from those backups.
                       type: string
                     retentionError:
                       description: Why expired backups could not be deleted.
                       type: string
                     histories:
-                      description: The newest histories, newest first.
+                      description: The most recent backup histories, newest first. A backup history is the backups of one sequence
+                        of revisions. Creating a cluster, restoring it, and rolling back its volumes each
+                        start a new history.
                       type: array
                       items:
-                        description: A sequence of revisions. Creating a cluster, restoring it, and rolling back its volumes each
-                          start a new history.
+                        description: The backups of one sequence of revisions. Creating a cluster, restoring it, and rolling back its
+                          volumes each start a new history.
                         type: object
                         required:
                           - id
@@ -940,11 +946,12 @@ spec:
                           - gaps
                         properties:
                           id:
-                            description: "The value for `history` of an EtcdRestore: the cluster ID, with a suffix such as `.2` after a
-                              rollback."
+                            description: The ID of the backup history, which you can set in `spec.history` of an EtcdRestore. The ID is
+                              the etcd cluster ID, with a suffix such as `.2` after the volumes were rolled
+                              back.
                             type: string
                           path:
-                            description: The directory of the cluster, relative to `location`.
+                            description: The directory that holds the cluster's backups, relative to `location`.
                             type: string
                           clusterID:
                             description: etcd's cluster ID, in hexadecimal.
@@ -953,14 +960,15 @@ spec:
                             description: The UID of the EtcdCluster.
                             type: string
                           parent:
-                            description: The ID of the history that this history was restored or rolled back from.
+                            description: The ID of the preceding backup history, if this history began with a restore or a volume
+                              rollback.
                             type: string
                           snapshots:
                             description: The number of snapshots.
                             type: integer
                             format: int64
                           unusableSnapshots:
-                            description: The number of snapshots whose manifest cannot be read, or whose data is missing.
+                            description: The number of snapshots whose manifest (metadata file) cannot be read, or whose data is missing.
                             type: integer
                             format: int64
                           ranges:
@@ -975,7 +983,7 @@ spec:
                                 - to
                               properties:
                                 from:
-                                  description: The first revision.
+                                  description: The first revision of the range.
                                   type: object
                                   required:
                                     - revision
@@ -990,7 +998,7 @@ spec:
                                       type: string
                                       format: date-time
                                 to:
-                                  description: The last revision.
+                                  description: The last revision of the range.
                                   type: object
                                   required:
                                     - revision
@@ -1021,7 +1029,7 @@ spec:
                                 - cause
                               properties:
                                 from:
-                                  description: The last revision before the outage.
+                                  description: The last revision before the outage of continuous backup.
                                   type: object
                                   required:
                                     - revision
@@ -1036,7 +1044,7 @@ spec:
                                       type: string
                                       format: date-time
                                 to:
-                                  description: The revision at the end of the outage.
+                                  description: The revision at the end of the outage of continuous backup.
                                   type: object
                                   required:
                                     - revision
@@ -1051,15 +1059,16 @@ spec:
                                       type: string
                                       format: date-time
                                 cause:
-                                  description: The kind of gap. With `ChangesMissing`, the revisions inside the gap cannot be restored. With
-                                    `TimesUnknown`, they can be restored by revision, but not by time.
+                                  description: What the outage of continuous backup means for restores. With `ChangesMissing`, the revisions
+                                    written during the outage cannot be restored. With `TimesUnknown`, they
+                                    can be restored by revision, but not by time.
                                   type: string
                                   enum:
                                     - ChangesMissing
                                     - TimesUnknown
                             x-kubernetes-list-type: atomic
                           omitted:
-                            description: The number of older ranges and gaps that are not listed.
+                            description: The number of older entries that are left out of `ranges` and `gaps`.
                             type: integer
                             format: int64
                       x-kubernetes-list-type: atomic
@@ -1161,8 +1170,9 @@ spec:
                   maximum: 9
                   x-kubernetes-validations:
                     - rule: self == 0 || self % 2 == 1
-                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
-                        failures than a cluster with one member fewer: use the next odd number"
+                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate (stop all members), because an even-sized
+                        cluster tolerates no more failures than a cluster with one member fewer: use the next
+                        odd number"
                 version:
                   description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
                     one minor version at a time.
@@ -1201,18 +1211,19 @@ spec:
                   type: object
                   properties:
                     size:
-                      description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
-                        be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
-                        configured to stay within this size, and the emptyDir size limit is 4Gi higher. When
-                        absent: the size that `volumeClaimTemplate` requests, or 10Gi."
+                      description: "The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The
+                        size cannot be decreased after the cluster has formed. With `medium: Ephemeral`, etcd
+                        is configured to stay within this size, and the emptyDir size limit is 4Gi higher.
+                        When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                       anyOf:
                         - type: integer
                         - type: string
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     storageClassName:
-                      description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                        the class in `volumeClaimTemplate`, or the default class of the Kubernetes cluster."
+                      description: "The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has
+                        formed. When absent: the class in `volumeClaimTemplate`, or the default class of the
+                        Kubernetes cluster."
                       type: string
                       maxLength: 253
                     medium:
@@ -1246,7 +1257,7 @@ spec:
                           default: Retain
                     volumeClaimTemplate:
                       description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
-                        Those two fields take precedence over the template.
+                        `size` and `storageClassName` take precedence over the template.
                       type: object
                       required:
                         - spec
@@ -1390,7 +1401,8 @@ spec:
                   type: object
                   properties:
                     tls:
-                      description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
+                      description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports that TLS
+                        is disabled.
                       type: object
                       properties:
                         enabled:
@@ -1410,16 +1422,16 @@ spec:
                         certificateSecret:
                           description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
                             alternative to `autoTLS`. Requires `caSecret`. All members use this certificate
-                            for both client and peer traffic, so it must cover their DNS names under the
-                            headless Service. An updated Secret is loaded within a minute, provided that the
-                            members can use its contents.
+                            for both client and peer traffic, so the certificate must cover the members' DNS
+                            names under the headless Service. An updated Secret is loaded within a minute,
+                            provided that the members can use the new certificate and key.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         caSecret:
-                          description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
-                            that signed the certificates. Without them, it must also contain `tls.key`, and
-                            the operator issues certificates from this CA.
+                          description: The name of a Secret with `ca.crt`. If `certificateSecret` or `issuerRef` is set, this Secret
+                            holds the CAs that signed the certificates. If neither field is set, this Secret
+                            must also contain `tls.key`, and the operator issues certificates from this CA.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -1525,8 +1537,9 @@ spec:
                           type: boolean
                           default: false
                         unmanaged:
-                          description: What to do with users and roles that are not listed here, regardless of how they were created.
-                            `Remove` deletes them within a minute. `Keep` leaves them unchanged.
+                          description: What to do with users and roles that are not listed in `users` and `roles`, regardless of how
+                            they were created. `Remove` deletes them within a minute. `Keep` leaves them
+                            unchanged.
                           type: string
                           enum:
                             - Remove
@@ -1637,8 +1650,8 @@ spec:
                           message: "security.auth.users must not include root, because that user always exists: remove the entry, and
                             use rootPasswordSecret to set its password"
                         - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                          message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
-                            access to the agent API: choose another name"
+                          message: "security.auth.users must not include quorate-operator, because the client certificate of a user with
+                            that name would grant access to the API of the agents: choose another name"
                         - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
                           message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
                             grant the built-in role to users, or choose another name"
@@ -1664,9 +1677,9 @@ spec:
                         authenticate as root with a certificate: set security.tls (autoTLS: true issues all
                         certificates), or set security.auth.enabled to false"
                 resources:
-                  description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
-                    them: if you set any request or limit, the values that you omit, such as the CPU limit,
-                    stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
+                  description: "The compute resources of the etcd containers. The values that you set replace the defaults
+                    completely: if you set any request or limit, the values that you omit, such as the CPU
+                    limit, stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                   type: object
                   properties:
                     requests:
@@ -1731,9 +1744,10 @@ spec:
                   properties:
                     resources:
                       description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
-                        they also apply to the init container that prepares the Pod. They replace the defaults
-                        and are not merged with them. When absent: requests of 20m and 96Mi, a memory limit of
-                        192Mi, and a CPU limit of 500m if etcd has a CPU limit."
+                        these resources also apply to the init container that prepares the Pod. The values
+                        that you set replace the defaults completely, and are not merged with the defaults.
+                        When absent: requests of 20m and 96Mi, a memory limit of 192Mi, and a CPU limit of
+                        500m if etcd has a CPU limit."
                       type: object
                       properties:
                         requests:
@@ -1807,23 +1821,24 @@ spec:
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     autoCompactionMode:
-                      description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
-                        periodic."
+                      description: "The mode of automatic compaction of etcd's key history. Requires `autoCompactionRetention`. When
+                        absent: periodic."
                       type: string
                       enum:
                         - periodic
                         - revision
                     autoCompactionRetention:
-                      description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
-                        number of revisions in `revision` mode. If not set, all history is retained."
+                      description: "How much key history automatic compaction retains: a duration such as `30m` in `periodic` mode,
+                        or a number of revisions in `revision` mode. If not set, all history is retained."
                       type: string
                       maxLength: 32
                     corruptionChecks:
-                      description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
-                        whenever a member starts (unless that start defragments a large database), and after
-                        the voting members or the leader change. `AfterCompaction` checks only after each
-                        compaction, which is the only check that does not block clients. Use it for
-                        multi-gigabyte databases that are compacted regularly. When absent: Always."
+                      description: "When the members' data is compared to detect corruption. `Always` compares the data after each
+                        compaction, whenever a member starts, and after the voting members or the leader
+                        change. A member that defragments a large database at startup skips the startup check.
+                        `AfterCompaction` runs only the check after each compaction, which is the only check
+                        that does not block clients. Use `AfterCompaction` for multi-gigabyte databases that
+                        are compacted regularly. When absent: Always."
                       type: string
                       enum:
                         - Always
@@ -1950,13 +1965,13 @@ spec:
                         fits the volume, up to 2Gi"
                     - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
                       message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
-                        etcd.autoCompactionRetention to the amount of history to retain"
+                        etcd.autoCompactionRetention to the amount of key history to retain"
                     - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                         'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                         self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
                       message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
-                        as 10000 for revision, and a duration such as 30m or a number of hours such as 1 for
-                        periodic"
+                        as 10000 for the mode revision, and a duration such as 30m or a number of hours such
+                        as 1 for the mode periodic"
                 podTemplate:
                   description: Settings for the member Pods, in addition to those that the operator sets.
                   type: object
@@ -2046,8 +2061,8 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     terminationGracePeriodSeconds:
-                      description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
-                        the cluster or transfer leadership.
+                      description: How long a Pod may take to stop, in seconds. A member can use this time, except for the last 2
+                        seconds, to leave the cluster or transfer leadership.
                       type: integer
                       default: 60
                       format: int64
@@ -2088,14 +2103,15 @@ spec:
                         `kubectl patch`. Lists such as containers, volumes and environment variables are
                         merged by key. The containers are named `etcd` and `agent`. `$patch: delete` removes a
                         value, and `$patch: replace` replaces it completely. `null` also removes a value, but
-                        `kubectl apply` drops it unless you use `--server-side`. Changes to settings that
-                        protect the data are rejected. Backup and restore Jobs inherit the settings that
-                        control where their Pods run and as which user."
+                        `kubectl apply` drops `null` values unless you use `--server-side`. Changes to the Pod
+                        settings that protect etcd's data, such as the command of the etcd container, are
+                        rejected. Backup and restore Jobs inherit from this spec the settings that control on
+                        which nodes, and as which user, Pods run."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 jobPodTemplate:
-                  description: "Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores
-                    and defragmentation."
+                  description: "Settings for the Pods of all Jobs of this cluster: backups, continuous backup, restore tests,
+                    restores and defragmentation."
                   type: object
                   properties:
                     metadata:
@@ -2220,8 +2236,9 @@ spec:
                         clientService.type to ClusterIP first, and then to LoadBalancer with the new class"
                 ipFamilies:
                   description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
-                    Service with a cluster IP to change. To change it, delete the Service `NAME-client`; the
-                    operator re-creates it. When absent: the default IP family of the Kubernetes cluster."
+                    Service with a cluster IP to change. To change the primary family, delete the Service
+                    `NAME-client`; the operator re-creates the Service. When absent: the default IP family of
+                    the Kubernetes cluster."
                   type: array
                   items:
                     type: string
@@ -2303,8 +2320,8 @@ spec:
                     - backupName
                   properties:
                     backupName:
-                      description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
-                        settings.
+                      description: The name of an EtcdBackup in the same namespace. The final backup uses the backup store and the
+                        settings of that EtcdBackup.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
@@ -2316,14 +2333,15 @@ spec:
                     - from
                   properties:
                     generation:
-                      description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
+                      description: To start a recovery, set this field to `status.generation` plus 1; any other value has no effect.
+                        The value cannot be decreased.
                       type: integer
                       format: int32
                       minimum: 2
                     attempt:
-                      description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
-                        that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to use.
-                        When absent: 1."
+                      description: "The number of the recovery attempt. Each attempt runs at most once, so increase this number to
+                        retry a recovery that failed or was canceled. `status.quorumLoss.nextRecovery` shows
+                        the values to use. When absent: 1."
                       type: integer
                       format: int32
                       minimum: 1
@@ -2349,9 +2367,9 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     pointInTime:
-                      description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
-                        newest scheduled backup at or before this point is restored. Not used with `from:
-                        Survivor`."
+                      description: "The time or revision to recover to. With continuous backup, exactly this point is restored.
+                        Otherwise, the newest scheduled backup at or before this point is restored. Not used
+                        with `from: Survivor`."
                       type: object
                       properties:
                         time:
@@ -2364,13 +2382,15 @@ spec:
                           format: int64
                           minimum: 1
                     history:
-                      description: The history to recover from, if several histories in the store match.
+                      description: The ID of the backup history to recover from, as `kubectl etcd backups` lists it. Needed only if
+                        several histories in the backup store match.
                       type: string
                       maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.generation >= oldSelf.generation
-                      message: "recovery.generation cannot be decreased, because lower values are treated as already used: to
-                        correct a value that is too high, remove recovery and then add it again"
+                      message: "recovery.generation cannot be decreased, because the operator treats a lower value as a recovery
+                        request that was already used: to correct a value that is too high, remove recovery
+                        and then add it again"
                 pause:
                   description: If true, the operator makes no changes to the cluster and only observes it.
                   type: boolean
@@ -2384,14 +2404,14 @@ spec:
                     self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[0-9]\
                     +') == (has(self.version) ? self.version : '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
                   message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
-                    agents rely on version: correct version or image"
+                    agents use the version field to configure etcd: correct version or image"
                 - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                     has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                     'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                     has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                  message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
-                    with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove the
-                    agent limit"
+                  message: "agent.resources.limits.ephemeral-storage must not be the only ephemeral-storage limit, because
+                    Kubernetes would apply it to the entire Pod, which holds the etcd data when storage.medium
+                    is Ephemeral: also set resources.limits.ephemeral-storage, or remove the agent limit"
                 - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                     self.storage.medium == 'Ephemeral')"
                   message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
@@ -2531,7 +2551,8 @@ spec:
                         type: integer
                         format: int64
                       reason:
-                        description: A CamelCase reason for what the member's agent is currently doing, or for why its Pod cannot run.
+                        description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod
+                          cannot run.
                         type: string
                       message:
                         description: A human-readable explanation of `reason`.
@@ -2646,8 +2667,8 @@ spec:
                             description: The index of the last entry in the member's raft log.
                             type: string
                           rolledBackFrom:
-                            description: The index that the member had applied before its volume was rolled back. Set only after such a
-                              rollback.
+                            description: The raft index that the member had applied before its volume was rolled back to an older state.
+                              Set only after such a rollback.
                             type: string
                           error:
                             description: Why the member's raft log cannot be read.
@@ -2656,13 +2677,14 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     canRecoverFromSurvivor:
-                      description: "Whether a recovery with `from: Survivor` is possible."
+                      description: "Whether the cluster can be recovered from a surviving member (`spec.recovery.from: Survivor`)."
                       type: boolean
                     restore:
                       description: The name of the EtcdRestore for a recovery that is running or about to start.
                       type: string
                     nextRecovery:
-                      description: The values of `spec.recovery` that start a recovery. Absent while a recovery is running.
+                      description: The values to set in `spec.recovery` to start a recovery from quorum loss. Absent while a
+                        recovery is running.
                       type: object
                       required:
                         - generation
@@ -2677,7 +2699,7 @@ spec:
                           type: integer
                           format: int32
                 message:
-                  description: The message of the most severe condition. `kubectl get -o wide` shows it.
+                  description: The message of the most severe condition. `kubectl get -o wide` shows this message.
                   type: string
                 version:
                   description: The lowest etcd version that any member runs.
@@ -2686,8 +2708,8 @@ spec:
                   description: The etcd version that is being rolled out.
                   type: string
                 generation:
-                  description: The generation of the cluster's data. It starts at 1 and increases by 1 with each restore or
-                    recovery. It is unrelated to `metadata.generation`.
+                  description: A counter for the cluster's data that starts at 1 and increases by 1 with each restore or
+                    recovery from quorum loss. This counter is unrelated to `metadata.generation`.
                   type: integer
                   format: int32
                 selector:
@@ -2799,9 +2821,9 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.storage.volumeClaimTemplate.spec.resources.requests['storage\
                 '].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
-                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
-                4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because with storage.medium Ephemeral the etcd data
+                counts toward this limit, and Kubernetes evicts a Pod that exceeds the limit: set it to at
+                least storage.size plus 4Gi, or remove it"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.size) ?
                 (type(self.spec.storage.size) == int ? double(self.spec.storage.size) :
@@ -2959,7 +2981,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Restores a backup into a cluster, which starts a new generation of the cluster's data. An
+          description: Restores a backup into a cluster, which increases the cluster's `status.generation`. An
             EtcdRestore is immutable and runs at most once. To repeat a restore, create another EtcdRestore
             with a new name.
           type: object
@@ -2984,12 +3006,13 @@ spec:
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 backupNamespace:
-                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                  description: Accepted for compatibility. If set, the value must be the namespace of this EtcdRestore, because
                     cross-namespace references are not supported.
                   type: string
                   maxLength: 63
                 source:
-                  description: The storage location of the backup to restore. Use it for a backup that has no EtcdBackup object.
+                  description: The storage location of the backup to restore. Use this field for a backup that has no EtcdBackup
+                    object.
                   type: object
                   required:
                     - path
@@ -2997,8 +3020,8 @@ spec:
                   properties:
                     path:
                       description: The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to
-                        the path of the store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest
-                        backup in that directory. With `pointInTime`, the path must be a directory.
+                        the `path` of the backup store. A directory, such as `NAMESPACE/CLUSTER/`, selects the
+                        newest backup in that directory. With `pointInTime`, the path must be a directory.
                       type: string
                       minLength: 1
                       maxLength: 1024
@@ -3010,15 +3033,15 @@ spec:
                       properties:
                         keySecret:
                           description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
-                            Additional lines can hold previous encryption keys, which are used only for
-                            decryption."
+                            Additional lines of the value can hold previous encryption keys, which are used
+                            only for decryption."
                           type: object
                           required:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the default key in the description of the parent
-                                field."
+                              description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                                the parent field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -3075,20 +3098,20 @@ spec:
                               type: object
                               properties:
                                 accessKey:
-                                  description: "The key with the access key ID. When absent: `accessKey`, `AWS_ACCESS_KEY_ID` or
-                                    `ACCESS_KEY_ID`."
+                                  description: "The key of the Secret that holds the access key ID. When absent: `accessKey`,
+                                    `AWS_ACCESS_KEY_ID` or `ACCESS_KEY_ID`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
                                 secretKey:
-                                  description: "The key with the secret access key. When absent: `secretKey`, `AWS_SECRET_ACCESS_KEY` or
-                                    `SECRET_ACCESS_KEY`."
+                                  description: "The key of the Secret that holds the secret access key. When absent: `secretKey`,
+                                    `AWS_SECRET_ACCESS_KEY` or `SECRET_ACCESS_KEY`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
                                 sessionToken:
-                                  description: "The key with the session token of temporary credentials. When absent: `sessionToken` or
-                                    `AWS_SESSION_TOKEN`, if the Secret has one of them."
+                                  description: "The key of the Secret that holds the session token of temporary credentials. When absent:
+                                    `sessionToken` or `AWS_SESSION_TOKEN`, if the Secret has one of them."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
@@ -3117,8 +3140,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the default key in the description of the parent
-                                field."
+                              description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                                the parent field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -3182,8 +3205,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the default key in the description of the parent
-                                field."
+                              description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                                the parent field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -3242,13 +3265,14 @@ spec:
                               type: object
                               properties:
                                 accountKey:
-                                  description: "The key with the account key. When absent: `accountKey`, `AZURE_STORAGE_KEY` or
-                                    `AZURE_STORAGE_ACCOUNT_KEY`."
+                                  description: "The key of the Secret that holds the storage account key. When absent: `accountKey`,
+                                    `AZURE_STORAGE_KEY` or `AZURE_STORAGE_ACCOUNT_KEY`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
                                 sasToken:
-                                  description: "The key with the SAS token. When absent: `sasToken` or `AZURE_STORAGE_SAS_TOKEN`."
+                                  description: "The key of the Secret that holds the SAS token. When absent: `sasToken` or
+                                    `AZURE_STORAGE_SAS_TOKEN`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
@@ -3301,8 +3325,8 @@ spec:
                     - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                         has(self.azure) == (self.storageType == 'Azure') && has(self.local) ==
                         (self.storageType == 'Local')
-                      message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
-                        Azure or local for Local, and remove the others"
+                      message: "exactly one backup store must be set, and it must match storageType: set s3 for S3, gcs for GCS,
+                        azure for Azure or local for Local, and remove the others"
                 survivor:
                   description: "Restores the data of a member that survived a quorum loss, instead of a backup. Set it to
                     `Newest` or to the name of a member, such as `demo-2`. Requires `restoreType: Replace`."
@@ -3322,8 +3346,9 @@ spec:
                   pattern: ^[0-9a-fA-F]{1,16}$
                   maxLength: 16
                 requireQuorumLoss:
-                  description: "If true, the restore fails without changing anything if the cluster has a quorum. `survivor`
-                    implies this setting. Requires `restoreType: Replace`. When absent: false."
+                  description: "If true, the restore runs only if the cluster has lost quorum, and otherwise fails without
+                    changing anything. A restore from a surviving member (`survivor`) always behaves this way.
+                    Requires `restoreType: Replace`. When absent: false."
                   type: boolean
                 restoreType:
                   description: "`New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster."
@@ -3348,8 +3373,9 @@ spec:
                       maximum: 9
                       x-kubernetes-validations:
                         - rule: self == 0 || self % 2 == 1
-                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
-                            failures than a cluster with one member fewer: use the next odd number"
+                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate (stop all members), because an even-sized
+                            cluster tolerates no more failures than a cluster with one member fewer: use the
+                            next odd number"
                     version:
                       description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
                         one minor version at a time.
@@ -3388,19 +3414,19 @@ spec:
                       type: object
                       properties:
                         size:
-                          description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
-                            be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
-                            configured to stay within this size, and the emptyDir size limit is 4Gi higher.
-                            When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
+                          description: "The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The
+                            size cannot be decreased after the cluster has formed. With `medium: Ephemeral`,
+                            etcd is configured to stay within this size, and the emptyDir size limit is 4Gi
+                            higher. When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                           anyOf:
                             - type: integer
                             - type: string
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         storageClassName:
-                          description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                            the class in `volumeClaimTemplate`, or the default class of the Kubernetes
-                            cluster."
+                          description: "The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has
+                            formed. When absent: the class in `volumeClaimTemplate`, or the default class of
+                            the Kubernetes cluster."
                           type: string
                           maxLength: 253
                         medium:
@@ -3435,7 +3461,7 @@ spec:
                               default: Retain
                         volumeClaimTemplate:
                           description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
-                            Those two fields take precedence over the template.
+                            `size` and `storageClassName` take precedence over the template.
                           type: object
                           required:
                             - spec
@@ -3579,7 +3605,8 @@ spec:
                       type: object
                       properties:
                         tls:
-                          description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
+                          description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports that TLS
+                            is disabled.
                           type: object
                           properties:
                             enabled:
@@ -3599,16 +3626,18 @@ spec:
                             certificateSecret:
                               description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
                                 alternative to `autoTLS`. Requires `caSecret`. All members use this
-                                certificate for both client and peer traffic, so it must cover their DNS names
-                                under the headless Service. An updated Secret is loaded within a minute,
-                                provided that the members can use its contents.
+                                certificate for both client and peer traffic, so the certificate must cover
+                                the members' DNS names under the headless Service. An updated Secret is loaded
+                                within a minute, provided that the members can use the new certificate and
+                                key.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             caSecret:
-                              description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
-                                that signed the certificates. Without them, it must also contain `tls.key`,
-                                and the operator issues certificates from this CA.
+                              description: The name of a Secret with `ca.crt`. If `certificateSecret` or `issuerRef` is set, this Secret
+                                holds the CAs that signed the certificates. If neither field is set, this
+                                Secret must also contain `tls.key`, and the operator issues certificates from
+                                this CA.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
@@ -3717,8 +3746,9 @@ spec:
                               type: boolean
                               default: false
                             unmanaged:
-                              description: What to do with users and roles that are not listed here, regardless of how they were created.
-                                `Remove` deletes them within a minute. `Keep` leaves them unchanged.
+                              description: What to do with users and roles that are not listed in `users` and `roles`, regardless of how
+                                they were created. `Remove` deletes them within a minute. `Keep` leaves them
+                                unchanged.
                               type: string
                               enum:
                                 - Remove
@@ -3829,8 +3859,8 @@ spec:
                               message: "security.auth.users must not include root, because that user always exists: remove the entry, and
                                 use rootPasswordSecret to set its password"
                             - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                              message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
-                                access to the agent API: choose another name"
+                              message: "security.auth.users must not include quorate-operator, because the client certificate of a user with
+                                that name would grant access to the API of the agents: choose another name"
                             - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
                               message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
                                 grant the built-in role to users, or choose another name"
@@ -3856,8 +3886,8 @@ spec:
                             authenticate as root with a certificate: set security.tls (autoTLS: true issues
                             all certificates), or set security.auth.enabled to false"
                     resources:
-                      description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
-                        them: if you set any request or limit, the values that you omit, such as the CPU
+                      description: "The compute resources of the etcd containers. The values that you set replace the defaults
+                        completely: if you set any request or limit, the values that you omit, such as the CPU
                         limit, stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                       type: object
                       properties:
@@ -3924,9 +3954,10 @@ spec:
                       properties:
                         resources:
                           description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
-                            they also apply to the init container that prepares the Pod. They replace the
-                            defaults and are not merged with them. When absent: requests of 20m and 96Mi, a
-                            memory limit of 192Mi, and a CPU limit of 500m if etcd has a CPU limit."
+                            these resources also apply to the init container that prepares the Pod. The values
+                            that you set replace the defaults completely, and are not merged with the
+                            defaults. When absent: requests of 20m and 96Mi, a memory limit of 192Mi, and a
+                            CPU limit of 500m if etcd has a CPU limit."
                           type: object
                           properties:
                             requests:
@@ -4000,23 +4031,24 @@ spec:
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         autoCompactionMode:
-                          description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
-                            periodic."
+                          description: "The mode of automatic compaction of etcd's key history. Requires `autoCompactionRetention`. When
+                            absent: periodic."
                           type: string
                           enum:
                             - periodic
                             - revision
                         autoCompactionRetention:
-                          description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
-                            number of revisions in `revision` mode. If not set, all history is retained."
+                          description: "How much key history automatic compaction retains: a duration such as `30m` in `periodic` mode,
+                            or a number of revisions in `revision` mode. If not set, all history is retained."
                           type: string
                           maxLength: 32
                         corruptionChecks:
-                          description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
-                            whenever a member starts (unless that start defragments a large database), and
-                            after the voting members or the leader change. `AfterCompaction` checks only after
-                            each compaction, which is the only check that does not block clients. Use it for
-                            multi-gigabyte databases that are compacted regularly. When absent: Always."
+                          description: "When the members' data is compared to detect corruption. `Always` compares the data after each
+                            compaction, whenever a member starts, and after the voting members or the leader
+                            change. A member that defragments a large database at startup skips the startup
+                            check. `AfterCompaction` runs only the check after each compaction, which is the
+                            only check that does not block clients. Use `AfterCompaction` for multi-gigabyte
+                            databases that are compacted regularly. When absent: Always."
                           type: string
                           enum:
                             - Always
@@ -4145,13 +4177,13 @@ spec:
                             fits the volume, up to 2Gi"
                         - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
                           message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
-                            etcd.autoCompactionRetention to the amount of history to retain"
+                            etcd.autoCompactionRetention to the amount of key history to retain"
                         - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                             'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                             self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
                           message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
-                            as 10000 for revision, and a duration such as 30m or a number of hours such as 1
-                            for periodic"
+                            as 10000 for the mode revision, and a duration such as 30m or a number of hours
+                            such as 1 for the mode periodic"
                     podTemplate:
                       description: Settings for the member Pods, in addition to those that the operator sets.
                       type: object
@@ -4241,8 +4273,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
-                          description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
-                            the cluster or transfer leadership.
+                          description: How long a Pod may take to stop, in seconds. A member can use this time, except for the last 2
+                            seconds, to leave the cluster or transfer leadership.
                           type: integer
                           default: 60
                           format: int64
@@ -4283,14 +4315,15 @@ spec:
                             `kubectl patch`. Lists such as containers, volumes and environment variables are
                             merged by key. The containers are named `etcd` and `agent`. `$patch: delete`
                             removes a value, and `$patch: replace` replaces it completely. `null` also removes
-                            a value, but `kubectl apply` drops it unless you use `--server-side`. Changes to
-                            settings that protect the data are rejected. Backup and restore Jobs inherit the
-                            settings that control where their Pods run and as which user."
+                            a value, but `kubectl apply` drops `null` values unless you use `--server-side`.
+                            Changes to the Pod settings that protect etcd's data, such as the command of the
+                            etcd container, are rejected. Backup and restore Jobs inherit from this spec the
+                            settings that control on which nodes, and as which user, Pods run."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                     jobPodTemplate:
-                      description: "Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores
-                        and defragmentation."
+                      description: "Settings for the Pods of all Jobs of this cluster: backups, continuous backup, restore tests,
+                        restores and defragmentation."
                       type: object
                       properties:
                         metadata:
@@ -4411,9 +4444,9 @@ spec:
                             for a single address, append /32 (IPv4) or /128 (IPv6)"
                     ipFamilies:
                       description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
-                        Service with a cluster IP to change. To change it, delete the Service `NAME-client`;
-                        the operator re-creates it. When absent: the default IP family of the Kubernetes
-                        cluster."
+                        Service with a cluster IP to change. To change the primary family, delete the Service
+                        `NAME-client`; the operator re-creates the Service. When absent: the default IP family
+                        of the Kubernetes cluster."
                       type: array
                       items:
                         type: string
@@ -4497,8 +4530,8 @@ spec:
                         - backupName
                       properties:
                         backupName:
-                          description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
-                            settings.
+                          description: The name of an EtcdBackup in the same namespace. The final backup uses the backup store and the
+                            settings of that EtcdBackup.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -4510,14 +4543,15 @@ spec:
                         - from
                       properties:
                         generation:
-                          description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
+                          description: To start a recovery, set this field to `status.generation` plus 1; any other value has no effect.
+                            The value cannot be decreased.
                           type: integer
                           format: int32
                           minimum: 2
                         attempt:
-                          description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
-                            that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to
-                            use. When absent: 1."
+                          description: "The number of the recovery attempt. Each attempt runs at most once, so increase this number to
+                            retry a recovery that failed or was canceled. `status.quorumLoss.nextRecovery`
+                            shows the values to use. When absent: 1."
                           type: integer
                           format: int32
                           minimum: 1
@@ -4543,9 +4577,9 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         pointInTime:
-                          description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
-                            newest scheduled backup at or before this point is restored. Not used with `from:
-                            Survivor`."
+                          description: "The time or revision to recover to. With continuous backup, exactly this point is restored.
+                            Otherwise, the newest scheduled backup at or before this point is restored. Not
+                            used with `from: Survivor`."
                           type: object
                           properties:
                             time:
@@ -4558,7 +4592,8 @@ spec:
                               format: int64
                               minimum: 1
                         history:
-                          description: The history to recover from, if several histories in the store match.
+                          description: The ID of the backup history to recover from, as `kubectl etcd backups` lists it. Needed only if
+                            several histories in the backup store match.
                           type: string
                           maxLength: 32
                     pause:
@@ -4574,13 +4609,14 @@ spec:
                         0-9]+') == (has(self.version) ? self.version :
                         '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
                       message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
-                        agents rely on version: correct version or image"
+                        agents use the version field to configure etcd: correct version or image"
                     - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                         has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                         'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                         has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                      message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
-                        with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove
+                      message: "agent.resources.limits.ephemeral-storage must not be the only ephemeral-storage limit, because
+                        Kubernetes would apply it to the entire Pod, which holds the etcd data when
+                        storage.medium is Ephemeral: also set resources.limits.ephemeral-storage, or remove
                         the agent limit"
                     - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                         self.storage.medium == 'Ephemeral')"
@@ -4597,9 +4633,10 @@ spec:
                       message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration file:
                         remove these options from etcd.extraArgs, or upgrade etcd first"
                 pointInTime:
-                  description: The point to restore from the backups of a schedule or from a `source` directory. With continuous
-                    backup, exactly this point is restored. Otherwise, the newest backup at or before this
-                    point is restored. Ignored if `backupName` refers to a one-time backup.
+                  description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
+                    directory. With continuous backup, exactly this point is restored. Otherwise, the newest
+                    backup at or before this point is restored. Ignored if `backupName` refers to a one-time
+                    backup.
                   type: object
                   properties:
                     time:
@@ -4615,20 +4652,20 @@ spec:
                     - rule: has(self.time) != has(self.revision)
                       message: "pointInTime must specify exactly one point: set either time or revision"
                 history:
-                  description: The history to restore, if several histories match, for example after a cluster was re-created
-                    with the same name.
+                  description: The ID of the backup history to restore, as `kubectl etcd backups` lists it. Needed only if
+                    several histories match, for example after a cluster was re-created with the same name.
                   type: string
                   maxLength: 32
                 serviceAccountName:
-                  description: "The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the
-                    store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or one that the
-                    operator creates."
+                  description: "The ServiceAccount of the restore Pod, for example a ServiceAccount with cloud permissions for
+                    the backup store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or
+                    one that the operator creates."
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
-                  description: Settings for the restore Pod, applied on top of those of the cluster and of the EtcdBackup in
-                    `backupName`.
+                  description: Settings for the restore Pod, applied on top of the cluster's `jobPodTemplate` and the
+                    `podTemplate` of the EtcdBackup in `backupName`.
                   type: object
                   properties:
                     metadata:
@@ -4683,24 +4720,24 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 bumpRevision:
-                  description: Increases the revision and marks the history as compacted, so that clients never see the revision
-                    decrease.
+                  description: Increases the revision of the restored data and marks all earlier revisions as compacted, so that
+                    clients never see the revision decrease.
                   type: boolean
                   default: true
                 dryRun:
-                  description: "Prepares the data, runs all checks, and reports what would be lost, without changing the
-                    cluster's data. Requires `restoreType: Replace`."
+                  description: "If true, the restore only prepares the data, runs all checks, and reports which writes would be
+                    lost, without changing the cluster's data. Requires `restoreType: Replace`."
                   type: boolean
                   default: false
                 skipHashCheck:
-                  description: Has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash,
-                    such as a copied database file, cannot be restored.
+                  description: This field has no effect. The integrity hash of a snapshot is always verified, so a snapshot
+                    without a hash, such as a copied database file, cannot be restored.
                   type: boolean
                   default: false
                 resources:
-                  description: "The compute resources of each container in the restore Pod. They replace the defaults and are
-                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
-                    if etcd has one."
+                  description: "The compute resources of each container in the restore Pod. The values that you set replace the
+                    defaults completely, and are not merged with the defaults. When absent: built-in defaults
+                    for each container, with a CPU limit if etcd has one."
                   type: object
                   properties:
                     requests:
@@ -4760,13 +4797,13 @@ spec:
                       message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
                         Pod: increase the limit, or decrease the request"
                 dataDir:
-                  description: Not supported, because the agent chooses the data directory. The field exists so that older
-                    manifests that set it are rejected.
+                  description: Not supported, because the agent chooses the data directory. The field exists only so that older
+                    manifests that set `dataDir` are rejected.
                   type: string
                   maxLength: 1024
                 walDir:
-                  description: Not supported, because the agent chooses the WAL directory. The field exists so that older
-                    manifests that set it are rejected.
+                  description: Not supported, because the agent chooses the WAL directory. The field exists only so that older
+                    manifests that set `walDir` are rejected.
                   type: string
                   maxLength: 1024
               x-kubernetes-validations:
@@ -4775,17 +4812,17 @@ spec:
                     or survivor (a surviving member)"
                 - rule: "!has(self.survivor) || (has(self.restoreType) && self.restoreType == 'Replace' &&
                     !has(self.pointInTime))"
-                  message: "survivor restores a cluster from the current data of one of its members: set restoreType to Replace,
-                    and do not set pointInTime"
+                  message: "the survivor field restores a cluster from the current data of one of its members: set restoreType
+                    to Replace, and do not set pointInTime"
                 - rule: "!has(self.survivor) || !has(self.history)"
-                  message: "history and survivor must not both be set, because history selects backups and survivor does not use
-                    a backup: remove one of them"
+                  message: "history and survivor must not both be set, because history selects which backups to use, and
+                    survivor restores from a surviving member instead of a backup: remove one of them"
                 - rule: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'"
                   message: "clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing
                     cluster: remove clusterTemplate, or use restoreType New"
                 - rule: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')"
-                  message: "dryRun applies only to restoreType Replace, because New does not change existing data: remove
-                    dryRun, or use restoreType Replace"
+                  message: "dryRun applies only to restoreType Replace, because restoreType New creates a cluster and does not
+                    change existing data: remove dryRun, or use restoreType Replace"
                 - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
                     'Replace')"
                   message: "clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType
@@ -4812,8 +4849,8 @@ spec:
                     - Completed
                     - Failed
                 state:
-                  description: The detailed state of a running restore. Before `Joining`, deleting the EtcdRestore rolls the
-                    restore back.
+                  description: The detailed state of a running restore. If you delete the EtcdRestore before the state is
+                    `Joining`, the restore is rolled back.
                   type: string
                   enum:
                     - Fencing
@@ -4824,8 +4861,8 @@ spec:
                     - Joining
                     - RollingBack
                 clusterID:
-                  description: The cluster ID that this restore produced, in hexadecimal. It is set when the restore is
-                    committed.
+                  description: The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is
+                    committed and can no longer be rolled back.
                   type: string
                 job:
                   description: The last report of the restore Job.
@@ -4835,13 +4872,13 @@ spec:
                     - message
                   properties:
                     reason:
-                      description: What the Job is doing, or the code of its error.
+                      description: What the restore Job is doing, or the code of its error.
                       type: string
                     message:
                       description: A human-readable explanation of `reason`.
                       type: string
                     isError:
-                      description: Whether the last attempt failed.
+                      description: Whether the last attempt of the restore Job failed.
                       type: boolean
                     isPermanent:
                       description: Whether the error is permanent, so that a retry cannot succeed.
@@ -4893,40 +4930,42 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 data:
-                  description: The prepared data, and the location from which the cluster's first member downloads it.
+                  description: The restored data that the restore Job prepared, and the URL from which the cluster's first
+                    member downloads that data.
                   type: object
                   required:
                     - url
                     - listSha256
                   properties:
                     url:
-                      description: The URL at which the data is served.
+                      description: The URL at which the restore Pod serves the restored data.
                       type: string
                     listSha256:
-                      description: The SHA-256 of the list of data files, in hexadecimal.
+                      description: The SHA-256 of the list of restored data files, in hexadecimal.
                       type: string
                     bytes:
-                      description: The disk space that the files need, in bytes.
+                      description: The disk space that the restored files need, in bytes.
                       type: integer
                       format: int64
                     member:
-                      description: The name of the member whose volume receives the data. If not set, the first member receives it.
+                      description: The name of the member whose volume receives the restored data. If not set, the first member
+                        receives the data.
                       type: string
                     podUID:
-                      description: The UID of the Pod that serves the data.
+                      description: The UID of the Pod that serves the restored data.
                       type: string
                     clusterID:
-                      description: The cluster ID of the data, in hexadecimal.
+                      description: The cluster ID of the restored data, in hexadecimal.
                       type: string
                     history:
-                      description: The ID of the history that the data was restored from.
+                      description: The ID of the backup history that the data was restored from.
                       type: string
                     revision:
-                      description: The revision of the source data.
+                      description: The revision of the backup or surviving member that the data was restored from.
                       type: integer
                       format: int64
                     startRevision:
-                      description: The first revision that clients see.
+                      description: The first revision that clients see after the restore.
                       type: integer
                       format: int64
                 restoredCluster:
@@ -5062,9 +5101,9 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.storage.volumeClaimTemplate.spec.resources.r\
                 equests['storage'].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
-                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
-                4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because with storage.medium Ephemeral the etcd data
+                counts toward this limit, and Kubernetes evicts a Pod that exceeds the limit: set it to at
+                least storage.size plus 4Gi, or remove it"
 ---
 apiVersion: v1
 kind: ServiceAccount

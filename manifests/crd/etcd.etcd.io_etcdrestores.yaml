@@ -45,7 +45,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: Restores a backup into a cluster, which starts a new generation of the cluster's data. An
+          description: Restores a backup into a cluster, which increases the cluster's `status.generation`. An
             EtcdRestore is immutable and runs at most once. To repeat a restore, create another EtcdRestore
             with a new name.
           type: object
@@ -70,12 +70,13 @@ spec:
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 backupNamespace:
-                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                  description: Accepted for compatibility. If set, the value must be the namespace of this EtcdRestore, because
                     cross-namespace references are not supported.
                   type: string
                   maxLength: 63
                 source:
-                  description: The storage location of the backup to restore. Use it for a backup that has no EtcdBackup object.
+                  description: The storage location of the backup to restore. Use this field for a backup that has no EtcdBackup
+                    object.
                   type: object
                   required:
                     - path
@@ -83,8 +84,8 @@ spec:
                   properties:
                     path:
                       description: The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to
-                        the path of the store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest
-                        backup in that directory. With `pointInTime`, the path must be a directory.
+                        the `path` of the backup store. A directory, such as `NAMESPACE/CLUSTER/`, selects the
+                        newest backup in that directory. With `pointInTime`, the path must be a directory.
                       type: string
                       minLength: 1
                       maxLength: 1024
@@ -96,15 +97,15 @@ spec:
                       properties:
                         keySecret:
                           description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
-                            Additional lines can hold previous encryption keys, which are used only for
-                            decryption."
+                            Additional lines of the value can hold previous encryption keys, which are used
+                            only for decryption."
                           type: object
                           required:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the default key in the description of the parent
-                                field."
+                              description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                                the parent field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -161,20 +162,20 @@ spec:
                               type: object
                               properties:
                                 accessKey:
-                                  description: "The key with the access key ID. When absent: `accessKey`, `AWS_ACCESS_KEY_ID` or
-                                    `ACCESS_KEY_ID`."
+                                  description: "The key of the Secret that holds the access key ID. When absent: `accessKey`,
+                                    `AWS_ACCESS_KEY_ID` or `ACCESS_KEY_ID`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
                                 secretKey:
-                                  description: "The key with the secret access key. When absent: `secretKey`, `AWS_SECRET_ACCESS_KEY` or
-                                    `SECRET_ACCESS_KEY`."
+                                  description: "The key of the Secret that holds the secret access key. When absent: `secretKey`,
+                                    `AWS_SECRET_ACCESS_KEY` or `SECRET_ACCESS_KEY`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
                                 sessionToken:
-                                  description: "The key with the session token of temporary credentials. When absent: `sessionToken` or
-                                    `AWS_SESSION_TOKEN`, if the Secret has one of them."
+                                  description: "The key of the Secret that holds the session token of temporary credentials. When absent:
+                                    `sessionToken` or `AWS_SESSION_TOKEN`, if the Secret has one of them."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
@@ -203,8 +204,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the default key in the description of the parent
-                                field."
+                              description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                                the parent field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -268,8 +269,8 @@ spec:
                             - name
                           properties:
                             key:
-                              description: "The key that holds the value. When absent: the default key in the description of the parent
-                                field."
+                              description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                                the parent field."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -328,13 +329,14 @@ spec:
                               type: object
                               properties:
                                 accountKey:
-                                  description: "The key with the account key. When absent: `accountKey`, `AZURE_STORAGE_KEY` or
-                                    `AZURE_STORAGE_ACCOUNT_KEY`."
+                                  description: "The key of the Secret that holds the storage account key. When absent: `accountKey`,
+                                    `AZURE_STORAGE_KEY` or `AZURE_STORAGE_ACCOUNT_KEY`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
                                 sasToken:
-                                  description: "The key with the SAS token. When absent: `sasToken` or `AZURE_STORAGE_SAS_TOKEN`."
+                                  description: "The key of the Secret that holds the SAS token. When absent: `sasToken` or
+                                    `AZURE_STORAGE_SAS_TOKEN`."
                                   type: string
                                   minLength: 1
                                   maxLength: 253
@@ -387,8 +389,8 @@ spec:
                     - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                         has(self.azure) == (self.storageType == 'Azure') && has(self.local) ==
                         (self.storageType == 'Local')
-                      message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
-                        Azure or local for Local, and remove the others"
+                      message: "exactly one backup store must be set, and it must match storageType: set s3 for S3, gcs for GCS,
+                        azure for Azure or local for Local, and remove the others"
                 survivor:
                   description: "Restores the data of a member that survived a quorum loss, instead of a backup. Set it to
                     `Newest` or to the name of a member, such as `demo-2`. Requires `restoreType: Replace`."
@@ -408,8 +410,9 @@ spec:
                   pattern: ^[0-9a-fA-F]{1,16}$
                   maxLength: 16
                 requireQuorumLoss:
-                  description: "If true, the restore fails without changing anything if the cluster has a quorum. `survivor`
-                    implies this setting. Requires `restoreType: Replace`. When absent: false."
+                  description: "If true, the restore runs only if the cluster has lost quorum, and otherwise fails without
+                    changing anything. A restore from a surviving member (`survivor`) always behaves this way.
+                    Requires `restoreType: Replace`. When absent: false."
                   type: boolean
                 restoreType:
                   description: "`New` creates a cluster from the backup. `Replace` replaces the data of an existing cluster."
@@ -434,8 +437,9 @@ spec:
                       maximum: 9
                       x-kubernetes-validations:
                         - rule: self == 0 || self % 2 == 1
-                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
-                            failures than a cluster with one member fewer: use the next odd number"
+                          message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate (stop all members), because an even-sized
+                            cluster tolerates no more failures than a cluster with one member fewer: use the
+                            next odd number"
                     version:
                       description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
                         one minor version at a time.
@@ -474,19 +478,19 @@ spec:
                       type: object
                       properties:
                         size:
-                          description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
-                            be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
-                            configured to stay within this size, and the emptyDir size limit is 4Gi higher.
-                            When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
+                          description: "The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The
+                            size cannot be decreased after the cluster has formed. With `medium: Ephemeral`,
+                            etcd is configured to stay within this size, and the emptyDir size limit is 4Gi
+                            higher. When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                           anyOf:
                             - type: integer
                             - type: string
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         storageClassName:
-                          description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                            the class in `volumeClaimTemplate`, or the default class of the Kubernetes
-                            cluster."
+                          description: "The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has
+                            formed. When absent: the class in `volumeClaimTemplate`, or the default class of
+                            the Kubernetes cluster."
                           type: string
                           maxLength: 253
                         medium:
@@ -521,7 +525,7 @@ spec:
                               default: Retain
                         volumeClaimTemplate:
                           description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
-                            Those two fields take precedence over the template.
+                            `size` and `storageClassName` take precedence over the template.
                           type: object
                           required:
                             - spec
@@ -665,7 +669,8 @@ spec:
                       type: object
                       properties:
                         tls:
-                          description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
+                          description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports that TLS
+                            is disabled.
                           type: object
                           properties:
                             enabled:
@@ -685,16 +690,18 @@ spec:
                             certificateSecret:
                               description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
                                 alternative to `autoTLS`. Requires `caSecret`. All members use this
-                                certificate for both client and peer traffic, so it must cover their DNS names
-                                under the headless Service. An updated Secret is loaded within a minute,
-                                provided that the members can use its contents.
+                                certificate for both client and peer traffic, so the certificate must cover
+                                the members' DNS names under the headless Service. An updated Secret is loaded
+                                within a minute, provided that the members can use the new certificate and
+                                key.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
                             caSecret:
-                              description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
-                                that signed the certificates. Without them, it must also contain `tls.key`,
-                                and the operator issues certificates from this CA.
+                              description: The name of a Secret with `ca.crt`. If `certificateSecret` or `issuerRef` is set, this Secret
+                                holds the CAs that signed the certificates. If neither field is set, this
+                                Secret must also contain `tls.key`, and the operator issues certificates from
+                                this CA.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
@@ -803,8 +810,9 @@ spec:
                               type: boolean
                               default: false
                             unmanaged:
-                              description: What to do with users and roles that are not listed here, regardless of how they were created.
-                                `Remove` deletes them within a minute. `Keep` leaves them unchanged.
+                              description: What to do with users and roles that are not listed in `users` and `roles`, regardless of how
+                                they were created. `Remove` deletes them within a minute. `Keep` leaves them
+                                unchanged.
                               type: string
                               enum:
                                 - Remove
@@ -915,8 +923,8 @@ spec:
                               message: "security.auth.users must not include root, because that user always exists: remove the entry, and
                                 use rootPasswordSecret to set its password"
                             - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                              message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
-                                access to the agent API: choose another name"
+                              message: "security.auth.users must not include quorate-operator, because the client certificate of a user with
+                                that name would grant access to the API of the agents: choose another name"
                             - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
                               message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
                                 grant the built-in role to users, or choose another name"
@@ -942,8 +950,8 @@ spec:
                             authenticate as root with a certificate: set security.tls (autoTLS: true issues
                             all certificates), or set security.auth.enabled to false"
                     resources:
-                      description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
-                        them: if you set any request or limit, the values that you omit, such as the CPU
+                      description: "The compute resources of the etcd containers. The values that you set replace the defaults
+                        completely: if you set any request or limit, the values that you omit, such as the CPU
                         limit, stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                       type: object
                       properties:
@@ -1010,9 +1018,10 @@ spec:
                       properties:
                         resources:
                           description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
-                            they also apply to the init container that prepares the Pod. They replace the
-                            defaults and are not merged with them. When absent: requests of 20m and 96Mi, a
-                            memory limit of 192Mi, and a CPU limit of 500m if etcd has a CPU limit."
+                            these resources also apply to the init container that prepares the Pod. The values
+                            that you set replace the defaults completely, and are not merged with the
+                            defaults. When absent: requests of 20m and 96Mi, a memory limit of 192Mi, and a
+                            CPU limit of 500m if etcd has a CPU limit."
                           type: object
                           properties:
                             requests:
@@ -1086,23 +1095,24 @@ spec:
                           pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                           x-kubernetes-int-or-string: true
                         autoCompactionMode:
-                          description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
-                            periodic."
+                          description: "The mode of automatic compaction of etcd's key history. Requires `autoCompactionRetention`. When
+                            absent: periodic."
                           type: string
                           enum:
                             - periodic
                             - revision
                         autoCompactionRetention:
-                          description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
-                            number of revisions in `revision` mode. If not set, all history is retained."
+                          description: "How much key history automatic compaction retains: a duration such as `30m` in `periodic` mode,
+                            or a number of revisions in `revision` mode. If not set, all history is retained."
                           type: string
                           maxLength: 32
                         corruptionChecks:
-                          description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
-                            whenever a member starts (unless that start defragments a large database), and
-                            after the voting members or the leader change. `AfterCompaction` checks only after
-                            each compaction, which is the only check that does not block clients. Use it for
-                            multi-gigabyte databases that are compacted regularly. When absent: Always."
+                          description: "When the members' data is compared to detect corruption. `Always` compares the data after each
+                            compaction, whenever a member starts, and after the voting members or the leader
+                            change. A member that defragments a large database at startup skips the startup
+                            check. `AfterCompaction` runs only the check after each compaction, which is the
+                            only check that does not block clients. Use `AfterCompaction` for multi-gigabyte
+                            databases that are compacted regularly. When absent: Always."
                           type: string
                           enum:
                             - Always
@@ -1231,13 +1241,13 @@ spec:
                             fits the volume, up to 2Gi"
                         - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
                           message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
-                            etcd.autoCompactionRetention to the amount of history to retain"
+                            etcd.autoCompactionRetention to the amount of key history to retain"
                         - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                             'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                             self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
                           message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
-                            as 10000 for revision, and a duration such as 30m or a number of hours such as 1
-                            for periodic"
+                            as 10000 for the mode revision, and a duration such as 30m or a number of hours
+                            such as 1 for the mode periodic"
                     podTemplate:
                       description: Settings for the member Pods, in addition to those that the operator sets.
                       type: object
@@ -1327,8 +1337,8 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
-                          description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
-                            the cluster or transfer leadership.
+                          description: How long a Pod may take to stop, in seconds. A member can use this time, except for the last 2
+                            seconds, to leave the cluster or transfer leadership.
                           type: integer
                           default: 60
                           format: int64
@@ -1369,14 +1379,15 @@ spec:
                             `kubectl patch`. Lists such as containers, volumes and environment variables are
                             merged by key. The containers are named `etcd` and `agent`. `$patch: delete`
                             removes a value, and `$patch: replace` replaces it completely. `null` also removes
-                            a value, but `kubectl apply` drops it unless you use `--server-side`. Changes to
-                            settings that protect the data are rejected. Backup and restore Jobs inherit the
-                            settings that control where their Pods run and as which user."
+                            a value, but `kubectl apply` drops `null` values unless you use `--server-side`.
+                            Changes to the Pod settings that protect etcd's data, such as the command of the
+                            etcd container, are rejected. Backup and restore Jobs inherit from this spec the
+                            settings that control on which nodes, and as which user, Pods run."
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                     jobPodTemplate:
-                      description: "Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores
-                        and defragmentation."
+                      description: "Settings for the Pods of all Jobs of this cluster: backups, continuous backup, restore tests,
+                        restores and defragmentation."
                       type: object
                       properties:
                         metadata:
@@ -1497,9 +1508,9 @@ spec:
                             for a single address, append /32 (IPv4) or /128 (IPv6)"
                     ipFamilies:
                       description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
-                        Service with a cluster IP to change. To change it, delete the Service `NAME-client`;
-                        the operator re-creates it. When absent: the default IP family of the Kubernetes
-                        cluster."
+                        Service with a cluster IP to change. To change the primary family, delete the Service
+                        `NAME-client`; the operator re-creates the Service. When absent: the default IP family
+                        of the Kubernetes cluster."
                       type: array
                       items:
                         type: string
@@ -1583,8 +1594,8 @@ spec:
                         - backupName
                       properties:
                         backupName:
-                          description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
-                            settings.
+                          description: The name of an EtcdBackup in the same namespace. The final backup uses the backup store and the
+                            settings of that EtcdBackup.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -1596,14 +1607,15 @@ spec:
                         - from
                       properties:
                         generation:
-                          description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
+                          description: To start a recovery, set this field to `status.generation` plus 1; any other value has no effect.
+                            The value cannot be decreased.
                           type: integer
                           format: int32
                           minimum: 2
                         attempt:
-                          description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
-                            that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to
-                            use. When absent: 1."
+                          description: "The number of the recovery attempt. Each attempt runs at most once, so increase this number to
+                            retry a recovery that failed or was canceled. `status.quorumLoss.nextRecovery`
+                            shows the values to use. When absent: 1."
                           type: integer
                           format: int32
                           minimum: 1
@@ -1629,9 +1641,9 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         pointInTime:
-                          description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
-                            newest scheduled backup at or before this point is restored. Not used with `from:
-                            Survivor`."
+                          description: "The time or revision to recover to. With continuous backup, exactly this point is restored.
+                            Otherwise, the newest scheduled backup at or before this point is restored. Not
+                            used with `from: Survivor`."
                           type: object
                           properties:
                             time:
@@ -1644,7 +1656,8 @@ spec:
                               format: int64
                               minimum: 1
                         history:
-                          description: The history to recover from, if several histories in the store match.
+                          description: The ID of the backup history to recover from, as `kubectl etcd backups` lists it. Needed only if
+                            several histories in the backup store match.
                           type: string
                           maxLength: 32
                     pause:
@@ -1660,13 +1673,14 @@ spec:
                         0-9]+') == (has(self.version) ? self.version :
                         '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
                       message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
-                        agents rely on version: correct version or image"
+                        agents use the version field to configure etcd: correct version or image"
                     - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                         has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                         'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                         has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                      message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
-                        with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove
+                      message: "agent.resources.limits.ephemeral-storage must not be the only ephemeral-storage limit, because
+                        Kubernetes would apply it to the entire Pod, which holds the etcd data when
+                        storage.medium is Ephemeral: also set resources.limits.ephemeral-storage, or remove
                         the agent limit"
                     - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                         self.storage.medium == 'Ephemeral')"
@@ -1683,9 +1697,10 @@ spec:
                       message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration file:
                         remove these options from etcd.extraArgs, or upgrade etcd first"
                 pointInTime:
-                  description: The point to restore from the backups of a schedule or from a `source` directory. With continuous
-                    backup, exactly this point is restored. Otherwise, the newest backup at or before this
-                    point is restored. Ignored if `backupName` refers to a one-time backup.
+                  description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
+                    directory. With continuous backup, exactly this point is restored. Otherwise, the newest
+                    backup at or before this point is restored. Ignored if `backupName` refers to a one-time
+                    backup.
                   type: object
                   properties:
                     time:
@@ -1701,20 +1716,20 @@ spec:
                     - rule: has(self.time) != has(self.revision)
                       message: "pointInTime must specify exactly one point: set either time or revision"
                 history:
-                  description: The history to restore, if several histories match, for example after a cluster was re-created
-                    with the same name.
+                  description: The ID of the backup history to restore, as `kubectl etcd backups` lists it. Needed only if
+                    several histories match, for example after a cluster was re-created with the same name.
                   type: string
                   maxLength: 32
                 serviceAccountName:
-                  description: "The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the
-                    store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or one that the
-                    operator creates."
+                  description: "The ServiceAccount of the restore Pod, for example a ServiceAccount with cloud permissions for
+                    the backup store. When absent: the ServiceAccount of the EtcdBackup in `backupName`, or
+                    one that the operator creates."
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
-                  description: Settings for the restore Pod, applied on top of those of the cluster and of the EtcdBackup in
-                    `backupName`.
+                  description: Settings for the restore Pod, applied on top of the cluster's `jobPodTemplate` and the
+                    `podTemplate` of the EtcdBackup in `backupName`.
                   type: object
                   properties:
                     metadata:
@@ -1769,24 +1784,24 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 bumpRevision:
-                  description: Increases the revision and marks the history as compacted, so that clients never see the revision
-                    decrease.
+                  description: Increases the revision of the restored data and marks all earlier revisions as compacted, so that
+                    clients never see the revision decrease.
                   type: boolean
                   default: true
                 dryRun:
-                  description: "Prepares the data, runs all checks, and reports what would be lost, without changing the
-                    cluster's data. Requires `restoreType: Replace`."
+                  description: "If true, the restore only prepares the data, runs all checks, and reports which writes would be
+                    lost, without changing the cluster's data. Requires `restoreType: Replace`."
                   type: boolean
                   default: false
                 skipHashCheck:
-                  description: Has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash,
-                    such as a copied database file, cannot be restored.
+                  description: This field has no effect. The integrity hash of a snapshot is always verified, so a snapshot
+                    without a hash, such as a copied database file, cannot be restored.
                   type: boolean
                   default: false
                 resources:
-                  description: "The compute resources of each container in the restore Pod. They replace the defaults and are
-                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
-                    if etcd has one."
+                  description: "The compute resources of each container in the restore Pod. The values that you set replace the
+                    defaults completely, and are not merged with the defaults. When absent: built-in defaults
+                    for each container, with a CPU limit if etcd has one."
                   type: object
                   properties:
                     requests:
@@ -1846,13 +1861,13 @@ spec:
                       message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
                         Pod: increase the limit, or decrease the request"
                 dataDir:
-                  description: Not supported, because the agent chooses the data directory. The field exists so that older
-                    manifests that set it are rejected.
+                  description: Not supported, because the agent chooses the data directory. The field exists only so that older
+                    manifests that set `dataDir` are rejected.
                   type: string
                   maxLength: 1024
                 walDir:
-                  description: Not supported, because the agent chooses the WAL directory. The field exists so that older
-                    manifests that set it are rejected.
+                  description: Not supported, because the agent chooses the WAL directory. The field exists only so that older
+                    manifests that set `walDir` are rejected.
                   type: string
                   maxLength: 1024
               x-kubernetes-validations:
@@ -1861,17 +1876,17 @@ spec:
                     or survivor (a surviving member)"
                 - rule: "!has(self.survivor) || (has(self.restoreType) && self.restoreType == 'Replace' &&
                     !has(self.pointInTime))"
-                  message: "survivor restores a cluster from the current data of one of its members: set restoreType to Replace,
-                    and do not set pointInTime"
+                  message: "the survivor field restores a cluster from the current data of one of its members: set restoreType
+                    to Replace, and do not set pointInTime"
                 - rule: "!has(self.survivor) || !has(self.history)"
-                  message: "history and survivor must not both be set, because history selects backups and survivor does not use
-                    a backup: remove one of them"
+                  message: "history and survivor must not both be set, because history selects which backups to use, and
+                    survivor restores from a surviving member instead of a backup: remove one of them"
                 - rule: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'"
                   message: "clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing
                     cluster: remove clusterTemplate, or use restoreType New"
                 - rule: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')"
-                  message: "dryRun applies only to restoreType Replace, because New does not change existing data: remove
-                    dryRun, or use restoreType Replace"
+                  message: "dryRun applies only to restoreType Replace, because restoreType New creates a cluster and does not
+                    change existing data: remove dryRun, or use restoreType Replace"
                 - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
                     'Replace')"
                   message: "clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType
@@ -1898,8 +1913,8 @@ spec:
                     - Completed
                     - Failed
                 state:
-                  description: The detailed state of a running restore. Before `Joining`, deleting the EtcdRestore rolls the
-                    restore back.
+                  description: The detailed state of a running restore. If you delete the EtcdRestore before the state is
+                    `Joining`, the restore is rolled back.
                   type: string
                   enum:
                     - Fencing
@@ -1910,8 +1925,8 @@ spec:
                     - Joining
                     - RollingBack
                 clusterID:
-                  description: The cluster ID that this restore produced, in hexadecimal. It is set when the restore is
-                    committed.
+                  description: The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is
+                    committed and can no longer be rolled back.
                   type: string
                 job:
                   description: The last report of the restore Job.
@@ -1921,13 +1936,13 @@ spec:
                     - message
                   properties:
                     reason:
-                      description: What the Job is doing, or the code of its error.
+                      description: What the restore Job is doing, or the code of its error.
                       type: string
                     message:
                       description: A human-readable explanation of `reason`.
                       type: string
                     isError:
-                      description: Whether the last attempt failed.
+                      description: Whether the last attempt of the restore Job failed.
                       type: boolean
                     isPermanent:
                       description: Whether the error is permanent, so that a retry cannot succeed.
@@ -1979,40 +1994,42 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                 data:
-                  description: The prepared data, and the location from which the cluster's first member downloads it.
+                  description: The restored data that the restore Job prepared, and the URL from which the cluster's first
+                    member downloads that data.
                   type: object
                   required:
                     - url
                     - listSha256
                   properties:
                     url:
-                      description: The URL at which the data is served.
+                      description: The URL at which the restore Pod serves the restored data.
                       type: string
                     listSha256:
-                      description: The SHA-256 of the list of data files, in hexadecimal.
+                      description: The SHA-256 of the list of restored data files, in hexadecimal.
                       type: string
                     bytes:
-                      description: The disk space that the files need, in bytes.
+                      description: The disk space that the restored files need, in bytes.
                       type: integer
                       format: int64
                     member:
-                      description: The name of the member whose volume receives the data. If not set, the first member receives it.
+                      description: The name of the member whose volume receives the restored data. If not set, the first member
+                        receives the data.
                       type: string
                     podUID:
-                      description: The UID of the Pod that serves the data.
+                      description: The UID of the Pod that serves the restored data.
                       type: string
                     clusterID:
-                      description: The cluster ID of the data, in hexadecimal.
+                      description: The cluster ID of the restored data, in hexadecimal.
                       type: string
                     history:
-                      description: The ID of the history that the data was restored from.
+                      description: The ID of the backup history that the data was restored from.
                       type: string
                     revision:
-                      description: The revision of the source data.
+                      description: The revision of the backup or surviving member that the data was restored from.
                       type: integer
                       format: int64
                     startRevision:
-                      description: The first revision that clients see.
+                      description: The first revision that clients see after the restore.
                       type: integer
                       format: int64
                 restoredCluster:
@@ -2148,6 +2165,6 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.clusterTemplate.storage.volumeClaimTemplate.spec.resources.r\
                 equests['storage'].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
-                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
-                4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because with storage.medium Ephemeral the etcd data
+                counts toward this limit, and Kubernetes evicts a Pod that exceeds the limit: set it to at
+                least storage.size plus 4Gi, or remove it"

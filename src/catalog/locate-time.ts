@@ -25,10 +25,10 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
   const floor = highestOf([...snapshots.filter((each) => each.timeMs <= timeMs), ...past]);
   const unknownStateError = (why: string): PointMissingError =>
     new PointMissingError(
-      `the state of history ${history.id} at ${new Date(timeMs).toISOString()} is unknown: ${why}`,
+      `the state of backup history ${history.id} at ${new Date(timeMs).toISOString()} is unknown: ${why}`,
     );
   if (floor === undefined) {
-    throw unknownStateError('the oldest backup of the history is newer');
+    throw unknownStateError('the oldest backup of the history is newer than the requested time');
   }
   const later = history.segments.filter(({ lastSeenAtMs }) => lastSeenAtMs > timeMs);
   const contradiction = later.find(
@@ -37,7 +37,7 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
   );
   if (contradiction !== undefined) {
     throw unknownStateError(
-      `a clock was wrong, because ${describePoint(pointOfSegment(contradiction))} is dated after ${describePoint(floor)}; restore by revision instead`,
+      `a clock was wrong during the backup: the earlier ${describePoint(pointOfSegment(contradiction))} is dated after ${describePoint(floor)}; restore by revision instead`,
     );
   }
   const confirmations = [...snapshots, ...(confirmed === undefined ? [] : [confirmed])];
@@ -74,6 +74,6 @@ function outageText(history: History, floor: Point, next: Segment | undefined): 
   const end =
     outage ?? history.snapshots.map(pointOfSnapshot).find(({ revision }) => revision > floor.revision);
   return end === undefined
-    ? `the archive ends at ${describePoint(floor)}; restore revision ${floor.revision}`
-    : `the archive was not running between ${describePoint(floor)} and ${describePoint(end)}; restore one of these revisions`;
+    ? `the continuous backup has no later changes: the archive ends at ${describePoint(floor)}; restore revision ${floor.revision}`
+    : `the continuous backup was not running between ${describePoint(floor)} and ${describePoint(end)}; restore one of these revisions`;
 }

@@ -48,7 +48,7 @@ export async function readCatalog(
   let [count, lastWriteMs] = [0, 0];
   for await (const object of store.list(prefix, signal)) {
     if (++count > OBJECTS_MAX) {
-      const message = `${store.place}${prefix} holds more than ${OBJECTS_MAX} objects; use a longer path, or delete old backups`;
+      const message = `${store.place}${prefix} holds more than ${OBJECTS_MAX} objects, which is too many to list; use a longer path that matches fewer objects, or delete old backups`;
       throw new StoreError('STORE_REFUSED', message);
     }
     addObject(listings, object);
@@ -136,7 +136,7 @@ async function manifestOf(
     return objects.includes(manifest.stored.name)
       ? manifest
       : new BackupDamagedError(
-          `${store.place}${manifest.stored.name} is missing, although its manifest exists; restore another backup`,
+          `${store.place}${manifest.stored.name} is missing, although its manifest (the backup's metadata file) exists; restore another backup`,
         );
   } catch (error) {
     const code = errorCode(error) ?? '';

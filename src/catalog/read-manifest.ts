@@ -29,7 +29,7 @@ export async function readManifest(
   const { stored } = manifest;
   if (stored.name.replace(BACKUP_EXTENSIONS, MANIFEST_EXTENSION) !== name) {
     throw new BackupDamagedError(
-      `${location} is the manifest of another backup; restore ${stored.name} instead`,
+      `${location} is the manifest (metadata file) of another backup; restore ${stored.name} instead`,
     );
   }
   return manifest;

@@ -54,8 +54,12 @@ function unreachableError(
       ranges.find(({ first }) => first.revision > revision)?.first,
     ].flatMap((point) => (point === undefined ? [] : describePoint(point)));
     const remedy =
-      neighbors.length === 0 ? 'the history has no usable snapshot' : `restore ${neighbors.join(' or ')}`;
-    return new PointMissingError(`history ${history.id} does not lead to revision ${revision}; ${remedy}`);
+      neighbors.length === 0
+        ? 'the backup history has no usable snapshot'
+        : `restore ${neighbors.join(' or ')}`;
+    return new PointMissingError(
+      `the requested revision cannot be restored, because backup history ${history.id} does not lead to revision ${revision}; ${remedy}`,
+    );
   }
   if (!isUsable(nearest)) {
     return nearest.manifest as Error;
@@ -64,6 +68,6 @@ function unreachableError(
   const missing = needed.filter((keyId) => !mayDecrypt(keyIds, keyId));
   const provided = keyIds.length === 0 ? 'no key was provided' : `the provided key is ${keyIds.join(', ')}`;
   return new BackupKeyError(
-    `revision ${revision} of history ${history.id} is encrypted with key ${missing.join(' and ')}, but ${provided}; specify the Secret that contains the required key`,
+    `revision ${revision} of backup history ${history.id} is encrypted with key ${missing.join(' and ')}, but ${provided}; specify the Secret that contains the required key`,
   );
 }

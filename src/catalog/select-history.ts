@@ -42,7 +42,7 @@ export function selectHistory(all: readonly History[], selection: Selection): Hi
   const started = histories.filter((history) => hasStarted(history, target));
   if (started.length === 0) {
     throw new PointMissingError(
-      `there is no backup from before ${describeTarget(target)}; the store holds ${listOf(histories)}`,
+      `there is no backup from before ${describeTarget(target)}; the backup store holds ${listOf(histories)}`,
     );
   }
   const lineages = lineagesOf(all);
@@ -54,7 +54,7 @@ export function selectHistory(all: readonly History[], selection: Selection): Hi
   const [only, second] = matching;
   if (only === undefined || second !== undefined) {
     throw new HistoryAmbiguousError(
-      `several histories in ${place} match ${describeTarget(target)}; select one of these: ${listOf(only === undefined ? started : matching)}`,
+      `several backup histories in ${place} match ${describeTarget(target)}; select one of these: ${listOf(only === undefined ? started : matching)}`,
     );
   }
   return only;
@@ -70,7 +70,7 @@ function candidateHistories(
   }
   const named = stored.filter(({ id }) => id === history.toLowerCase());
   if (named.length === 0 && stored.length > 0) {
-    throw new NoBackupError(`${place} has no history ${history}; it holds ${listOf(stored)}`);
+    throw new NoBackupError(`${place} has no backup history ${history}; it holds ${listOf(stored)}`);
   }
   return named;
 }

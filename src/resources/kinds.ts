@@ -69,7 +69,7 @@ export function appliedKindOf(object: { readonly apiVersion: string; readonly ki
     ({ kind, apiVersion }) => kind === object.kind && apiVersion === object.apiVersion,
   );
   if (type === undefined) {
-    throw new TypeError(`the operator does not apply ${object.apiVersion} ${object.kind}`);
+    throw new TypeError(`the operator does not manage objects of kind ${object.apiVersion} ${object.kind}`);
   }
   return type;
 }

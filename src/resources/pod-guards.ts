@@ -125,7 +125,7 @@ function readsGate(list: string, container: PassThrough, base: readonly PassThro
   const isBuiltIn = base.some(({ name }) => name === container['name']);
   return !isBuiltIn && itemsIn(container, 'volumeMounts').some(({ name }) => name === GATE_VOLUME)
     ? [
-        `podTemplate.spec.${list}[${container['name']}] cannot mount the volume ${GATE_VOLUME}: ${ETCD_START_REASON}`,
+        `podTemplate.spec.${list}[${container['name']}] cannot mount the volume ${GATE_VOLUME}, through which the agent passes etcd its configuration: ${ETCD_START_REASON}`,
       ]
     : [];
 }

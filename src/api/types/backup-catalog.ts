@@ -3,21 +3,23 @@
  * used.
  */
 
-/** The backups that the store held for clusters of this name when a Pod of this EtcdBackup last listed the store. */
+/**
+ * The backups that the backup store held for clusters of this name when a Pod of this EtcdBackup last listed the store.
+ */
 export interface BackupCatalog {
   /**
-   * When the listing started.
+   * When the Pod started to list the backup store.
    * @dateTime
    */
   readonly time: string;
   /** The URL or directory that was listed. */
   readonly location: string;
   /**
-   * The `metadata.generation` of the EtcdBackup that the listing Pod was created from.
+   * The `metadata.generation` of the EtcdBackup that the Pod that listed the backup store was created from.
    * @format int64
    */
   readonly observedGeneration: number;
-  /** The UID of the EtcdCluster that the listing Pod was created for. */
+  /** The UID of the EtcdCluster that the Pod that listed the backup store was created for. */
   readonly clusterUID: string;
   /**
    * When this schedule took its newest snapshot of this cluster.
@@ -25,27 +27,36 @@ export interface BackupCatalog {
    */
   readonly lastBackupTime?: string;
   /**
-   * The ID of the newest history of another cluster with the same name. Not set if this cluster was restored from that
-   * cluster.
+   * If the backup store has backups of another cluster with the same name, the ID of that cluster's newest backup
+   * history. Not set if this cluster was restored from those backups.
    */
   readonly predecessor?: string;
   /** Why expired backups could not be deleted. */
   readonly retentionError?: string;
-  /** The newest histories, newest first. */
+  /**
+   * The most recent backup histories, newest first. A backup history is the backups of one sequence of revisions.
+   * Creating a cluster, restoring it, and rolling back its volumes each start a new history.
+   */
   readonly histories: readonly StoredHistory[];
 }
 
-/** A sequence of revisions. Creating a cluster, restoring it, and rolling back its volumes each start a new history. */
+/**
+ * The backups of one sequence of revisions. Creating a cluster, restoring it, and rolling back its volumes each start a
+ * new history.
+ */
 export interface StoredHistory {
-  /** The value for `history` of an EtcdRestore: the cluster ID, with a suffix such as `.2` after a rollback. */
+  /**
+   * The ID of the backup history, which you can set in `spec.history` of an EtcdRestore. The ID is the etcd cluster ID,
+   * with a suffix such as `.2` after the volumes were rolled back.
+   */
   readonly id: string;
-  /** The directory of the cluster, relative to `location`. */
+  /** The directory that holds the cluster's backups, relative to `location`. */
   readonly path: string;
   /** etcd's cluster ID, in hexadecimal. */
   readonly clusterID: string;
   /** The UID of the EtcdCluster. */
   readonly clusterUID?: string;
-  /** The ID of the history that this history was restored or rolled back from. */
+  /** The ID of the preceding backup history, if this history began with a restore or a volume rollback. */
   readonly parent?: string;
   /**
    * The number of snapshots.
@@ -53,7 +64,7 @@ export interface StoredHistory {
    */
   readonly snapshots: number;
   /**
-   * The number of snapshots whose manifest cannot be read, or whose data is missing.
+   * The number of snapshots whose manifest (metadata file) cannot be read, or whose data is missing.
    * @format int64
    */
   readonly unusableSnapshots?: number;
@@ -62,7 +73,7 @@ export interface StoredHistory {
   /** The outages of continuous backup, oldest first. */
   readonly gaps: readonly ArchiveGap[];
   /**
-   * The number of older ranges and gaps that are not listed.
+   * The number of older entries that are left out of `ranges` and `gaps`.
    * @format int64
    */
   readonly omitted?: number;
@@ -70,9 +81,9 @@ export interface StoredHistory {
 
 /** Consecutive revisions that can be restored. A snapshot with no archived changes is a range of one revision. */
 export interface RestorableRange {
-  /** The first revision. */
+  /** The first revision of the range. */
   readonly from: StoredPoint;
-  /** The last revision. */
+  /** The last revision of the range. */
   readonly to: StoredPoint;
   /** The ID of the encryption key: the first 16 hexadecimal digits of its SHA-256. */
   readonly keyID?: string;
@@ -80,13 +91,13 @@ export interface RestorableRange {
 
 /** An interval in which continuous backup did not work. The revisions at its start and end can be restored. */
 export interface ArchiveGap {
-  /** The last revision before the outage. */
+  /** The last revision before the outage of continuous backup. */
   readonly from: StoredPoint;
-  /** The revision at the end of the outage. */
+  /** The revision at the end of the outage of continuous backup. */
   readonly to: StoredPoint;
   /**
-   * The kind of gap. With `ChangesMissing`, the revisions inside the gap cannot be restored. With `TimesUnknown`, they
-   * can be restored by revision, but not by time.
+   * What the outage of continuous backup means for restores. With `ChangesMissing`, the revisions written during the
+   * outage cannot be restored. With `TimesUnknown`, they can be restored by revision, but not by time.
    */
   readonly cause: 'ChangesMissing' | 'TimesUnknown';
 }

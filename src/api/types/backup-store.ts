@@ -78,7 +78,7 @@ export type SecretKeyName = string;
 /** A reference to one key of a Secret in the same namespace. */
 export interface SecretKeyReference extends LocalReference {
   /**
-   * The key that holds the value.
+   * The key of the Secret that holds the value.
    * @assumed the default key in the description of the parent field
    */
   readonly key?: SecretKeyName;
@@ -93,17 +93,17 @@ export interface S3CredentialsSecret extends LocalReference {
 /** The keys of a Secret with credentials for S3. */
 export interface S3CredentialKeys {
   /**
-   * The key with the access key ID.
+   * The key of the Secret that holds the access key ID.
    * @assumed `accessKey`, `AWS_ACCESS_KEY_ID` or `ACCESS_KEY_ID`
    */
   readonly accessKey?: SecretKeyName;
   /**
-   * The key with the secret access key.
+   * The key of the Secret that holds the secret access key.
    * @assumed `secretKey`, `AWS_SECRET_ACCESS_KEY` or `SECRET_ACCESS_KEY`
    */
   readonly secretKey?: SecretKeyName;
   /**
-   * The key with the session token of temporary credentials.
+   * The key of the Secret that holds the session token of temporary credentials.
    * @assumed `sessionToken` or `AWS_SESSION_TOKEN`, if the Secret has one of them
    */
   readonly sessionToken?: SecretKeyName;
@@ -118,12 +118,12 @@ export interface AzureCredentialsSecret extends LocalReference {
 /** The keys of a Secret with credentials for Azure. */
 export interface AzureCredentialKeys {
   /**
-   * The key with the account key.
+   * The key of the Secret that holds the storage account key.
    * @assumed `accountKey`, `AZURE_STORAGE_KEY` or `AZURE_STORAGE_ACCOUNT_KEY`
    */
   readonly accountKey?: SecretKeyName;
   /**
-   * The key with the SAS token.
+   * The key of the Secret that holds the SAS token.
    * @assumed `sasToken` or `AZURE_STORAGE_SAS_TOKEN`
    */
   readonly sasToken?: SecretKeyName;
@@ -207,8 +207,8 @@ export interface LocalStore {
 /** Client-side encryption of backups. */
 export interface BackupEncryption {
   /**
-   * The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`. Additional lines can
-   * hold previous encryption keys, which are used only for decryption.
+   * The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`. Additional lines of
+   * the value can hold previous encryption keys, which are used only for decryption.
    */
   readonly keySecret: SecretKeyReference;
 }

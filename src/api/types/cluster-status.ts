@@ -44,15 +44,15 @@ export interface EtcdClusterStatus {
   readonly conditions?: readonly Condition[];
   /** Details of a lost quorum. Present while the condition QuorumLost is `True` or `Unknown`. */
   readonly quorumLoss?: QuorumLossStatus;
-  /** The message of the most severe condition. `kubectl get -o wide` shows it. */
+  /** The message of the most severe condition. `kubectl get -o wide` shows this message. */
   readonly message?: string;
   /** The lowest etcd version that any member runs. */
   readonly version?: string;
   /** The etcd version that is being rolled out. */
   readonly targetVersion?: string;
   /**
-   * The generation of the cluster's data. It starts at 1 and increases by 1 with each restore or recovery. It is
-   * unrelated to `metadata.generation`.
+   * A counter for the cluster's data that starts at 1 and increases by 1 with each restore or recovery from quorum
+   * loss. This counter is unrelated to `metadata.generation`.
    * @format int32
    */
   readonly generation?: number;
@@ -132,7 +132,7 @@ export interface MemberStatus {
    * @format int64
    */
   readonly lagEntries?: number;
-  /** A CamelCase reason for what the member's agent is currently doing, or for why its Pod cannot run. */
+  /** A CamelCase code that states what the member's agent is currently doing, or why the member's Pod cannot run. */
   readonly reason?: string;
   /** A human-readable explanation of `reason`. */
   readonly message?: string;
@@ -157,11 +157,11 @@ export interface QuorumLossStatus {
    * @listMapKey name
    */
   readonly survivors?: readonly SurvivingMember[];
-  /** Whether a recovery with `from: Survivor` is possible. */
+  /** Whether the cluster can be recovered from a surviving member (`spec.recovery.from: Survivor`). */
   readonly canRecoverFromSurvivor?: boolean;
   /** The name of the EtcdRestore for a recovery that is running or about to start. */
   readonly restore?: string;
-  /** The values of `spec.recovery` that start a recovery. Absent while a recovery is running. */
+  /** The values to set in `spec.recovery` to start a recovery from quorum loss. Absent while a recovery is running. */
   readonly nextRecovery?: NextRecovery;
 }
 
@@ -183,7 +183,10 @@ export interface SurvivingMember {
   readonly raftTerm?: string;
   /** The index of the last entry in the member's raft log. */
   readonly raftIndex?: string;
-  /** The index that the member had applied before its volume was rolled back. Set only after such a rollback. */
+  /**
+   * The raft index that the member had applied before its volume was rolled back to an older state. Set only after such
+   * a rollback.
+   */
   readonly rolledBackFrom?: string;
   /** Why the member's raft log cannot be read. */
   readonly error?: string;

@@ -35,8 +35,8 @@ export interface EtcdBackupSpec extends BackupStore {
   /** The name of the EtcdCluster to back up. */
   readonly clusterName: ClusterName;
   /**
-   * Accepted for compatibility. If set, it must be the namespace of this object, because cross-namespace references are
-   * not supported.
+   * Accepted for compatibility. If set, the value must be the namespace of this EtcdBackup, because cross-namespace
+   * references are not supported.
    * @maxLength 63
    */
   readonly clusterNamespace?: string;
@@ -55,7 +55,9 @@ export interface EtcdBackupSpec extends BackupStore {
    * @default false
    */
   readonly suspend?: boolean;
-  /** Periodically restores the newest backup as a test, to verify that it can be restored. Requires `schedule`. */
+  /**
+   * Periodically restores the newest backup as a test, to verify that the backup can be restored. Requires `schedule`.
+   */
   readonly drill?: RestoreDrill;
   /**
    * Which scheduled backups to keep. If not set, all backups are kept. If several limits are set, a backup must meet
@@ -65,7 +67,8 @@ export interface EtcdBackupSpec extends BackupStore {
   /**
    * Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled backups is also stored,
    * so you can restore any revision or time since the oldest retained backup. Changes to users and roles are not
-   * stored: a restore has the users and roles of the preceding backup. Requires `schedule`.
+   * stored: a restored cluster has the users and roles of the last scheduled backup before the restored point. Requires
+   * `schedule`.
    */
   readonly continuous?: ContinuousBackup;
   /**
@@ -81,23 +84,25 @@ export interface EtcdBackupSpec extends BackupStore {
   /** Encrypts the snapshot before it is uploaded. */
   readonly encryption?: BackupEncryption;
   /**
-   * The ServiceAccount of the backup Pod, such as one that a cloud provider grants access to the store. The operator
-   * grants it permission to report the backup's status. If not set, the operator creates a ServiceAccount.
+   * The ServiceAccount of the backup Pod, for example a ServiceAccount with cloud permissions for the backup store. The
+   * operator grants this ServiceAccount permission to report the backup's status. If not set, the operator creates a
+   * ServiceAccount.
    */
   readonly serviceAccountName?: SubdomainName;
   /**
    * Settings for the Pods of this backup, applied on top of the cluster's `jobPodTemplate`. Restores of this backup
-   * inherit them.
+   * inherit these settings.
    */
   readonly podTemplate?: JobPodTemplate;
   /**
-   * The compute resources of each container in the backup Pods. They replace the defaults and are not merged with them.
+   * The compute resources of each container in the backup Pods. The values that you set replace the defaults
+   * completely, and are not merged with the defaults.
    * @assumed built-in defaults for each container, with a CPU limit if etcd has one
    */
   readonly resources?: ResourceRequirements;
   /**
-   * How long to keep the EtcdBackup object after the backup completes, such as `72h`. For a schedule, it applies to the
-   * object of each run. The stored backup is not deleted.
+   * How long to keep the EtcdBackup object after the backup completes, such as `72h`. With a schedule, this time
+   * applies to the EtcdBackup object that each scheduled run creates. The stored backup is not deleted.
    */
   readonly ttl?: BackupTimeSpan;
 }
@@ -108,8 +113,8 @@ export interface EtcdBackupSpec extends BackupStore {
  */
 export interface ContinuousBackup {
   /**
-   * The maximum period of recent changes that a restore may lose, such as `10s`. Values below one second are treated as
-   * one second.
+   * The maximum time that a change may wait before continuous backup stores it, such as `10s`. A restore can lose the
+   * changes of this last period. Values below one second are treated as one second.
    * @default "10s"
    */
   readonly maxLag?: BackupTimeSpan;
@@ -121,8 +126,8 @@ export interface ContinuousBackup {
  */
 export interface RestoreDrill {
   /**
-   * When to run the test: a five-field cron expression or a macro such as `@weekly`, in the time zone of the backup
-   * schedule.
+   * When to run the restore test: a five-field cron expression or a macro such as `@weekly`, in the time zone of the
+   * backup schedule.
    */
   readonly schedule: CronLine;
 }
@@ -139,7 +144,8 @@ export interface BackupRetentionPolicy {
   /** The maximum age of a backup, such as `30d`. */
   readonly maxAge?: BackupTimeSpan;
   /**
-   * Keeps only the last backup of each of the most recent hours, days, weeks and months, and deletes all other backups.
+   * Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you specify. All other
+   * backups are deleted.
    */
   readonly keep?: KeptBackups;
 }
@@ -248,22 +254,22 @@ export interface EtcdBackupStatus {
    * @dateTime
    */
   readonly recoveryPoint?: string;
-  /** The backups in the store. `kubectl etcd backups` shows them as a table. */
+  /** The backups in the backup store. `kubectl etcd backups` shows them as a table. */
   readonly catalog?: BackupCatalog;
 }
 
 /** The progress of continuous backup, which stores the changes made since the newest backup. */
 export interface ArchiveStatus {
-  /** The ID of the history that changes are written to. */
+  /** The ID of the backup history (see `catalog.histories`) that continuous backup writes changes to. */
   readonly history?: string;
   /**
-   * When the archive Pod wrote this status. If the Pod stops reporting, the operator sets the `Archiving` condition to
-   * False.
+   * When the continuous backup Pod wrote this status. If the Pod stops reporting, the operator sets the `Archiving`
+   * condition to False.
    * @dateTime
    */
   readonly reportTime?: string;
   /**
-   * Every change up to this time is stored.
+   * The time up to which continuous backup has stored every change.
    * @dateTime
    */
   readonly confirmedTime?: string;
@@ -278,7 +284,7 @@ export interface ArchiveStatus {
    */
   readonly newestTime?: string;
   /**
-   * The number of objects in the store that hold changes.
+   * The number of objects in the backup store that hold the changes from continuous backup.
    * @format int64
    */
   readonly segments?: number;

@@ -84,7 +84,7 @@ export interface EtcdClusterSpec {
   /** TLS, etcd authentication and network access settings. */
   readonly security?: SecuritySpec;
   /**
-   * The compute resources of the etcd containers. They replace the defaults and are not merged with them: if you set
+   * The compute resources of the etcd containers. The values that you set replace the defaults completely: if you set
    * any request or limit, the values that you omit, such as the CPU limit, stay unset.
    * @assumed requests of 100m and 128Mi, limits of 1000m and 1Gi
    */
@@ -95,13 +95,16 @@ export interface EtcdClusterSpec {
   readonly etcd?: EtcdOptionsSpec;
   /** Settings for the member Pods, in addition to those that the operator sets. */
   readonly podTemplate?: PodTemplateSpec;
-  /** Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores and defragmentation. */
+  /**
+   * Settings for the Pods of all Jobs of this cluster: backups, continuous backup, restore tests, restores and
+   * defragmentation.
+   */
   readonly jobPodTemplate?: JobPodTemplate;
   /** Settings for the Service that clients connect to. */
   readonly clientService?: ClientServiceSpec;
   /**
    * The IP families of the cluster's Services. Kubernetes does not allow the primary family of a Service with a cluster
-   * IP to change. To change it, delete the Service `NAME-client`; the operator re-creates it.
+   * IP to change. To change the primary family, delete the Service `NAME-client`; the operator re-creates the Service.
    * @assumed the default IP family of the Kubernetes cluster
    * @maxItems 2
    */
@@ -126,15 +129,19 @@ export interface EtcdClusterSpec {
 
 /** Settings for the final backup of a cluster. */
 export interface LastBackupSpec {
-  /** The name of an EtcdBackup in the same namespace. The final backup uses the same store and settings. */
+  /**
+   * The name of an EtcdBackup in the same namespace. The final backup uses the backup store and the settings of that
+   * EtcdBackup.
+   */
   readonly backupName: SubdomainName;
 }
 
 /** Settings for the agent, the sidecar that manages etcd in each member Pod. */
 export interface AgentSpec {
   /**
-   * The compute resources of the agent containers. If the agent does not run as a native sidecar, they also apply to
-   * the init container that prepares the Pod. They replace the defaults and are not merged with them.
+   * The compute resources of the agent containers. If the agent does not run as a native sidecar, these resources also
+   * apply to the init container that prepares the Pod. The values that you set replace the defaults completely, and are
+   * not merged with the defaults.
    * @assumed requests of 20m and 96Mi, a memory limit of 192Mi, and a CPU limit of 500m if etcd has a CPU limit
    */
   readonly resources?: ResourceRequirements;
@@ -168,14 +175,15 @@ export interface DefragSpec {
 /** A manual request to recover from quorum loss. It accepts the loss of writes that only the lost members had. */
 export interface RecoverySpec {
   /**
-   * Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
+   * To start a recovery, set this field to `status.generation` plus 1; any other value has no effect. The value cannot
+   * be decreased.
    * @format int32
    * @minimum 2
    */
   readonly generation: number;
   /**
-   * The attempt number. Each attempt runs at most once, so increase this number to retry a recovery that failed or was
-   * canceled. `status.quorumLoss.nextRecovery` shows the values to use.
+   * The number of the recovery attempt. Each attempt runs at most once, so increase this number to retry a recovery
+   * that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to use.
    * @format int32
    * @minimum 1
    * @assumed 1
@@ -198,10 +206,13 @@ export interface RecoverySpec {
    */
   readonly backupName?: SubdomainName;
   /**
-   * The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the newest scheduled
-   * backup at or before this point is restored. Not used with `from: Survivor`.
+   * The time or revision to recover to. With continuous backup, exactly this point is restored. Otherwise, the newest
+   * scheduled backup at or before this point is restored. Not used with `from: Survivor`.
    */
   readonly pointInTime?: PointInTime;
-  /** The history to recover from, if several histories in the store match. */
+  /**
+   * The ID of the backup history to recover from, as `kubectl etcd backups` lists it. Needed only if several histories
+   * in the backup store match.
+   */
   readonly history?: HistoryID;
 }

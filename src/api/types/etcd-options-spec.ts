@@ -11,21 +11,21 @@ export interface EtcdOptionsSpec {
    */
   readonly quotaBackendBytes?: Quantity;
   /**
-   * The mode of automatic history compaction. Requires `autoCompactionRetention`.
+   * The mode of automatic compaction of etcd's key history. Requires `autoCompactionRetention`.
    * @assumed periodic
    */
   readonly autoCompactionMode?: 'periodic' | 'revision';
   /**
-   * How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a number of
+   * How much key history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a number of
    * revisions in `revision` mode. If not set, all history is retained.
    * @maxLength 32
    */
   readonly autoCompactionRetention?: string;
   /**
-   * When the members' data is compared to detect corruption. `Always` checks after each compaction, whenever a member
-   * starts (unless that start defragments a large database), and after the voting members or the leader change.
-   * `AfterCompaction` checks only after each compaction, which is the only check that does not block clients. Use it
-   * for multi-gigabyte databases that are compacted regularly.
+   * When the members' data is compared to detect corruption. `Always` compares the data after each compaction, whenever
+   * a member starts, and after the voting members or the leader change. A member that defragments a large database at
+   * startup skips the startup check. `AfterCompaction` runs only the check after each compaction, which is the only
+   * check that does not block clients. Use `AfterCompaction` for multi-gigabyte databases that are compacted regularly.
    * @assumed Always
    */
   readonly corruptionChecks?: 'Always' | 'AfterCompaction';

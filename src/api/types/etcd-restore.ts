@@ -7,8 +7,8 @@ import type { Condition, ObjectMeta, ResourceRequirements, SubdomainName } from 
 import type { HistoryID, PointInTime } from './times.ts';
 
 /**
- * Restores a backup into a cluster, which starts a new generation of the cluster's data. An EtcdRestore is immutable
- * and runs at most once. To repeat a restore, create another EtcdRestore with a new name.
+ * Restores a backup into a cluster, which increases the cluster's `status.generation`. An EtcdRestore is immutable and
+ * runs at most once. To repeat a restore, create another EtcdRestore with a new name.
  * @kind etcdrestores etcdrestore
  * @column Phase string .status.phase
  * @column Backup string .spec.backupName
@@ -32,12 +32,12 @@ export interface EtcdRestoreSpec {
   /** The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source` and `survivor`. */
   readonly backupName?: SubdomainName;
   /**
-   * Accepted for compatibility. If set, it must be the namespace of this object, because cross-namespace references are
-   * not supported.
+   * Accepted for compatibility. If set, the value must be the namespace of this EtcdRestore, because cross-namespace
+   * references are not supported.
    * @maxLength 63
    */
   readonly backupNamespace?: string;
-  /** The storage location of the backup to restore. Use it for a backup that has no EtcdBackup object. */
+  /** The storage location of the backup to restore. Use this field for a backup that has no EtcdBackup object. */
   readonly source?: RestoreSource;
   /**
    * Restores the data of a member that survived a quorum loss, instead of a backup. Set it to `Newest` or to the name
@@ -56,8 +56,8 @@ export interface EtcdRestoreSpec {
    */
   readonly clusterID?: string;
   /**
-   * If true, the restore fails without changing anything if the cluster has a quorum. `survivor` implies this setting.
-   * Requires `restoreType: Replace`.
+   * If true, the restore runs only if the cluster has lost quorum, and otherwise fails without changing anything. A
+   * restore from a surviving member (`survivor`) always behaves this way. Requires `restoreType: Replace`.
    * @assumed false
    */
   readonly requireQuorumLoss?: boolean;
@@ -69,53 +69,59 @@ export interface EtcdRestoreSpec {
   /** The spec of the cluster that `restoreType: New` creates. If not set, every field has its default. */
   readonly clusterTemplate?: EtcdClusterSpec;
   /**
-   * The point to restore from the backups of a schedule or from a `source` directory. With continuous backup, exactly
-   * this point is restored. Otherwise, the newest backup at or before this point is restored. Ignored if `backupName`
-   * refers to a one-time backup.
+   * The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source` directory. With
+   * continuous backup, exactly this point is restored. Otherwise, the newest backup at or before this point is
+   * restored. Ignored if `backupName` refers to a one-time backup.
    */
   readonly pointInTime?: PointInTime;
   /**
-   * The history to restore, if several histories match, for example after a cluster was re-created with the same name.
+   * The ID of the backup history to restore, as `kubectl etcd backups` lists it. Needed only if several histories
+   * match, for example after a cluster was re-created with the same name.
    */
   readonly history?: HistoryID;
   /**
-   * The ServiceAccount of the restore Pod, such as one that a cloud provider grants access to the store.
+   * The ServiceAccount of the restore Pod, for example a ServiceAccount with cloud permissions for the backup store.
    * @assumed the ServiceAccount of the EtcdBackup in `backupName`, or one that the operator creates
    */
   readonly serviceAccountName?: SubdomainName;
-  /** Settings for the restore Pod, applied on top of those of the cluster and of the EtcdBackup in `backupName`. */
+  /**
+   * Settings for the restore Pod, applied on top of the cluster's `jobPodTemplate` and the `podTemplate` of the
+   * EtcdBackup in `backupName`.
+   */
   readonly podTemplate?: JobPodTemplate;
   /**
-   * Increases the revision and marks the history as compacted, so that clients never see the revision decrease.
+   * Increases the revision of the restored data and marks all earlier revisions as compacted, so that clients never see
+   * the revision decrease.
    * @default true
    */
   readonly bumpRevision?: boolean;
   /**
-   * Prepares the data, runs all checks, and reports what would be lost, without changing the cluster's data. Requires
-   * `restoreType: Replace`.
+   * If true, the restore only prepares the data, runs all checks, and reports which writes would be lost, without
+   * changing the cluster's data. Requires `restoreType: Replace`.
    * @default false
    */
   readonly dryRun?: boolean;
   /**
-   * Has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash, such as a copied
-   * database file, cannot be restored.
+   * This field has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash, such
+   * as a copied database file, cannot be restored.
    * @default false
    */
   readonly skipHashCheck?: boolean;
   /**
-   * The compute resources of each container in the restore Pod. They replace the defaults and are not merged with them.
+   * The compute resources of each container in the restore Pod. The values that you set replace the defaults
+   * completely, and are not merged with the defaults.
    * @assumed built-in defaults for each container, with a CPU limit if etcd has one
    */
   readonly resources?: ResourceRequirements;
   /**
-   * Not supported, because the agent chooses the data directory. The field exists so that older manifests that set it
-   * are rejected.
+   * Not supported, because the agent chooses the data directory. The field exists only so that older manifests that set
+   * `dataDir` are rejected.
    * @maxLength 1024
    */
   readonly dataDir?: string;
   /**
-   * Not supported, because the agent chooses the WAL directory. The field exists so that older manifests that set it
-   * are rejected.
+   * Not supported, because the agent chooses the WAL directory. The field exists only so that older manifests that set
+   * `walDir` are rejected.
    * @maxLength 1024
    */
   readonly walDir?: string;
@@ -124,9 +130,9 @@ export interface EtcdRestoreSpec {
 /** The storage location of a backup that has no EtcdBackup object. */
 export interface RestoreSource extends BackupStore {
   /**
-   * The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to the path of the
-   * store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest backup in that directory. With `pointInTime`,
-   * the path must be a directory.
+   * The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to the `path` of the
+   * backup store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest backup in that directory. With
+   * `pointInTime`, the path must be a directory.
    * @minLength 1
    * @maxLength 1024
    */
@@ -147,30 +153,30 @@ export type RestorePhase =
 
 /** The prepared data of a restore, which the restore Pod serves inside the Kubernetes cluster. */
 export interface RestoredData {
-  /** The URL at which the data is served. */
+  /** The URL at which the restore Pod serves the restored data. */
   readonly url: string;
-  /** The SHA-256 of the list of data files, in hexadecimal. */
+  /** The SHA-256 of the list of restored data files, in hexadecimal. */
   readonly listSha256: string;
   /**
-   * The disk space that the files need, in bytes.
+   * The disk space that the restored files need, in bytes.
    * @format int64
    */
   readonly bytes?: number;
-  /** The name of the member whose volume receives the data. If not set, the first member receives it. */
+  /** The name of the member whose volume receives the restored data. If not set, the first member receives the data. */
   readonly member?: string;
-  /** The UID of the Pod that serves the data. */
+  /** The UID of the Pod that serves the restored data. */
   readonly podUID?: string;
-  /** The cluster ID of the data, in hexadecimal. */
+  /** The cluster ID of the restored data, in hexadecimal. */
   readonly clusterID?: string;
-  /** The ID of the history that the data was restored from. */
+  /** The ID of the backup history that the data was restored from. */
   readonly history?: string;
   /**
-   * The revision of the source data.
+   * The revision of the backup or surviving member that the data was restored from.
    * @format int64
    */
   readonly revision?: number;
   /**
-   * The first revision that clients see.
+   * The first revision that clients see after the restore.
    * @format int64
    */
   readonly startRevision?: number;
@@ -178,11 +184,11 @@ export interface RestoredData {
 
 /** The last report of the Job that prepares the data. */
 export interface RestoreJobReport {
-  /** What the Job is doing, or the code of its error. */
+  /** What the restore Job is doing, or the code of its error. */
   readonly reason: string;
   /** A human-readable explanation of `reason`. */
   readonly message: string;
-  /** Whether the last attempt failed. */
+  /** Whether the last attempt of the restore Job failed. */
   readonly isError?: boolean;
   /** Whether the error is permanent, so that a retry cannot succeed. */
   readonly isPermanent?: boolean;
@@ -192,9 +198,15 @@ export interface RestoreJobReport {
 export interface EtcdRestoreStatus {
   /** The phase of the restore. `Verifying` is unused: the operator never sets it. */
   readonly phase?: RestorePhase;
-  /** The detailed state of a running restore. Before `Joining`, deleting the EtcdRestore rolls the restore back. */
+  /**
+   * The detailed state of a running restore. If you delete the EtcdRestore before the state is `Joining`, the restore
+   * is rolled back.
+   */
   readonly state?: 'Fencing' | 'Preparing' | 'BackingUp' | 'Blocked' | 'Seeding' | 'Joining' | 'RollingBack';
-  /** The cluster ID that this restore produced, in hexadecimal. It is set when the restore is committed. */
+  /**
+   * The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is committed and can no
+   * longer be rolled back.
+   */
   readonly clusterID?: string;
   /** The last report of the restore Job. */
   readonly job?: RestoreJobReport;
@@ -203,7 +215,10 @@ export interface EtcdRestoreStatus {
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
-  /** The prepared data, and the location from which the cluster's first member downloads it. */
+  /**
+   * The restored data that the restore Job prepared, and the URL from which the cluster's first member downloads that
+   * data.
+   */
   readonly data?: RestoredData;
   /** The name of the cluster that was restored. */
   readonly restoredCluster?: string;

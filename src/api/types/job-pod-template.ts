@@ -1,7 +1,10 @@
 /** Settings for Job Pods. See etcd-cluster.ts for how these types are used. */
 import type { Labels, PassThrough, TemplateMetadata } from './kubernetes.ts';
 
-/** Settings for the Pods of backups, continuous backup, store checks, restore tests, restores and defragmentation. */
+/**
+ * Settings for the Pods of backups, continuous backup, backup store checks, restore tests, restores and
+ * defragmentation.
+ */
 export interface JobPodTemplate {
   /** Labels and annotations to add to the Pods. */
   readonly metadata?: TemplateMetadata;

@@ -45,8 +45,8 @@ export interface PodTemplateSpec {
    */
   readonly securityContext?: PassThrough;
   /**
-   * How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave the cluster or
-   * transfer leadership.
+   * How long a Pod may take to stop, in seconds. A member can use this time, except for the last 2 seconds, to leave
+   * the cluster or transfer leadership.
    * @default 60
    * @format int64
    * @minimum 20
@@ -64,8 +64,9 @@ export interface PodTemplateSpec {
    * A partial Pod spec that is merged into the member Pods as a strategic merge patch, as with `kubectl patch`. Lists
    * such as containers, volumes and environment variables are merged by key. The containers are named `etcd` and
    * `agent`. `$patch: delete` removes a value, and `$patch: replace` replaces it completely. `null` also removes a
-   * value, but `kubectl apply` drops it unless you use `--server-side`. Changes to settings that protect the data are
-   * rejected. Backup and restore Jobs inherit the settings that control where their Pods run and as which user.
+   * value, but `kubectl apply` drops `null` values unless you use `--server-side`. Changes to the Pod settings that
+   * protect etcd's data, such as the command of the etcd container, are rejected. Backup and restore Jobs inherit from
+   * this spec the settings that control on which nodes, and as which user, Pods run.
    */
   readonly spec?: PassThrough;
 }

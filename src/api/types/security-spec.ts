@@ -4,7 +4,7 @@ import type { TimeSpan } from './times.ts';
 
 /** TLS, etcd authentication and network access settings. */
 export interface SecuritySpec {
-  /** TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this. */
+  /** TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports that TLS is disabled. */
   readonly tls?: TlsSpec;
   /** etcd authentication and role-based access control: users, roles and permissions. */
   readonly auth?: AuthSpec;
@@ -40,14 +40,15 @@ export interface TlsSpec {
   readonly autoTLS?: boolean;
   /**
    * The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an alternative to
-   * `autoTLS`. Requires `caSecret`. All members use this certificate for both client and peer traffic, so it must cover
-   * their DNS names under the headless Service. An updated Secret is loaded within a minute, provided that the members
-   * can use its contents.
+   * `autoTLS`. Requires `caSecret`. All members use this certificate for both client and peer traffic, so the
+   * certificate must cover the members' DNS names under the headless Service. An updated Secret is loaded within a
+   * minute, provided that the members can use the new certificate and key.
    */
   readonly certificateSecret?: SubdomainName;
   /**
-   * The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs that signed the
-   * certificates. Without them, it must also contain `tls.key`, and the operator issues certificates from this CA.
+   * The name of a Secret with `ca.crt`. If `certificateSecret` or `issuerRef` is set, this Secret holds the CAs that
+   * signed the certificates. If neither field is set, this Secret must also contain `tls.key`, and the operator issues
+   * certificates from this CA.
    */
   readonly caSecret?: SubdomainName;
   /** A cert-manager issuer that signs the members' certificates, as an alternative to `autoTLS`. */
@@ -106,8 +107,8 @@ export interface AuthSpec {
    */
   readonly enabled?: boolean;
   /**
-   * What to do with users and roles that are not listed here, regardless of how they were created. `Remove` deletes
-   * them within a minute. `Keep` leaves them unchanged.
+   * What to do with users and roles that are not listed in `users` and `roles`, regardless of how they were created.
+   * `Remove` deletes them within a minute. `Keep` leaves them unchanged.
    * @default "Remove"
    */
   readonly unmanaged?: 'Remove' | 'Keep';

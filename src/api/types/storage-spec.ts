@@ -4,14 +4,14 @@ import type { LabelSelector, Quantity, ResourceRequirements, TemplateMetadata } 
 /** The storage for member data. */
 export interface StorageSpec {
   /**
-   * The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot be decreased after
-   * the cluster has formed. With `medium: Ephemeral`, etcd is configured to stay within this size, and the emptyDir
-   * size limit is 4Gi higher.
+   * The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The size cannot be
+   * decreased after the cluster has formed. With `medium: Ephemeral`, etcd is configured to stay within this size, and
+   * the emptyDir size limit is 4Gi higher.
    * @assumed the size that `volumeClaimTemplate` requests, or 10Gi
    */
   readonly size?: Quantity;
   /**
-   * The StorageClass of the volumes. It cannot be changed after the cluster has formed.
+   * The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has formed.
    * @assumed the class in `volumeClaimTemplate`, or the default class of the Kubernetes cluster
    * @maxLength 253
    */
@@ -26,8 +26,8 @@ export interface StorageSpec {
   /** What happens to the volumes of removed members. Hibernation never deletes volumes. */
   readonly retentionPolicy?: VolumeRetentionPolicy;
   /**
-   * A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`. Those two fields take
-   * precedence over the template.
+   * A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`. `size` and
+   * `storageClassName` take precedence over the template.
    */
   readonly volumeClaimTemplate?: VolumeClaimTemplate;
 }

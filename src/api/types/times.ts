@@ -21,7 +21,7 @@ export type TimeSpan = string;
 export type BackupTimeSpan = string;
 
 /**
- * The ID of a history in a store, as `kubectl etcd backups` lists it.
+ * The ID of a backup history in a backup store, as `kubectl etcd backups` lists it.
  * @maxLength 32
  */
 export type HistoryID = string;

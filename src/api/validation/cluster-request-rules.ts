@@ -24,7 +24,7 @@ export const CLUSTER_REQUEST_RULES: readonly RequestRule<EtcdClusterSpec>[] = [
     isAboutLimits: false,
     // An object that already has both annotations can still be updated, because the operator must write finalizers.
     isSatisfied: ({ next, before }) => !hasBothAnnotations(next) || hasBothAnnotations(before),
-    message: `the annotations ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} must not both be set, because existing data is either adopted or quarantined: remove one of them`,
+    message: `the annotations ${ADOPT_ANNOTATION} and ${DISCARD_ANNOTATION} must not both be set, because existing data on the volumes is either adopted (used by this cluster) or quarantined (moved aside): remove one of them`,
   },
   {
     name: 'delete-protection',

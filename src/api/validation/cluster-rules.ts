@@ -31,7 +31,7 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
     cel: 'self == 0 || self % 2 == 1',
     isSatisfied: ({ spec: { size = 3 } }) => size === 0 || size % 2 === 1,
     message:
-      'size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more failures than a cluster with one member fewer: use the next odd number',
+      'size must be odd (1, 3, 5, 7, 9), or 0 to hibernate (stop all members), because an even-sized cluster tolerates no more failures than a cluster with one member fewer: use the next odd number',
   },
   {
     name: 'supported-version',
@@ -81,7 +81,7 @@ export const CLUSTER_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
       before.spec.recovery === undefined ||
       next.spec.recovery.generation >= before.spec.recovery.generation,
     message:
-      'recovery.generation cannot be decreased, because lower values are treated as already used: to correct a value that is too high, remove recovery and then add it again',
+      'recovery.generation cannot be decreased, because the operator treats a lower value as a recovery request that was already used: to correct a value that is too high, remove recovery and then add it again',
   },
 ];
 

@@ -82,7 +82,7 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
     isSatisfied: (etcd) =>
       etcd.autoCompactionMode === undefined || etcd.autoCompactionRetention !== undefined,
     message:
-      'etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set etcd.autoCompactionRetention to the amount of history to retain',
+      'etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set etcd.autoCompactionRetention to the amount of key history to retain',
   }),
   optionRule({
     name: 'retention-of-the-mode',
@@ -90,7 +90,7 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
     isSatisfied: ({ autoCompactionMode: mode, autoCompactionRetention: retention }) =>
       retention === undefined || (mode === 'revision' ? REVISIONS : HOURS_OR_DURATION).test(retention),
     message:
-      'etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such as 10000 for revision, and a duration such as 30m or a number of hours such as 1 for periodic',
+      'etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such as 10000 for the mode revision, and a duration such as 30m or a number of hours such as 1 for the mode periodic',
   }),
   extraArgsRule({
     name: 'known-extra-args',

@@ -56,7 +56,7 @@ export const IMAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
     isSatisfied: ({ spec: { image, version = DEFAULT_ETCD_VERSION } }) =>
       image === undefined || matchesVersion(image, version),
     message:
-      'version (default: the newest 3.6) must match the etcd version in the tag of image, because the agents rely on version: correct version or image',
+      'version (default: the newest 3.6) must match the etcd version in the tag of image, because the agents use the version field to configure etcd: correct version or image',
   },
 ];
 

@@ -27,7 +27,7 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     isSatisfied: ({ spec: { survivor, restoreType, pointInTime } }) =>
       survivor === undefined || (restoreType === 'Replace' && pointInTime === undefined),
     message:
-      'survivor restores a cluster from the current data of one of its members: set restoreType to Replace, and do not set pointInTime',
+      'the survivor field restores a cluster from the current data of one of its members: set restoreType to Replace, and do not set pointInTime',
   },
   ...storeRules<EtcdRestoreSpec>('spec.source', (spec) => spec.source).filter(
     ({ onCreateOnly }) => onCreateOnly !== true,
@@ -39,7 +39,7 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     cel: '!has(self.survivor) || !has(self.history)',
     isSatisfied: ({ spec }) => spec.survivor === undefined || spec.history === undefined,
     message:
-      'history and survivor must not both be set, because history selects backups and survivor does not use a backup: remove one of them',
+      'history and survivor must not both be set, because history selects which backups to use, and survivor restores from a surviving member instead of a backup: remove one of them',
   },
   {
     name: 'one-point-in-time',
@@ -63,7 +63,7 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     cel: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')",
     isSatisfied: ({ spec }) => spec.dryRun !== true || spec.restoreType === 'Replace',
     message:
-      'dryRun applies only to restoreType Replace, because New does not change existing data: remove dryRun, or use restoreType Replace',
+      'dryRun applies only to restoreType Replace, because restoreType New creates a cluster and does not change existing data: remove dryRun, or use restoreType Replace',
   },
   {
     name: 'preconditions-of-a-replacement',

@@ -137,7 +137,7 @@ const AUTH_RULES: readonly Rule<EtcdClusterSpec>[] = [
     field: 'spec.security.auth',
     cel: `!has(self.users) || self.users.all(user, user.name != '${OPERATOR}')`,
     isSatisfied: ({ spec }) => (spec.security?.auth?.users ?? []).every(({ name }) => name !== OPERATOR),
-    message: `security.auth.users must not include ${OPERATOR}, because a certificate with that name grants access to the agent API: choose another name`,
+    message: `security.auth.users must not include ${OPERATOR}, because the client certificate of a user with that name would grant access to the API of the agents: choose another name`,
   },
   {
     name: 'root-role-is-etcds-own',

@@ -102,7 +102,7 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
       );
     },
     message:
-      'resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus 4Gi, or remove it',
+      'resources.limits.ephemeral-storage is too low, because with storage.medium Ephemeral the etcd data counts toward this limit, and Kubernetes evicts a Pod that exceeds the limit: set it to at least storage.size plus 4Gi, or remove it',
   },
   {
     name: 'ephemeral-storage-of-both',
@@ -113,7 +113,7 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
       agent?.resources?.limits?.['ephemeral-storage'] === undefined ||
       resources?.limits?.['ephemeral-storage'] !== undefined,
     message:
-      'agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove the agent limit',
+      'agent.resources.limits.ephemeral-storage must not be the only ephemeral-storage limit, because Kubernetes would apply it to the entire Pod, which holds the etcd data when storage.medium is Ephemeral: also set resources.limits.ephemeral-storage, or remove the agent limit',
   },
   {
     name: 'ephemeral-has-no-claims',

@@ -85,7 +85,7 @@ const STORE_RULES: readonly StoreRule[] = [
     isSatisfied: (store) =>
       PARTS.every(([type, part]) => (store[part] !== undefined) === (store.storageType === type)),
     message:
-      'exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for Azure or local for Local, and remove the others',
+      'exactly one backup store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for Azure or local for Local, and remove the others',
   },
   {
     name: 'one-kind-of-credentials',

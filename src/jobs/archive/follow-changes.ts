@@ -78,7 +78,9 @@ class Follower {
     const [received, requestedAt] = [this.#received, { atMs: clock.nowMs(), wallMs: wallMs() }];
     const revision = await changes.revisionOf(this.#clientUrl, signal);
     if (revision < received) {
-      throw new Error(`the cluster went back from revision ${received} to ${revision}`);
+      throw new Error(
+        `the cluster went back from revision ${received} to ${revision} while the continuous backup was watching for changes`,
+      );
     }
     this.#checkpoints.add({ revision, ...requestedAt });
     this.#confirm();
@@ -140,7 +142,9 @@ class Follower {
       this.#segment === undefined &&
       this.#checkpoints.hadReached(missing, this.#deps.clock.nowMs() - STALLED_MS / 2)
     ) {
-      throw new Error(`the watch on ${this.#clientUrl} does not deliver revision ${missing}`);
+      throw new Error(
+        `the watch on ${this.#clientUrl} does not deliver revision ${missing}, although the cluster has already reached that revision`,
+      );
     }
     await this.store();
   }

@@ -127,7 +127,7 @@ async function findStart(
   const history = histories.find(({ id }) => id === historyIdOf(manifest.cluster));
   if (history?.clusterId !== member.clusterId) {
     throw new Error(
-      `${store.place} does not list the snapshot of cluster ${member.clusterId} that was just stored`,
+      `the backup store ${store.place} does not list the snapshot of cluster ${member.clusterId} that was just stored`,
     );
   }
   const from = BigInt(manifest.etcd.revision);
@@ -140,11 +140,11 @@ async function findStart(
 
 function snapshotReasonOf(continued: History | undefined, timeline: number): string {
   if (continued !== undefined) {
-    return 'the encryption key has changed, or etcd has compacted the last stored revision';
+    return 'the continuous backup cannot resume where it stopped: the encryption key has changed, or etcd has compacted the last stored revision';
   }
   return timeline > 1
-    ? 'the cluster was rolled back, which starts a new history'
-    : 'this history has no snapshot yet';
+    ? 'the cluster was rolled back, which starts a new backup history'
+    : 'this backup history has no snapshot yet';
 }
 
 /** Other Pods also add and remove objects, so these errors can be transient. */

@@ -47,13 +47,17 @@ function archivingConditionOf({
     };
   }
   if (problem !== undefined) {
-    return { status: 'False', reason: 'Interrupted', message: `Changes are not being stored: ${problem}.` };
+    return {
+      status: 'False',
+      reason: 'Interrupted',
+      message: `Changes are not being stored by the continuous backup: ${problem}.`,
+    };
   }
   if (history === undefined) {
     return {
       status: 'Unknown',
       reason: 'Starting',
-      message: 'Waiting for a member and the store to respond.',
+      message: 'Waiting for an etcd member and the backup store to respond.',
     };
   }
   return gap === undefined
@@ -61,7 +65,7 @@ function archivingConditionOf({
     : {
         status: 'True',
         reason: 'GapClosed',
-        message: `Changes are being stored again. The changes after revision ${gap.after} and before revision ${gap.before} were not archived and cannot be restored.`,
+        message: `Changes are being stored again. The changes after revision ${gap.after} and before revision ${gap.before} were not backed up and cannot be restored.`,
       };
 }
 
@@ -71,8 +75,16 @@ export function archiveMetricsOf(state: ArchiveState, nowMs: number): string {
   const gauges: readonly (readonly [name: string, help: string, value: number | undefined])[] = [
     ['newest_revision', 'Newest revision that can be restored.', numberOf(state.newestRevision)],
     ['newest_timestamp_seconds', 'Time of the most recently stored change.', secondsOf(state.newestAtMs)],
-    ['segments', 'Number of change segments in the store.', state.segments],
-    ['lag_seconds', 'Length of the most recent period whose changes are not stored yet.', secondsOf(lagMs)],
+    [
+      'segments',
+      'Number of change segments (files of continuous backup) in the backup store.',
+      state.segments,
+    ],
+    [
+      'lag_seconds',
+      'Seconds of recent changes that the continuous backup has not stored yet.',
+      secondsOf(lagMs),
+    ],
   ];
   return gauges
     .filter(([, , value]) => value !== undefined)

@@ -187,7 +187,7 @@ async function reportPeriodically(
     if (outcome.kind === 'done') {
       [condition] = status.conditions;
     } else {
-      logger.warn({ why: failureText(outcome) }, 'failed to write the status');
+      logger.warn({ why: failureText(outcome) }, 'failed to write the status of the EtcdBackup');
     }
   }
 }

@@ -51,7 +51,7 @@ function whyUnsuitable({ status }: ChosenMember, newest: bigint): string | undef
     return 'has no leader';
   }
   const lag = newest - status.raftAppliedIndex;
-  return lag > LAG_ENTRIES_MAX ? `is ${lag} entries behind` : undefined;
+  return lag > LAG_ENTRIES_MAX ? `is ${lag} raft entries behind` : undefined;
 }
 
 function rankOf({ status }: ChosenMember): number {

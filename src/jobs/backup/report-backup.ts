@@ -10,7 +10,7 @@ import { isPermanent, problemOf } from '../lifecycle/job-errors.ts';
 type RunStart = { readonly startTime: string; readonly observedGeneration: number };
 
 export function runningStatus(start: RunStart, memberID: string, progressBytes: number): EtcdBackupStatus {
-  const message = `Uploading a snapshot of member ${memberID} to the store.`;
+  const message = `Uploading a snapshot of member ${memberID} to the backup store.`;
   return {
     ...start,
     phase: 'Running',

@@ -65,7 +65,7 @@ export async function runBackupJob(
     });
     await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
   } catch (error) {
-    logger.warn({ why: errorText(error) }, 'failed to report the catalog');
+    logger.warn({ why: errorText(error) }, 'failed to report the list of stored backups in status.catalog');
   }
 }
 

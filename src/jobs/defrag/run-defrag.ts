@@ -108,7 +108,7 @@ class DefragRun {
         if (this.#restarted.has(step.member.id)) {
           logger.warn(
             { member: step.member.name },
-            'the restart did not defragment the member; defragmenting it online, which blocks its clients',
+            'the member was restarted so that etcd would defragment at startup, but the restart did not defragment the member; defragmenting it online, which blocks its clients',
           );
         }
         const answer = await access.maintenance.defragment(urlOf(step.member), signal);
@@ -132,7 +132,7 @@ class DefragRun {
       case 'refused':
         logger.warn(
           { member: name, why: outcome.why },
-          'the Pod eviction was denied; defragmenting the member online, which blocks its clients',
+          'the Pod eviction was denied, so the member cannot be defragmented by a restart; defragmenting the member online, which blocks its clients',
         );
         this.#restarted.add(id);
         return;

@@ -43,7 +43,7 @@ export async function buildSelectedData(
     const history = historyIdOf(manifest.cluster);
     if (pick.history !== undefined && pick.history.toLowerCase() !== history) {
       throw new NoBackupError(
-        `${manifest.stored.name} belongs to history ${history}, not to ${pick.history}`,
+        `${manifest.stored.name} belongs to backup history ${history}, not to ${pick.history}`,
       );
     }
     await buildData(deps, manifest, options, workFolder, signal);

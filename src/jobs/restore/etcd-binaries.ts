@@ -30,7 +30,7 @@ export async function findEtcdContainerBinaries(
     await pause(POLL_MS, signal);
   }
   throw new EtcdProgramsMissingError(
-    'the container "etcd" of this Pod is not running; check why it does not start',
+    'the container "etcd" of this Pod, which provides the etcd binaries, is not running; check why that container does not start',
   );
 }
 

@@ -57,7 +57,7 @@ export function startEtcd(
     if (!isStopped) {
       reject(
         new EtcdExitedError(
-          `etcd exited unexpectedly on this data (${killedBy ?? `exit code ${code}`}); check its log for the cause`,
+          `etcd exited unexpectedly while running on the data being restored (${killedBy ?? `exit code ${code}`}); check the etcd log for the cause`,
         ),
       );
     }

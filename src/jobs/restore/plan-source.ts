@@ -52,7 +52,7 @@ export async function planSource(
       : pick.history === undefined && !histories.some(({ id }) => id === archived.history));
   if (target.kind === 'latest' && isContradicted) {
     throw new PointMissingError(
-      `the archive reported revision ${archived.revision} of history ${archived.history}, but ${place} only reaches revision ${revision} of history ${history.id}; to accept the loss, restore revision ${revision}`,
+      `the continuous backup reported that it stored revision ${archived.revision} of backup history ${archived.history}, but ${place} only reaches revision ${revision} of history ${history.id}; to accept the loss of the later changes, restore revision ${revision}`,
     );
   }
   const isExact = history.isContinuous && target.kind !== 'latest';
@@ -82,7 +82,7 @@ function snapshotRevision(
   );
   if (newest === undefined) {
     throw new NoBackupError(
-      `history ${describeHistory(history)} has no backup of the schedule ${schedule} for ${describeTarget(target)}; restore from the path ${place}, or select an older history`,
+      `backup history ${describeHistory(history)} has no backup of the schedule ${schedule} for ${describeTarget(target)}; restore from the path ${place}, or select an older history`,
     );
   }
   return BigInt(newest.revision);

@@ -114,7 +114,9 @@ async function appendBatch(
     for (let bytes = 0; bytes < batchBytes && reached < revision; ) {
       const { value: change, done } = await changes.next();
       if (done === true) {
-        throw new ReplayFailedError(`the changes end before revision ${revision}`);
+        throw new ReplayFailedError(
+          `the changes stored by the continuous backup end before revision ${revision}`,
+        );
       }
       for (const request of raftRequestsOf(change, change.revision)) {
         await wal.append(request);
@@ -144,7 +146,7 @@ async function applyWal(
     }
   }
   throw new ReplayFailedError(
-    `the data is at revision ${found} after replaying the changes up to revision ${revision}`,
+    `the restored data is unexpectedly at revision ${found} after replaying the changes up to revision ${revision}`,
   );
 }
 

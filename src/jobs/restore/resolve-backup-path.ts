@@ -32,7 +32,7 @@ function relativePath({ place }: BackupStore, path: string): string {
     return path.slice(place.length);
   }
   if (/^(\w+:\/)?\//.test(path)) {
-    throw new NoBackupError(`${path} is outside the configured store ${place}`);
+    throw new NoBackupError(`${path} is outside the configured backup store ${place}`);
   }
   return path;
 }

@@ -18,7 +18,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   SNAPSHOT_DAMAGED: BACKUP,
   BACKUP_UNFIT: BACKUP,
   CHANGES_UNREADABLE: 'spec.pointInTime',
-  POINT_MISSING: 'spec.pointInTime (and spec.history, to select a history)',
+  POINT_MISSING: 'spec.pointInTime (and spec.history, to select a backup history)',
   HISTORY_AMBIGUOUS: 'spec.history (--history of kubectl etcd) to one of these IDs',
   BACKUP_KEY_WRONG: KEY,
   BACKUP_KEY_UNUSABLE: KEY,
@@ -35,10 +35,14 @@ export function errorReportOf(
   const field = FIELDS[errorCode(error) ?? ''];
   if (field === undefined) {
     return isPermanent(error)
-      ? { ...report, message: `${report.message} Then restore again under a new name.`, isPermanent: true }
+      ? {
+          ...report,
+          message: `${report.message} Then restore again under a new name (create a new EtcdRestore).`,
+          isPermanent: true,
+        }
       : report;
   }
   const clusterField = replaces === null ? `spec.clusterTemplate${field}` : `spec${field} of the EtcdCluster`;
-  const remedy = `Change ${field.startsWith('.') ? clusterField : field}, and restore again under a new name.`;
+  const remedy = `Change ${field.startsWith('.') ? clusterField : field}, and restore again under a new name (create a new EtcdRestore).`;
   return { ...report, message: `${report.message} ${remedy}`, isPermanent: true };
 }

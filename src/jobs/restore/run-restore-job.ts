@@ -47,7 +47,7 @@ export async function runRestoreJob(
   const status = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger, nowMs });
   const downloading: RestoreJobReport = {
     reason: 'Downloading',
-    message: 'Downloading and verifying the data.',
+    message: 'Downloading and verifying the data to restore.',
   };
   try {
     await status.writeResult({ job: downloading }, signal);
@@ -79,7 +79,9 @@ export async function runRestoreJob(
   } finally {
     await transport.close();
   }
-  throw new Error('the restore Job received a termination signal and stopped serving its data');
+  throw new Error(
+    'the restore Job received a termination signal and stopped serving the restored data to the cluster',
+  );
 }
 
 async function summaryOf(
@@ -90,7 +92,7 @@ async function summaryOf(
   const source =
     pick.kind === 'survivor'
       ? `the data of ${pick.member}`
-      : `the backup of ${manifest?.takenAt} in history ${manifest && historyIdOf(manifest.cluster)}`;
+      : `the backup of ${manifest?.takenAt} in backup history ${manifest && historyIdOf(manifest.cluster)}`;
   const ready = `Revision ${revision} was prepared from ${source}.`;
   if (replaces === null || manifest === undefined) {
     return ready;

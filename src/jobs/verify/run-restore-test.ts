@@ -58,7 +58,10 @@ export async function runRestoreTest(
     if (errorCode(error) === 'BACKUP_MISSING' && before.lastSuccessfulTime === undefined) {
       await report(
         'Unknown',
-        { reason: 'BackupAwaited', message: 'The schedule has not stored a backup yet.' },
+        {
+          reason: 'BackupAwaited',
+          message: 'The schedule has not stored a backup yet, so there is nothing to test.',
+        },
         undefined,
       );
       return;
@@ -83,5 +86,5 @@ async function testRestore(
   const { manifest, revision } = await verifyBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
   const replayed = revision - BigInt(manifest.etcd.revision);
   const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
-  return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That etcd served revision ${revision}.`;
+  return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That test instance served revision ${revision}.`;
 }

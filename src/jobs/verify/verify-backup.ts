@@ -96,7 +96,7 @@ async function compareHash(
   const found = answer.value;
   if (found.compactRevision === BigInt(hash.compactRevision) && found.hash !== hash.value) {
     throw new RestoreTestFailedError(
-      `the keys restored from ${stored.name} at revision ${hash.revision} differ from the keys that the cluster had (hash ${found.hash}, expected ${hash.value}); do not rely on this backup, and take a new backup`,
+      `the keys restored from ${stored.name} at revision ${hash.revision} differ from the keys that the cluster had when the backup was taken (hash ${found.hash}, expected ${hash.value}); do not rely on this backup, and take a new backup`,
     );
   }
 }

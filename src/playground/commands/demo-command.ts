@@ -13,17 +13,17 @@ export function demoCommand(): Command {
     .description('scale and disrupt a real etcd cluster on this machine, and verify that no write is lost')
     .option('--size <n>', 'initial number of members', wholeNumber(1, SIZE_MAX), DEFAULT_SIZE)
     .option('--etcd <version>', 'etcd version to run; installed if missing', DEFAULT_ETCD_VERSION)
-    .option('--steps <list>', 'comma-separated list of steps to run (see below)')
+    .option('--steps <list>', 'comma-separated list of demo steps to run (see below)')
     .option('--json <file>', 'write the results as JSON to this file, or to stdout if "-"')
     .option(
       '--seed <k>',
-      'random seed; the same seed selects the same addresses and followers',
+      'random seed; the same seed picks the same IP addresses, and the same followers to disrupt',
       wholeNumber(0, SEED_MAX),
     )
     .option('--network <prefix>', 'use IPv6 addresses with this /64 prefix, such as fd71:7:7:7')
     .option('--keep', 'keep the state directory, so that `quorate up --state` can restart the cluster', false)
     .option('--plain', 'print one line per event instead of the live dashboard', false)
-    .option('--no-settle', 'start each step immediately, even if etcd still rejects membership changes')
+    .option('--no-settle', 'start each demo step immediately, even if etcd still rejects membership changes')
     .addHelpText('after', help)
     .action(async (options: DemoArguments, command: Command) => {
       const { runDemoCommand } = await import('./run-demo-command.ts');

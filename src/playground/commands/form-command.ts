@@ -17,7 +17,7 @@ Exit status: 0 if the request was recorded, 1 if it failed, 2 for a usage error.
 /** Defines `quorate form`, which lets a local cluster form without waiting for some of its members. */
 export function formCommand(): Command {
   return new Command('form')
-    .description('form the local cluster without waiting for members that cannot start')
+    .description('form (bootstrap) the local cluster without waiting for members that cannot start')
     .requiredOption('--without <member...>', 'ordinals or names of the members not to wait for')
     .addOption(stateOption())
     .addOption(outputOption())

@@ -35,7 +35,10 @@ export function restoreCommand(): Command {
         parseTime,
       ),
     )
-    .option('--history <id>', 'the history to restore, if several match; `quorate ctl backups` lists them')
+    .option(
+      '--history <id>',
+      'the backup history to restore, if several match; `quorate ctl backups` lists them',
+    )
     .addOption(stateOption())
     .addOption(outputOption())
     .addHelpText('after', HELP)

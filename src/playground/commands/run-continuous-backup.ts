@@ -74,7 +74,7 @@ function lineOf(notification: ArchiveNotification): string | undefined {
     case 'needs-snapshot':
       return `Taking a snapshot, because ${notification.why}.`;
     case 'interrupted':
-      return `Archiving was interrupted: ${notification.why}. Retrying.`;
+      return `The continuous backup was interrupted: ${notification.why}. Retrying.`;
     default:
       return undefined;
   }

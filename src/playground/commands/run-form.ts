@@ -24,7 +24,7 @@ export function runForm(options: FormArguments, command: Command): Promise<numbe
     const ordinals = options.without.map((member) => parseOrdinal(member, name, command));
     await sendCommand(folder, { command: 'form', without: ordinals }, signal);
     const without = ordinals.map((ordinal) => `${name}-${ordinal}`);
-    const text = `The cluster can now form without waiting for ${without.join(', ')}. This has no effect if it has already formed.\n`;
+    const text = `The cluster can now form without waiting for ${without.join(', ')}. If the cluster has already formed, nothing changes.\n`;
     printResult(options.output, { without }, text);
     return EXIT.ok;
   });

@@ -88,7 +88,7 @@ export class BackupSteps {
     const { deleted, revision } = await history.deleteKeys(this.#endpoint(), range, signal);
     ledger.discarded.recordDeleted(last, revision);
     this.#beforeDeletion = revision - 1n;
-    return `deleted ${deleted} keys at revision ${revision} (all that the client had written)`;
+    return `deleted ${deleted} keys at revision ${revision} (every key that the demo client had written)`;
   }
 
   /** Restores the revision `requested`, or by default the last revision before the latest deletion. */

@@ -32,7 +32,10 @@ export async function compareHashes(
     case 'unequal':
       return { kind: 'unequal', why: read.map((each) => each.text).join(', ') };
     case 'unknown':
-      return { kind: 'unknown', why: 'the members have compacted at different revisions' };
+      return {
+        kind: 'unknown',
+        why: 'the members have compacted at different revisions, so their hashes cannot be compared',
+      };
   }
 }
 

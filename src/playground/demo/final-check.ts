@@ -45,7 +45,7 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
       await waitForHealthyCluster(deps, signalWithTimeout(signal, HEALTHY_TIMEOUT_MS));
     } catch (error) {
       signal.throwIfAborted();
-      problems.push(`the cluster is not fully healthy after the last step: ${errorText(error)}`);
+      problems.push(`the cluster is not fully healthy after the last demo step: ${errorText(error)}`);
     }
   }
   writer.pause();
@@ -70,7 +70,7 @@ export async function runFinalCheck(deps: FinalDeps, size: number, signal: Abort
     const left = gone.kind === 'read' ? undone.total - gone.lost : 'an unknown number';
     if (left !== 0) {
       problems.push(
-        `${left} of the ${undone.total} writes that were deleted or discarded by a restore can still be read`,
+        `${left} of the ${undone.total} writes that were deleted or discarded by a restore can still be read, but should be gone`,
       );
     }
   }

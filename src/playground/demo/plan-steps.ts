@@ -77,7 +77,7 @@ function problemOf(step: Step, index: number, { now: size, members }: Sizes): st
       return index === 0 ? undefined : 'form can only be the first step, because a cluster forms only once';
     case 'scale':
       return size === 0 && step.replicas > 0 && step.replicas < quorumOf(members)
-        ? `the cluster is hibernated with ${members} members at that point, and needs at least ${quorumOf(members)} to resume`
+        ? `the cluster is hibernated with ${members} members when this step runs, and needs at least ${quorumOf(members)} members to resume`
         : undefined;
     case 'wait':
       return undefined;
@@ -88,24 +88,24 @@ function problemOf(step: Step, index: number, { now: size, members }: Sizes): st
       return size === 0 ? HIBERNATED : undefined;
     case 'recover':
       return size < SIZE_MIN_TO_LOSE_A_DISK
-        ? `this step wipes a majority of the members and keeps the leader, which is impossible at size ${size}; scale to ${SIZE_MIN_TO_LOSE_A_DISK} first`
+        ? `the recover step wipes a majority of the members and keeps the leader, which is impossible at size ${size}; scale to ${SIZE_MIN_TO_LOSE_A_DISK} first`
         : undefined;
     default:
       return problemOfMember(step, size);
   }
 }
 
-const HIBERNATED = 'the cluster is hibernated at that point; scale it up first';
+const HIBERNATED = 'the cluster is hibernated when this step runs; scale it up first';
 
 function problemOfMember(step: MemberStep, size: number): string | undefined {
   if (size === 0) {
     return HIBERNATED;
   }
   if (typeof step.who === 'number' && step.who >= size) {
-    return `the highest ordinal at that point is ${size - 1}`;
+    return `the highest ordinal when this step runs is ${size - 1}`;
   }
   if (step.who === 'follower' && size === 1) {
-    return 'the cluster has only one member at that point, so there is no follower';
+    return 'the cluster has only one member when this step runs, so there is no follower';
   }
   return step.kind === 'wipe' && size < SIZE_MIN_TO_LOSE_A_DISK
     ? `wiping a member would lose the data at size ${size}; scale to ${SIZE_MIN_TO_LOSE_A_DISK} first`
@@ -133,13 +133,13 @@ function problemOfHistory(step: Step, stored: Restorable): string | undefined {
   if (step.kind === 'backup') {
     return stored === 'nothing'
       ? undefined
-      : 'a continuous backup is already running at that point; remove this step';
+      : 'a continuous backup is already running from an earlier step; remove this step';
   }
   if (step.kind !== 'restore') {
     return undefined;
   }
   if (stored === 'nothing') {
-    return 'there is no backup at that point; add a backup step before this step';
+    return 'there is no backup when this step runs; add a backup step before this step';
   }
   return step.revision === undefined && stored === 'changes'
     ? 'nothing was deleted since the backup; add a delete step before this step, or specify a revision, such as restore:5000'

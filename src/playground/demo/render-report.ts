@@ -65,8 +65,8 @@ function notesOn(steps: readonly StepReport[]): readonly string[] {
   }
   if (steps.some(isLate)) {
     notes.push(
-      'If a step ends several seconds after its last membership call, a new voter opened its client port late: etcd',
-      'waits 7 s to see its own registration if that arrived inside the snapshot that it received (etcd 3.5 to 3.7).',
+      'If a step ends several seconds after its last membership call, a new voter opened its client port late. etcd',
+      '3.5 to 3.7 waits 7 s for a response when it registers itself, if its registration already arrived in a snapshot.',
     );
   }
   const settled = steps.reduce((sum, step) => sum + step.settledSeconds, 0);

@@ -98,7 +98,7 @@ function toConnectionError(folder: string, error: unknown): LocalClusterError {
   return orphans > 0
     ? new LocalClusterError(
         'SUPERVISOR_GONE',
-        `the supervisor of the cluster in ${folder} has died, and ${orphans} of its processes are still running; run \`quorate up\` to restart the cluster with all its data, or \`quorate down\` to stop the processes`,
+        `the supervisor process of the cluster in ${folder} has died, and ${orphans} of its processes are still running; run \`quorate up\` to restart the cluster with all its data, or \`quorate down\` to stop the processes`,
         error,
       )
     : new LocalClusterError(

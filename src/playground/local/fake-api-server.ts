@@ -130,7 +130,10 @@ function executeRequest(
     store.update(() => answer.state);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return { code: 500, json: statusJson(500, 'InternalError', `failed to store the write: ${why}`) };
+    return {
+      code: 500,
+      json: statusJson(500, 'InternalError', `the fake API server failed to store the write: ${why}`),
+    };
   }
   return answer;
 }

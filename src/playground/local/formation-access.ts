@@ -33,7 +33,10 @@ export function formationAccess(folder: string): FormationAccess {
     const { file, api } = openExisting(paths);
     const configMap = api.configMaps.find(({ name }) => name === formationNameOf(file.name));
     if (configMap === undefined) {
-      throw new LocalClusterError('STATE_UNREADABLE', `${paths.apiFile} has no formation record`);
+      throw new LocalClusterError(
+        'STATE_UNREADABLE',
+        `${paths.apiFile} has no formation record (the ConfigMap that records whether the cluster was bootstrapped)`,
+      );
     }
     return { file, api, configMap };
   };

@@ -87,7 +87,10 @@ export async function readState(access: FormationAccess) {
   const { data, version } = await access.read();
   const stored = readStoredState(data);
   if ('invalid' in stored) {
-    throw new LocalClusterError('STATE_UNREADABLE', `the formation record cannot be read: ${stored.invalid}`);
+    throw new LocalClusterError(
+      'STATE_UNREADABLE',
+      `the formation record (the ConfigMap that records whether the cluster was bootstrapped) cannot be read: ${stored.invalid}`,
+    );
   }
   return { data, version, stored };
 }

@@ -45,7 +45,7 @@ export function planRecovery(
   }
   const loss =
     quorumLoss?.cause === 'DataCopied' && options.from === 'Survivor'
-      ? 'The volumes are copies from another cluster. This cluster becomes independent, and the original is not affected.'
+      ? 'The volumes are copies from another cluster. The recovery makes this cluster independent, and the original cluster is not affected.'
       : describeLoss(options, status.lastBackupTime);
   return { kind: 'possible', seen, loss, recovery: { ...next, ...options } };
 }

@@ -36,8 +36,8 @@ export function planRestore(
     manifest: manifestOf({ name, namespace }, source, { restoreType: 'Replace', ...fence }, nowMs),
     effects: [
       `${name} will be restored to ${sourceText(source)}.`,
-      `All later writes will be discarded. Each of the ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/.`,
-      'The cluster is unavailable until the first member has the data. It gets a new cluster ID, and a revision higher than any that clients have seen.',
+      `All later writes will be discarded. Each of the ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/ on its volume.`,
+      'The cluster is unavailable until the first member has the restored data. The cluster gets a new cluster ID, and a revision higher than any that clients have seen.',
     ],
   };
 }
@@ -87,11 +87,11 @@ function manifestOf(
 
 function sourceText({ backup, path, pointInTime, history }: Source): string {
   if (history !== undefined) {
-    return `the data of history ${history}${pointText(pointInTime)}, from the store of EtcdBackup ${backup.name}`;
+    return `the data of backup history ${history}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}`;
   }
   return path === undefined
     ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${describeStoredData(backup)}`
-    : `the data of ${path}${pointText(pointInTime)}, from the store of EtcdBackup ${backup.name}`;
+    : `the data of ${path}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}`;
 }
 
 function pointText(point: PointInTime | undefined): string {

@@ -18,8 +18,11 @@ Exit status: 0 backups were found, 1 none were found or the store cannot be read
 
 export function backupsCommand(): Command {
   return new Command('backups')
-    .description('list the histories, restorable ranges and gaps of a cluster or of a store')
-    .argument('<name>', 'name of an EtcdCluster, a store URL, or a directory path that contains a slash')
+    .description('list the backups of a cluster or in a backup store, and which revisions can be restored')
+    .argument(
+      '<name>',
+      'name of an EtcdCluster, a backup store URL, or a directory path that contains a slash',
+    )
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: { readonly output: OutputFormat }, command: Command) => {

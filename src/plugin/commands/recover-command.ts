@@ -25,7 +25,7 @@ export function recoverCommand(): Command {
       ).conflicts('survivor'),
     )
     .addOption(
-      new Option('--history <id>', 'history to restore if several match; implies --from-backup')
+      new Option('--history <id>', 'backup history to restore, if several match; implies --from-backup')
         .implies({ fromBackup: true })
         .conflicts('survivor'),
     )

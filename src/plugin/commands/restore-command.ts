@@ -25,7 +25,7 @@ export function restoreCommand(): Command {
     .option('--no-wait', 'do not wait until the cluster is available')
     .option(
       '--backup <name>',
-      'an EtcdBackup, a path in a store, or a directory in a store to use its newest backup (default: the schedule, or else the latest backup)',
+      'backup to restore: an EtcdBackup, or a path in the backup store; a directory selects its newest backup (default: the backup schedule of the cluster, or else its latest backup)',
     )
     .addOption(new Option('--time <time>', 'restore to this point in time, such as 2026-03-01T12:00:00Z'))
     .addOption(
@@ -33,7 +33,10 @@ export function restoreCommand(): Command {
         .argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER))
         .conflicts('time'),
     )
-    .option('--history <id>', 'history to restore if several match; `backups` lists the histories')
+    .option(
+      '--history <id>',
+      'backup history to restore, if several match; the `backups` command lists the histories',
+    )
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: RestoreArguments, command: Command) => {

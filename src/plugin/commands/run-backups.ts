@@ -28,10 +28,10 @@ export function runBackups(name: string, output: OutputFormat, command: Command)
       const why =
         backups.length === 0
           ? `${name} has no EtcdBackup`
-          : `no backup Pod of ${name} has reported the contents of its store yet`;
+          : `no backup Pod of ${name} has reported the contents of its backup store yet`;
       throw new CtlError(
         'BACKUP_PLACE_UNKNOWN',
-        `${why}. To read a store directly, specify its URL, or a directory such as ./${name}.`,
+        `${why}. To read a backup store directly, specify its URL, or a directory such as ./${name}.`,
       );
     }
     return print(stores);
@@ -49,7 +49,7 @@ async function listStoreDirectly(url: string, command: Command, signal: AbortSig
   const settings = parseStoreUrl(url, process.env);
   if (settings === undefined) {
     command.error(
-      `"${url}" is not a store. Specify a directory, or a URL that starts with s3://, gs:// or azure://`,
+      `"${url}" is not a backup store. Specify a directory, or a URL that starts with s3://, gs:// or azure://`,
       { exitCode: EXIT.usage },
     );
   }

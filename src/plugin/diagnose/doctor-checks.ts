@@ -105,7 +105,7 @@ function checkQuorum({ cluster, pods = [] }: Examination, { program }: CommandPr
   const counted = `${serving} of ${voters.length} voters are serving (quorum is ${needed})`;
   if (voters.length === 0) {
     return cluster.spec.size === 0
-      ? good('not needed, because the cluster is hibernated')
+      ? good('quorum is not needed, because the cluster is hibernated')
       : { verdict: 'unknown', message: 'no voters have been reported yet', remedy: why };
   }
   if (serving < needed && cluster.status?.phase === 'Creating') {

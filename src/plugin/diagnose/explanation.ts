@@ -74,7 +74,7 @@ function describeCluster(observation: Observation): string {
     return `${name} is ${activity ?? `in phase ${cluster.status?.phase}, with a change in progress`}. ${progress?.message ?? ''}`.trim();
   }
   if (!isStatusConfirmed(observation)) {
-    return `The status of ${name} reports no problem, but neither a member nor the operator's Lease could confirm that.`;
+    return `The status of ${name} reports no problem, but may be outdated: neither a member nor the operator's Lease could confirm that the status is current.`;
   }
   const serving = pods.filter(({ ready }) => ready).length;
   return `${name} is healthy: ${serving} of ${cluster.spec.size ?? serving} members are serving.`;

@@ -40,7 +40,12 @@ function specStaleness({ cluster, specChangedAtMs }: InspectedCluster): readonly
     return Number.isNaN(sinceMs) ? [] : [{ sinceMs, sign: 'the cluster still has no status' }];
   }
   return status.observedGeneration < (metadata.generation ?? 0) && specChangedAtMs !== undefined
-    ? [{ sinceMs: specChangedAtMs, sign: 'the spec was changed, but the status describes the previous spec' }]
+    ? [
+        {
+          sinceMs: specChangedAtMs,
+          sign: 'the spec was changed, but the status still describes the previous spec',
+        },
+      ]
     : [];
 }
 

@@ -20,7 +20,7 @@ export function contradictionsOf({
     .map(({ name }) => ({
       reason: 'NotReady',
       member: name,
-      message: 'Not serving clients, although the cluster phase is Running.',
+      message: 'The member is not serving clients, although the cluster phase is Running.',
     }));
 }
 

@@ -98,6 +98,8 @@ function historyText(history: StoredHistory, ownUid: string | undefined): string
     plainTable(['STATE', 'REVISIONS', 'FROM', 'TO', 'NOTE'], rows),
     ...(omitted === undefined
       ? []
-      : [`${omitted} older entries are not shown. To see them, list the store by its URL.`]),
+      : [
+          `${omitted} older entries are not shown. To see them, pass the URL of the backup store to this command.`,
+        ]),
   ].join('\n');
 }

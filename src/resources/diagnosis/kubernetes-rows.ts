@@ -36,7 +36,8 @@ export const KUBERNETES_ROWS = [
   {
     cause: 'QuotaRequiresResources',
     pattern: /must specify (?:limits|requests)\./,
-    advice: 'Set these values in spec.resources for etcd, and in spec.agent.resources for the agent.',
+    advice:
+      'Set the requests and limits that the ResourceQuota requires in spec.resources for etcd, and in spec.agent.resources for the agent.',
   },
   {
     cause: 'StorageQuotaExceeded',
@@ -110,7 +111,7 @@ export const KUBERNETES_ROWS = [
     // The init container that creates the gate also uses the agent's image.
     containers: [AGENT_CONTAINER, 'gate'],
     advice:
-      "This image is set by the operator's --agent-image flag. Make the image available to the nodes, or install the operator with another image.",
+      "The agent's image is set by the operator's --agent-image flag. Make the image available to the nodes, or install the operator with another image.",
     command: runOnPod('describe pod'),
   },
   {
@@ -141,7 +142,7 @@ export const KUBERNETES_ROWS = [
   {
     cause: 'SecretOrConfigMapMissing',
     pattern: /(?:secret|configmap) "?\S+"? not found|couldn't find key|references non-existent \S+ key/i,
-    advice: 'Create the missing object or key, or correct its name in the spec.',
+    advice: 'Create the missing Secret, ConfigMap or key, or correct its name in the spec.',
   },
   {
     cause: 'VolumeUnbound',

@@ -79,7 +79,7 @@ spec:
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 52
                 clusterNamespace:
-                  description: Accepted for compatibility. If set, it must be the namespace of this object, because
+                  description: Accepted for compatibility. If set, the value must be the namespace of this EtcdBackup, because
                     cross-namespace references are not supported.
                   type: string
                   maxLength: 63
@@ -137,15 +137,15 @@ spec:
                   type: boolean
                   default: false
                 drill:
-                  description: Periodically restores the newest backup as a test, to verify that it can be restored. Requires
-                    `schedule`.
+                  description: Periodically restores the newest backup as a test, to verify that the backup can be restored.
+                    Requires `schedule`.
                   type: object
                   required:
                     - schedule
                   properties:
                     schedule:
-                      description: "When to run the test: a five-field cron expression or a macro such as `@weekly`, in the time
-                        zone of the backup schedule."
+                      description: "When to run the restore test: a five-field cron expression or a macro such as `@weekly`, in the
+                        time zone of the backup schedule."
                       type: string
                       maxLength: 128
                       x-kubernetes-validations:
@@ -204,8 +204,8 @@ spec:
                           message: "retentionPolicy.maxAge must be a duration of integers with the units s, m, h, d or w, such as 30s,
                             1h30m or 90d: use 365d for a year, and 30d for a month"
                     keep:
-                      description: Keeps only the last backup of each of the most recent hours, days, weeks and months, and deletes
-                        all other backups.
+                      description: Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you
+                        specify. All other backups are deleted.
                       type: object
                       properties:
                         hourly:
@@ -235,13 +235,14 @@ spec:
                 continuous:
                   description: "Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled
                     backups is also stored, so you can restore any revision or time since the oldest retained
-                    backup. Changes to users and roles are not stored: a restore has the users and roles of
-                    the preceding backup. Requires `schedule`."
+                    backup. Changes to users and roles are not stored: a restored cluster has the users and
+                    roles of the last scheduled backup before the restored point. Requires `schedule`."
                   type: object
                   properties:
                     maxLag:
-                      description: The maximum period of recent changes that a restore may lose, such as `10s`. Values below one
-                        second are treated as one second.
+                      description: The maximum time that a change may wait before continuous backup stores it, such as `10s`. A
+                        restore can lose the changes of this last period. Values below one second are treated
+                        as one second.
                       type: string
                       maxLength: 16
                       default: 10s
@@ -269,15 +270,15 @@ spec:
                   properties:
                     keySecret:
                       description: "The Secret with the encryption key: 32 bytes, base64-encoded. The default key name is `key`.
-                        Additional lines can hold previous encryption keys, which are used only for
-                        decryption."
+                        Additional lines of the value can hold previous encryption keys, which are used only
+                        for decryption."
                       type: object
                       required:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the default key in the description of the parent
-                            field."
+                          description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                            the parent field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -287,15 +288,15 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                 serviceAccountName:
-                  description: The ServiceAccount of the backup Pod, such as one that a cloud provider grants access to the
-                    store. The operator grants it permission to report the backup's status. If not set, the
-                    operator creates a ServiceAccount.
+                  description: The ServiceAccount of the backup Pod, for example a ServiceAccount with cloud permissions for the
+                    backup store. The operator grants this ServiceAccount permission to report the backup's
+                    status. If not set, the operator creates a ServiceAccount.
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
                 podTemplate:
                   description: Settings for the Pods of this backup, applied on top of the cluster's `jobPodTemplate`. Restores
-                    of this backup inherit them.
+                    of this backup inherit these settings.
                   type: object
                   properties:
                     metadata:
@@ -350,9 +351,9 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 resources:
-                  description: "The compute resources of each container in the backup Pods. They replace the defaults and are
-                    not merged with them. When absent: built-in defaults for each container, with a CPU limit
-                    if etcd has one."
+                  description: "The compute resources of each container in the backup Pods. The values that you set replace the
+                    defaults completely, and are not merged with the defaults. When absent: built-in defaults
+                    for each container, with a CPU limit if etcd has one."
                   type: object
                   properties:
                     requests:
@@ -412,8 +413,9 @@ spec:
                       message: "resources.requests.memory must not exceed resources.limits.memory, or Kubernetes cannot create the
                         Pod: increase the limit, or decrease the request"
                 ttl:
-                  description: How long to keep the EtcdBackup object after the backup completes, such as `72h`. For a schedule,
-                    it applies to the object of each run. The stored backup is not deleted.
+                  description: How long to keep the EtcdBackup object after the backup completes, such as `72h`. With a
+                    schedule, this time applies to the EtcdBackup object that each scheduled run creates. The
+                    stored backup is not deleted.
                   type: string
                   maxLength: 16
                   x-kubernetes-validations:
@@ -468,20 +470,20 @@ spec:
                           type: object
                           properties:
                             accessKey:
-                              description: "The key with the access key ID. When absent: `accessKey`, `AWS_ACCESS_KEY_ID` or
-                                `ACCESS_KEY_ID`."
+                              description: "The key of the Secret that holds the access key ID. When absent: `accessKey`,
+                                `AWS_ACCESS_KEY_ID` or `ACCESS_KEY_ID`."
                               type: string
                               minLength: 1
                               maxLength: 253
                             secretKey:
-                              description: "The key with the secret access key. When absent: `secretKey`, `AWS_SECRET_ACCESS_KEY` or
-                                `SECRET_ACCESS_KEY`."
+                              description: "The key of the Secret that holds the secret access key. When absent: `secretKey`,
+                                `AWS_SECRET_ACCESS_KEY` or `SECRET_ACCESS_KEY`."
                               type: string
                               minLength: 1
                               maxLength: 253
                             sessionToken:
-                              description: "The key with the session token of temporary credentials. When absent: `sessionToken` or
-                                `AWS_SESSION_TOKEN`, if the Secret has one of them."
+                              description: "The key of the Secret that holds the session token of temporary credentials. When absent:
+                                `sessionToken` or `AWS_SESSION_TOKEN`, if the Secret has one of them."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -510,8 +512,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the default key in the description of the parent
-                            field."
+                          description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                            the parent field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -575,8 +577,8 @@ spec:
                         - name
                       properties:
                         key:
-                          description: "The key that holds the value. When absent: the default key in the description of the parent
-                            field."
+                          description: "The key of the Secret that holds the value. When absent: the default key in the description of
+                            the parent field."
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -635,13 +637,14 @@ spec:
                           type: object
                           properties:
                             accountKey:
-                              description: "The key with the account key. When absent: `accountKey`, `AZURE_STORAGE_KEY` or
-                                `AZURE_STORAGE_ACCOUNT_KEY`."
+                              description: "The key of the Secret that holds the storage account key. When absent: `accountKey`,
+                                `AZURE_STORAGE_KEY` or `AZURE_STORAGE_ACCOUNT_KEY`."
                               type: string
                               minLength: 1
                               maxLength: 253
                             sasToken:
-                              description: "The key with the SAS token. When absent: `sasToken` or `AZURE_STORAGE_SAS_TOKEN`."
+                              description: "The key of the Secret that holds the SAS token. When absent: `sasToken` or
+                                `AZURE_STORAGE_SAS_TOKEN`."
                               type: string
                               minLength: 1
                               maxLength: 253
@@ -694,8 +697,8 @@ spec:
                 - rule: has(self.s3) == (self.storageType == 'S3') && has(self.gcs) == (self.storageType == 'GCS') &&
                     has(self.azure) == (self.storageType == 'Azure') && has(self.local) == (self.storageType
                     == 'Local')
-                  message: "exactly one store must be set, and it must match storageType: set s3 for S3, gcs for GCS, azure for
-                    Azure or local for Local, and remove the others"
+                  message: "exactly one backup store must be set, and it must match storageType: set s3 for S3, gcs for GCS,
+                    azure for Azure or local for Local, and remove the others"
                 - rule: "!has(self.timeZone) || !has(self.schedule) || !self.schedule.contains('=')"
                   message: "timeZone and CRON_TZ in schedule must not both be set: remove one of them"
                 - rule: "!has(self.rateLimit) || (type(self.rateLimit) == int ? double(self.rateLimit) :
@@ -846,15 +849,15 @@ spec:
                   type: object
                   properties:
                     history:
-                      description: The ID of the history that changes are written to.
+                      description: The ID of the backup history (see `catalog.histories`) that continuous backup writes changes to.
                       type: string
                     reportTime:
-                      description: When the archive Pod wrote this status. If the Pod stops reporting, the operator sets the
-                        `Archiving` condition to False.
+                      description: When the continuous backup Pod wrote this status. If the Pod stops reporting, the operator sets
+                        the `Archiving` condition to False.
                       type: string
                       format: date-time
                     confirmedTime:
-                      description: Every change up to this time is stored.
+                      description: The time up to which continuous backup has stored every change.
                       type: string
                       format: date-time
                     newestRevision:
@@ -866,7 +869,7 @@ spec:
                       type: string
                       format: date-time
                     segments:
-                      description: The number of objects in the store that hold changes.
+                      description: The number of objects in the backup store that hold the changes from continuous backup.
                       type: integer
                       format: int64
                     lagSeconds:
@@ -878,7 +881,7 @@ spec:
                   type: string
                   format: date-time
                 catalog:
-                  description: The backups in the store. `kubectl etcd backups` shows them as a table.
+                  description: The backups in the backup store. `kubectl etcd backups` shows them as a table.
                   type: object
                   required:
                     - time
@@ -888,36 +891,39 @@ spec:
                     - histories
                   properties:
                     time:
-                      description: When the listing started.
+                      description: When the Pod started to list the backup store.
                       type: string
                       format: date-time
                     location:
                       description: The URL or directory that was listed.
                       type: string
                     observedGeneration:
-                      description: The `metadata.generation` of the EtcdBackup that the listing Pod was created from.
+                      description: The `metadata.generation` of the EtcdBackup that the Pod that listed the backup store was created
+                        from.
                       type: integer
                       format: int64
                     clusterUID:
-                      description: The UID of the EtcdCluster that the listing Pod was created for.
+                      description: The UID of the EtcdCluster that the Pod that listed the backup store was created for.
                       type: string
                     lastBackupTime:
                       description: When this schedule took its newest snapshot of this cluster.
                       type: string
                       format: date-time
                     predecessor:
-                      description: The ID of the newest history of another cluster with the same name. Not set if this cluster was
-                        restored from that cluster.
+                      description: If the backup store has backups of another cluster with the same name, the ID of that cluster's
+                        newest backup history. Not set if this cluster was restored from those backups.
                       type: string
                     retentionError:
                       description: Why expired backups could not be deleted.
                       type: string
                     histories:
-                      description: The newest histories, newest first.
+                      description: The most recent backup histories, newest first. A backup history is the backups of one sequence
+                        of revisions. Creating a cluster, restoring it, and rolling back its volumes each
+                        start a new history.
                       type: array
                       items:
-                        description: A sequence of revisions. Creating a cluster, restoring it, and rolling back its volumes each
-                          start a new history.
+                        description: The backups of one sequence of revisions. Creating a cluster, restoring it, and rolling back its
+                          volumes each start a new history.
                         type: object
                         required:
                           - id
@@ -928,11 +934,12 @@ spec:
                           - gaps
                         properties:
                           id:
-                            description: "The value for `history` of an EtcdRestore: the cluster ID, with a suffix such as `.2` after a
-                              rollback."
+                            description: The ID of the backup history, which you can set in `spec.history` of an EtcdRestore. The ID is
+                              the etcd cluster ID, with a suffix such as `.2` after the volumes were rolled
+                              back.
                             type: string
                           path:
-                            description: The directory of the cluster, relative to `location`.
+                            description: The directory that holds the cluster's backups, relative to `location`.
                             type: string
                           clusterID:
                             description: etcd's cluster ID, in hexadecimal.
@@ -941,14 +948,15 @@ spec:
                             description: The UID of the EtcdCluster.
                             type: string
                           parent:
-                            description: The ID of the history that this history was restored or rolled back from.
+                            description: The ID of the preceding backup history, if this history began with a restore or a volume
+                              rollback.
                             type: string
                           snapshots:
                             description: The number of snapshots.
                             type: integer
                             format: int64
                           unusableSnapshots:
-                            description: The number of snapshots whose manifest cannot be read, or whose data is missing.
+                            description: The number of snapshots whose manifest (metadata file) cannot be read, or whose data is missing.
                             type: integer
                             format: int64
                           ranges:
@@ -963,7 +971,7 @@ spec:
                                 - to
                               properties:
                                 from:
-                                  description: The first revision.
+                                  description: The first revision of the range.
                                   type: object
                                   required:
                                     - revision
@@ -978,7 +986,7 @@ spec:
                                       type: string
                                       format: date-time
                                 to:
-                                  description: The last revision.
+                                  description: The last revision of the range.
                                   type: object
                                   required:
                                     - revision
@@ -1009,7 +1017,7 @@ spec:
                                 - cause
                               properties:
                                 from:
-                                  description: The last revision before the outage.
+                                  description: The last revision before the outage of continuous backup.
                                   type: object
                                   required:
                                     - revision
@@ -1024,7 +1032,7 @@ spec:
                                       type: string
                                       format: date-time
                                 to:
-                                  description: The revision at the end of the outage.
+                                  description: The revision at the end of the outage of continuous backup.
                                   type: object
                                   required:
                                     - revision
@@ -1039,15 +1047,16 @@ spec:
                                       type: string
                                       format: date-time
                                 cause:
-                                  description: The kind of gap. With `ChangesMissing`, the revisions inside the gap cannot be restored. With
-                                    `TimesUnknown`, they can be restored by revision, but not by time.
+                                  description: What the outage of continuous backup means for restores. With `ChangesMissing`, the revisions
+                                    written during the outage cannot be restored. With `TimesUnknown`, they
+                                    can be restored by revision, but not by time.
                                   type: string
                                   enum:
                                     - ChangesMissing
                                     - TimesUnknown
                             x-kubernetes-list-type: atomic
                           omitted:
-                            description: The number of older ranges and gaps that are not listed.
+                            description: The number of older entries that are left out of `ranges` and `gaps`.
                             type: integer
                             format: int64
                       x-kubernetes-list-type: atomic

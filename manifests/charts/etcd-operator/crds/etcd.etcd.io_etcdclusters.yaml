@@ -80,8 +80,9 @@ spec:
                   maximum: 9
                   x-kubernetes-validations:
                     - rule: self == 0 || self % 2 == 1
-                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate, because an even-sized cluster tolerates no more
-                        failures than a cluster with one member fewer: use the next odd number"
+                      message: "size must be odd (1, 3, 5, 7, 9), or 0 to hibernate (stop all members), because an even-sized
+                        cluster tolerates no more failures than a cluster with one member fewer: use the next
+                        odd number"
                 version:
                   description: The etcd version, with or without a leading `v`. Versions 3.5, 3.6 and 3.7 are supported. Upgrade
                     one minor version at a time.
@@ -120,18 +121,19 @@ spec:
                   type: object
                   properties:
                     size:
-                      description: "The size of each member's volume, at least 512Mi. Increasing it expands the volumes. It cannot
-                        be decreased after the cluster has formed. With `medium: Ephemeral`, etcd is
-                        configured to stay within this size, and the emptyDir size limit is 4Gi higher. When
-                        absent: the size that `volumeClaimTemplate` requests, or 10Gi."
+                      description: "The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The
+                        size cannot be decreased after the cluster has formed. With `medium: Ephemeral`, etcd
+                        is configured to stay within this size, and the emptyDir size limit is 4Gi higher.
+                        When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
                       anyOf:
                         - type: integer
                         - type: string
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     storageClassName:
-                      description: "The StorageClass of the volumes. It cannot be changed after the cluster has formed. When absent:
-                        the class in `volumeClaimTemplate`, or the default class of the Kubernetes cluster."
+                      description: "The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has
+                        formed. When absent: the class in `volumeClaimTemplate`, or the default class of the
+                        Kubernetes cluster."
                       type: string
                       maxLength: 253
                     medium:
@@ -165,7 +167,7 @@ spec:
                           default: Retain
                     volumeClaimTemplate:
                       description: A full PersistentVolumeClaim template, for settings other than `size` and `storageClassName`.
-                        Those two fields take precedence over the template.
+                        `size` and `storageClassName` take precedence over the template.
                       type: object
                       required:
                         - spec
@@ -309,7 +311,8 @@ spec:
                   type: object
                   properties:
                     tls:
-                      description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports this.
+                      description: TLS settings. If not set, traffic is not encrypted, and the TLSReady condition reports that TLS
+                        is disabled.
                       type: object
                       properties:
                         enabled:
@@ -329,16 +332,16 @@ spec:
                         certificateSecret:
                           description: The name of a Secret with a user-provided certificate (`tls.crt`) and key (`tls.key`), as an
                             alternative to `autoTLS`. Requires `caSecret`. All members use this certificate
-                            for both client and peer traffic, so it must cover their DNS names under the
-                            headless Service. An updated Secret is loaded within a minute, provided that the
-                            members can use its contents.
+                            for both client and peer traffic, so the certificate must cover the members' DNS
+                            names under the headless Service. An updated Secret is loaded within a minute,
+                            provided that the members can use the new certificate and key.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         caSecret:
-                          description: The name of a Secret with `ca.crt`. With `certificateSecret` or `issuerRef`, it holds the CAs
-                            that signed the certificates. Without them, it must also contain `tls.key`, and
-                            the operator issues certificates from this CA.
+                          description: The name of a Secret with `ca.crt`. If `certificateSecret` or `issuerRef` is set, this Secret
+                            holds the CAs that signed the certificates. If neither field is set, this Secret
+                            must also contain `tls.key`, and the operator issues certificates from this CA.
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
@@ -444,8 +447,9 @@ spec:
                           type: boolean
                           default: false
                         unmanaged:
-                          description: What to do with users and roles that are not listed here, regardless of how they were created.
-                            `Remove` deletes them within a minute. `Keep` leaves them unchanged.
+                          description: What to do with users and roles that are not listed in `users` and `roles`, regardless of how
+                            they were created. `Remove` deletes them within a minute. `Keep` leaves them
+                            unchanged.
                           type: string
                           enum:
                             - Remove
@@ -556,8 +560,8 @@ spec:
                           message: "security.auth.users must not include root, because that user always exists: remove the entry, and
                             use rootPasswordSecret to set its password"
                         - rule: "!has(self.users) || self.users.all(user, user.name != 'quorate-operator')"
-                          message: "security.auth.users must not include quorate-operator, because a certificate with that name grants
-                            access to the agent API: choose another name"
+                          message: "security.auth.users must not include quorate-operator, because the client certificate of a user with
+                            that name would grant access to the API of the agents: choose another name"
                         - rule: "!has(self.roles) || self.roles.all(role, role.name != 'root')"
                           message: "security.auth.roles must not define root, because etcd has a built-in root role with full access:
                             grant the built-in role to users, or choose another name"
@@ -583,9 +587,9 @@ spec:
                         authenticate as root with a certificate: set security.tls (autoTLS: true issues all
                         certificates), or set security.auth.enabled to false"
                 resources:
-                  description: "The compute resources of the etcd containers. They replace the defaults and are not merged with
-                    them: if you set any request or limit, the values that you omit, such as the CPU limit,
-                    stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
+                  description: "The compute resources of the etcd containers. The values that you set replace the defaults
+                    completely: if you set any request or limit, the values that you omit, such as the CPU
+                    limit, stay unset. When absent: requests of 100m and 128Mi, limits of 1000m and 1Gi."
                   type: object
                   properties:
                     requests:
@@ -650,9 +654,10 @@ spec:
                   properties:
                     resources:
                       description: "The compute resources of the agent containers. If the agent does not run as a native sidecar,
-                        they also apply to the init container that prepares the Pod. They replace the defaults
-                        and are not merged with them. When absent: requests of 20m and 96Mi, a memory limit of
-                        192Mi, and a CPU limit of 500m if etcd has a CPU limit."
+                        these resources also apply to the init container that prepares the Pod. The values
+                        that you set replace the defaults completely, and are not merged with the defaults.
+                        When absent: requests of 20m and 96Mi, a memory limit of 192Mi, and a CPU limit of
+                        500m if etcd has a CPU limit."
                       type: object
                       properties:
                         requests:
@@ -726,23 +731,24 @@ spec:
                       pattern: ^[-+]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][-+]?[0-9]+)?$
                       x-kubernetes-int-or-string: true
                     autoCompactionMode:
-                      description: "The mode of automatic history compaction. Requires `autoCompactionRetention`. When absent:
-                        periodic."
+                      description: "The mode of automatic compaction of etcd's key history. Requires `autoCompactionRetention`. When
+                        absent: periodic."
                       type: string
                       enum:
                         - periodic
                         - revision
                     autoCompactionRetention:
-                      description: "How much history automatic compaction retains: a duration such as `30m` in `periodic` mode, or a
-                        number of revisions in `revision` mode. If not set, all history is retained."
+                      description: "How much key history automatic compaction retains: a duration such as `30m` in `periodic` mode,
+                        or a number of revisions in `revision` mode. If not set, all history is retained."
                       type: string
                       maxLength: 32
                     corruptionChecks:
-                      description: "When the members' data is compared to detect corruption. `Always` checks after each compaction,
-                        whenever a member starts (unless that start defragments a large database), and after
-                        the voting members or the leader change. `AfterCompaction` checks only after each
-                        compaction, which is the only check that does not block clients. Use it for
-                        multi-gigabyte databases that are compacted regularly. When absent: Always."
+                      description: "When the members' data is compared to detect corruption. `Always` compares the data after each
+                        compaction, whenever a member starts, and after the voting members or the leader
+                        change. A member that defragments a large database at startup skips the startup check.
+                        `AfterCompaction` runs only the check after each compaction, which is the only check
+                        that does not block clients. Use `AfterCompaction` for multi-gigabyte databases that
+                        are compacted regularly. When absent: Always."
                       type: string
                       enum:
                         - Always
@@ -869,13 +875,13 @@ spec:
                         fits the volume, up to 2Gi"
                     - rule: "!has(self.autoCompactionMode) || has(self.autoCompactionRetention)"
                       message: "etcd.autoCompactionMode has no effect without etcd.autoCompactionRetention: set
-                        etcd.autoCompactionRetention to the amount of history to retain"
+                        etcd.autoCompactionRetention to the amount of key history to retain"
                     - rule: "!has(self.autoCompactionRetention) || (has(self.autoCompactionMode) && self.autoCompactionMode ==
                         'revision' ? self.autoCompactionRetention.matches('^[0-9]{1,15}$') :
                         self.autoCompactionRetention.matches('^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$'))"
                       message: "etcd.autoCompactionRetention does not match etcd.autoCompactionMode: use a number of revisions such
-                        as 10000 for revision, and a duration such as 30m or a number of hours such as 1 for
-                        periodic"
+                        as 10000 for the mode revision, and a duration such as 30m or a number of hours such
+                        as 1 for the mode periodic"
                 podTemplate:
                   description: Settings for the member Pods, in addition to those that the operator sets.
                   type: object
@@ -965,8 +971,8 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                     terminationGracePeriodSeconds:
-                      description: How long a Pod may take to stop, in seconds. A member can use all but the last 2 seconds to leave
-                        the cluster or transfer leadership.
+                      description: How long a Pod may take to stop, in seconds. A member can use this time, except for the last 2
+                        seconds, to leave the cluster or transfer leadership.
                       type: integer
                       default: 60
                       format: int64
@@ -1007,14 +1013,15 @@ spec:
                         `kubectl patch`. Lists such as containers, volumes and environment variables are
                         merged by key. The containers are named `etcd` and `agent`. `$patch: delete` removes a
                         value, and `$patch: replace` replaces it completely. `null` also removes a value, but
-                        `kubectl apply` drops it unless you use `--server-side`. Changes to settings that
-                        protect the data are rejected. Backup and restore Jobs inherit the settings that
-                        control where their Pods run and as which user."
+                        `kubectl apply` drops `null` values unless you use `--server-side`. Changes to the Pod
+                        settings that protect etcd's data, such as the command of the etcd container, are
+                        rejected. Backup and restore Jobs inherit from this spec the settings that control on
+                        which nodes, and as which user, Pods run."
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                 jobPodTemplate:
-                  description: "Settings for the Pods of all Jobs of this cluster: backups, archives, restore tests, restores
-                    and defragmentation."
+                  description: "Settings for the Pods of all Jobs of this cluster: backups, continuous backup, restore tests,
+                    restores and defragmentation."
                   type: object
                   properties:
                     metadata:
@@ -1139,8 +1146,9 @@ spec:
                         clientService.type to ClusterIP first, and then to LoadBalancer with the new class"
                 ipFamilies:
                   description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
-                    Service with a cluster IP to change. To change it, delete the Service `NAME-client`; the
-                    operator re-creates it. When absent: the default IP family of the Kubernetes cluster."
+                    Service with a cluster IP to change. To change the primary family, delete the Service
+                    `NAME-client`; the operator re-creates the Service. When absent: the default IP family of
+                    the Kubernetes cluster."
                   type: array
                   items:
                     type: string
@@ -1222,8 +1230,8 @@ spec:
                     - backupName
                   properties:
                     backupName:
-                      description: The name of an EtcdBackup in the same namespace. The final backup uses the same store and
-                        settings.
+                      description: The name of an EtcdBackup in the same namespace. The final backup uses the backup store and the
+                        settings of that EtcdBackup.
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
@@ -1235,14 +1243,15 @@ spec:
                     - from
                   properties:
                     generation:
-                      description: Must be `status.generation` plus 1; any other value has no effect. The value cannot be decreased.
+                      description: To start a recovery, set this field to `status.generation` plus 1; any other value has no effect.
+                        The value cannot be decreased.
                       type: integer
                       format: int32
                       minimum: 2
                     attempt:
-                      description: "The attempt number. Each attempt runs at most once, so increase this number to retry a recovery
-                        that failed or was canceled. `status.quorumLoss.nextRecovery` shows the values to use.
-                        When absent: 1."
+                      description: "The number of the recovery attempt. Each attempt runs at most once, so increase this number to
+                        retry a recovery that failed or was canceled. `status.quorumLoss.nextRecovery` shows
+                        the values to use. When absent: 1."
                       type: integer
                       format: int32
                       minimum: 1
@@ -1268,9 +1277,9 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     pointInTime:
-                      description: "The point to recover to. With continuous backup, exactly this point is restored. Otherwise, the
-                        newest scheduled backup at or before this point is restored. Not used with `from:
-                        Survivor`."
+                      description: "The time or revision to recover to. With continuous backup, exactly this point is restored.
+                        Otherwise, the newest scheduled backup at or before this point is restored. Not used
+                        with `from: Survivor`."
                       type: object
                       properties:
                         time:
@@ -1283,13 +1292,15 @@ spec:
                           format: int64
                           minimum: 1
                     history:
-                      description: The history to recover from, if several histories in the store match.
+                      description: The ID of the backup history to recover from, as `kubectl etcd backups` lists it. Needed only if
+                        several histories in the backup store match.
                       type: string
                       maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.generation >= oldSelf.generation
-                      message: "recovery.generation cannot be decreased, because lower values are treated as already used: to
-                        correct a value that is too high, remove recovery and then add it again"
+                      message: "recovery.generation cannot be decreased, because the operator treats a lower value as a recovery
+                        request that was already used: to correct a value that is too high, remove recovery
+                        and then add it again"
                 pause:
                   description: If true, the operator makes no changes to the cluster and only observes it.
                   type: boolean
@@ -1303,14 +1314,14 @@ spec:
                     self.image.find(':v?3\\\\.[0-9]+\\\\.[0-9]+([-_.@][^/]*)?$').find('3\\\\.[0-9]+\\\\.[0-9]\
                     +') == (has(self.version) ? self.version : '3.6.16').find('3\\\\.[0-9]+\\\\.[0-9]+')"
                   message: "version (default: the newest 3.6) must match the etcd version in the tag of image, because the
-                    agents rely on version: correct version or image"
+                    agents use the version field to configure etcd: correct version or image"
                 - rule: "!(has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral' &&
                     has(self.agent) && has(self.agent.resources) && has(self.agent.resources.limits) &&
                     'ephemeral-storage' in self.agent.resources.limits) || (has(self.resources) &&
                     has(self.resources.limits) && 'ephemeral-storage' in self.resources.limits)"
-                  message: "agent.resources.limits.ephemeral-storage alone would limit the entire Pod, including the etcd data
-                    with storage.medium Ephemeral: also set resources.limits.ephemeral-storage, or remove the
-                    agent limit"
+                  message: "agent.resources.limits.ephemeral-storage must not be the only ephemeral-storage limit, because
+                    Kubernetes would apply it to the entire Pod, which holds the etcd data when storage.medium
+                    is Ephemeral: also set resources.limits.ephemeral-storage, or remove the agent limit"
                 - rule: "!(has(self.size) && self.size == 0 && has(self.storage) && has(self.storage.medium) &&
                     self.storage.medium == 'Ephemeral')"
                   message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
@@ -1450,7 +1461,8 @@ spec:
                         type: integer
                         format: int64
                       reason:
-                        description: A CamelCase reason for what the member's agent is currently doing, or for why its Pod cannot run.
+                        description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod
+                          cannot run.
                         type: string
                       message:
                         description: A human-readable explanation of `reason`.
@@ -1565,8 +1577,8 @@ spec:
                             description: The index of the last entry in the member's raft log.
                             type: string
                           rolledBackFrom:
-                            description: The index that the member had applied before its volume was rolled back. Set only after such a
-                              rollback.
+                            description: The raft index that the member had applied before its volume was rolled back to an older state.
+                              Set only after such a rollback.
                             type: string
                           error:
                             description: Why the member's raft log cannot be read.
@@ -1575,13 +1587,14 @@ spec:
                       x-kubernetes-list-map-keys:
                         - name
                     canRecoverFromSurvivor:
-                      description: "Whether a recovery with `from: Survivor` is possible."
+                      description: "Whether the cluster can be recovered from a surviving member (`spec.recovery.from: Survivor`)."
                       type: boolean
                     restore:
                       description: The name of the EtcdRestore for a recovery that is running or about to start.
                       type: string
                     nextRecovery:
-                      description: The values of `spec.recovery` that start a recovery. Absent while a recovery is running.
+                      description: The values to set in `spec.recovery` to start a recovery from quorum loss. Absent while a
+                        recovery is running.
                       type: object
                       required:
                         - generation
@@ -1596,7 +1609,7 @@ spec:
                           type: integer
                           format: int32
                 message:
-                  description: The message of the most severe condition. `kubectl get -o wide` shows it.
+                  description: The message of the most severe condition. `kubectl get -o wide` shows this message.
                   type: string
                 version:
                   description: The lowest etcd version that any member runs.
@@ -1605,8 +1618,8 @@ spec:
                   description: The etcd version that is being rolled out.
                   type: string
                 generation:
-                  description: The generation of the cluster's data. It starts at 1 and increases by 1 with each restore or
-                    recovery. It is unrelated to `metadata.generation`.
+                  description: A counter for the cluster's data that starts at 1 and increases by 1 with each restore or
+                    recovery from quorum loss. This counter is unrelated to `metadata.generation`.
                   type: integer
                   format: int32
                 selector:
@@ -1718,9 +1731,9 @@ spec:
                 1099511627776.0, 'Pi': 1125899906842624.0, 'Ei':
                 1152921504606847000.0}[self.spec.storage.volumeClaimTemplate.spec.resources.requests['storage\
                 '].find('[a-zA-Z]*$')]) : 10737418240.0)) + 4294967296.0)"
-              message: "resources.limits.ephemeral-storage is too low, because it includes the etcd data with storage.medium
-                Ephemeral and Kubernetes evicts a Pod that exceeds it: set it to at least storage.size plus
-                4Gi, or remove it"
+              message: "resources.limits.ephemeral-storage is too low, because with storage.medium Ephemeral the etcd data
+                counts toward this limit, and Kubernetes evicts a Pod that exceeds the limit: set it to at
+                least storage.size plus 4Gi, or remove it"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.size) ?
                 (type(self.spec.storage.size) == int ? double(self.spec.storage.size) :

@@ -70,7 +70,8 @@ validations:
       has(oldObject.metadata.annotations) && 'etcd.etcd.io/adopt' in oldObject.metadata.annotations &&
       has(oldObject.metadata.annotations) && 'etcd.etcd.io/discard' in oldObject.metadata.annotations)
     message: "the annotations etcd.etcd.io/adopt and etcd.etcd.io/discard must not both be set, because existing
-      data is either adopted or quarantined: remove one of them"
+      data on the volumes is either adopted (used by this cluster) or quarantined (moved aside): remove one of
+      them"
     reason: Invalid
   - expression: request.kind.kind != 'EtcdCluster' || object != null || !(has(oldObject.metadata.annotations) &&
       'etcd.etcd.io/delete-protection' in oldObject.metadata.annotations &&
