@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
+import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { startS3Server } from '../../test/contract/s3-server.ts';
 import { type Clients, openClients } from '../../test/contract/stored-cluster-fixture.ts';

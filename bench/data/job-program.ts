@@ -1,15 +1,15 @@
 /** The code that is measured. `run-job.ts` bundles it like quorate itself and runs it in a separate process. */
 
 import { createReadStream, readFileSync } from 'node:fs';
+import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import { openStore } from '../../src/adapters/backup-store/open-store.ts';
+import type { StoreSettings } from '../../src/adapters/backup-store/store-settings.ts';
 import { openBackupApis } from '../../src/adapters/etcd/etcd3-backup-apis.ts';
-import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
-import { openStore } from '../../src/adapters/storage/open-store.ts';
-import type { StoreSettings } from '../../src/adapters/storage/store-settings.ts';
-import { folderOf, snapshotNameOf } from '../../src/catalog/backup-names.ts';
-import { archiveCluster } from '../../src/jobs/archive/archive-cluster.ts';
+import { folderOf, snapshotNameOf } from '../../src/backup-catalog/backup-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { archiveCluster } from '../../src/jobs/continuous-backup/start-continuous-backup.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { parseKibibytes } from '../harness/process-usage.ts';
 

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { runCommand } from '../../src/runtime/run-command.ts';
+import { runCommand } from '../../src/runtime/run-external-command.ts';
 import type { DataEnvironment } from './environment.ts';
 import { type JobUsage, runJob } from './run-job.ts';
 import { startWrites } from './write-load.ts';

@@ -2,7 +2,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../src/model/etcd-version.ts';
 import { parseEtcdVersionArgument } from '../../src/playground/commands/etcd-version-arguments.ts';
-import { unwritableReason } from '../../src/playground/commands/report-file.ts';
+import { unwritableReason } from '../../src/playground/commands/write-demo-report-file.ts';
 import { wholeNumber } from '../../src/runtime/cli/option-values.ts';
 
 /** The value of `--json` that selects standard output. */

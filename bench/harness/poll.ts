@@ -1,4 +1,4 @@
-import { pause } from '../../src/runtime/abort.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 
 /**
  * Calls `check` immediately and then after each `intervalMs`. Returns its first result that is neither undefined nor

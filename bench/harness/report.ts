@@ -1,6 +1,6 @@
 /** Formats benchmark results as text. */
 import Table from 'cli-table3';
-import type { Paint } from '../../src/runtime/terminal/paint.ts';
+import type { Paint } from '../../src/runtime/terminal/text-colors.ts';
 import type { Figure, SideSummary } from './figure.ts';
 import type { FigureGroup } from './groups.ts';
 import type { Machine } from './runner.ts';

@@ -1,12 +1,12 @@
 /** Runs a benchmark as a command: handles signals, cleans up, prints the report and selects the exit status. */
 import { availableParallelism, loadavg } from 'node:os';
 import type { Command } from 'commander';
-import { writeReport } from '../../src/playground/commands/report-file.ts';
+import { writeReport } from '../../src/playground/commands/write-demo-report-file.ts';
 import { exitOnSignals } from '../../src/playground/local/exit-on-signals.ts';
 import { EXIT } from '../../src/runtime/cli/exit-code.ts';
 import { pathOf } from '../../src/runtime/cli/usage-errors.ts';
 import { errorText } from '../../src/runtime/error-text.ts';
-import { type Paint, paintFor } from '../../src/runtime/terminal/paint.ts';
+import { type Paint, paintFor } from '../../src/runtime/terminal/text-colors.ts';
 import { STDOUT } from './options.ts';
 import { round } from './statistics.ts';
 

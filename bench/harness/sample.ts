@@ -1,5 +1,5 @@
 /** A sample is the result of one run: a value, or the reason why the run failed. Failed runs are always reported. */
-import { signalWithTimeout } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { errorText } from '../../src/runtime/error-text.ts';
 
 export type Sample<T> =

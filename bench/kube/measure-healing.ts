@@ -1,4 +1,4 @@
-import { CLAIM } from '../../src/resources/kinds.ts';
+import { CLAIM } from '../../src/resources/kubernetes-resource-kinds.ts';
 import type { KubeEnvironment } from './environment.ts';
 import { createHealthyCluster } from './measure-forming.ts';
 import { type ClusterKind, deletePod, expectDone } from './measured-cluster.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { pause } from '../../src/runtime/abort.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import type { ClusterAccess } from '../../test/e2e/support/cluster-access.ts';
 import type { Kubectl } from '../../test/e2e/support/kubectl.ts';
 import { sumMetric } from '../harness/metrics.ts';

@@ -11,11 +11,11 @@ import { clearNamespaces, RUN_LABEL } from '../../scripts/e2e/clear-namespaces.t
 import { type E2eSettings, readSettings } from '../../scripts/e2e/e2e-settings.ts';
 import { installOperator, MANIFEST } from '../../scripts/e2e/install-operator.ts';
 import { layOutImage, provideEtcd, provideImage } from '../../scripts/e2e/load-images.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
-import { signalWithTimeout } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { EXIT } from '../../src/runtime/cli/exit-code.ts';
 import { exitOnUsageErrors } from '../../src/runtime/cli/usage-errors.ts';
 import { systemClock } from '../../src/runtime/clock.ts';

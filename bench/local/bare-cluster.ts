@@ -2,9 +2,9 @@
 import { randomInt } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { allocateAddressBlock, checkMemberPorts } from '../../src/playground/local/allocate-address-block.ts';
-import { namesOf } from '../../src/playground/local/cluster-layout.ts';
+import { namesOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { poll } from '../harness/poll.ts';
 import {
   type BareClusterConfig,

@@ -3,8 +3,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ClusterNames, clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
-import { SUPERVISOR_MARK } from '../../src/playground/local/orphans.ts';
+import {
+  type ClusterNames,
+  clientUrlOf,
+  memberNameOf,
+  peerUrlOf,
+} from '../../src/model/member-names-and-urls.ts';
+import { SUPERVISOR_MARK } from '../../src/playground/local/orphaned-processes.ts';
 import type { LocalBenchConfig } from './bench-config.ts';
 
 export type BareClusterConfig = LocalBenchConfig & {

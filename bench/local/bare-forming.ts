@@ -1,5 +1,5 @@
 /** Forms a new bare etcd cluster in either of the two ways that are fast and safe. */
-import { clientUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import { poll } from '../harness/poll.ts';
 import type { BareCluster } from './bare-cluster.ts';

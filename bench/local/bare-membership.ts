@@ -8,7 +8,7 @@
  */
 import type { ChangeOutcome, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { poll } from '../harness/poll.ts';
 import type { BareCluster } from './bare-cluster.ts';
 import { idOf, makeMemberLeader, waitForLeaderAmong } from './leadership.ts';

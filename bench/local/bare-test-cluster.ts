@@ -1,6 +1,6 @@
 /** Implements `TestCluster` for bare etcd. */
-import { clientUrlOf } from '../../src/model/naming.ts';
-import { pause } from '../../src/runtime/abort.ts';
+import { clientUrlOf } from '../../src/model/member-names-and-urls.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import { poll } from '../harness/poll.ts';
 import { type BareCluster, newBareCluster } from './bare-cluster.ts';

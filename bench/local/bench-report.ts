@@ -1,4 +1,4 @@
-import type { Paint } from '../../src/runtime/terminal/paint.ts';
+import type { Paint } from '../../src/runtime/terminal/text-colors.ts';
 import type { FigureGroup } from '../harness/groups.ts';
 import { renderReport, renderTable } from '../harness/report.ts';
 import type { Machine } from '../harness/runner.ts';

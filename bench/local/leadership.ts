@@ -1,9 +1,9 @@
 /** Finds the leader of a cluster and transfers leadership. */
 
 import type { EtcdId } from '../../src/model/member.ts';
-import { clientUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { findLeader } from '../../src/playground/demo/choose-member.ts';
-import { pause } from '../../src/runtime/abort.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import { poll } from '../harness/poll.ts';
 import { memberOf } from './member-list.ts';
 import type { TestCluster } from './test-cluster.ts';

@@ -1,5 +1,5 @@
 /** Measures the time from the start of an agent process to its first decision, on an otherwise idle machine. */
-import { pause, signalWithTimeout } from '../../src/runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { readProcessUsage } from '../harness/process-usage.ts';
 import type { Sample } from '../harness/sample.ts';
 import { type RunContext, runSeries, side } from '../harness/series.ts';

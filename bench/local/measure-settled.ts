@@ -1,5 +1,5 @@
 /** Measures the memory, CPU and Kubernetes API calls of the agents in an idle three-member cluster. */
-import { pause, signalWithTimeout } from '../../src/runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../../src/runtime/http-client.ts';
 import { sumMetric } from '../harness/metrics.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';

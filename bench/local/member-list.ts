@@ -1,8 +1,8 @@
 /** Checks the member list that marks the end of a step. */
 import type { MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { EtcdId, Member } from '../../src/model/member.ts';
-import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../src/model/naming.ts';
-import { signalWithTimeout } from '../../src/runtime/abort.ts';
+import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
+import { signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { EtcdAccess } from './etcd-access.ts';
 

@@ -1,7 +1,7 @@
 /** Starts a local quorate cluster and traces its agents. */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { MemberWatch } from '../../src/playground/demo/member-watch.ts';
+import { MemberWatch } from '../../src/playground/demo/track-member-states.ts';
 import {
   type LocalCluster,
   type LocalClusterOptions,

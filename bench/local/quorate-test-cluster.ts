@@ -1,6 +1,6 @@
 /** Implements `TestCluster` for quorate, whose agents make all membership changes. */
 
-import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import {
   type DesiredMember,
   findMemberProblems,
@@ -10,7 +10,7 @@ import { endpointsOf } from '../../src/playground/demo/member-states.ts';
 import { createRandom } from '../../src/playground/demo/random.ts';
 import { runStep, type StepDeps } from '../../src/playground/demo/run-step.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
-import { signalWithTimeout } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { LocalBenchConfig } from './bench-config.ts';
 import { joinTimelinesOf } from './join-timeline.ts';

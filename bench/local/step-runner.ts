@@ -2,7 +2,7 @@
  * Runs steps on one side of a comparison. The runner creates its cluster on first use and again after a failure, and
  * lets the cluster settle before each step.
  */
-import { pause } from '../../src/runtime/abort.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import { errorText } from '../../src/runtime/error-text.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import { type Sample, sampleOnce } from '../harness/sample.ts';

@@ -1,4 +1,4 @@
-import type { ClusterNames } from '../../src/model/naming.ts';
+import type { ClusterNames } from '../../src/model/member-names-and-urls.ts';
 import type { EtcdAccess } from './etcd-access.ts';
 import type { JoinTimeline } from './join-timeline.ts';
 import type { Traffic } from './traffic.ts';

@@ -1,8 +1,8 @@
 /** Uses the demo's writer as a client of the measured cluster. The client writes only during a step. */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
 import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
-import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
-import { Writer } from '../../src/playground/demo/writer.ts';
+import { WriteLedger } from '../../src/playground/demo/track-write-acknowledgments.ts';
 
 export type Traffic = {
   readonly writer: Writer;

@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { killOrphans, supervisorMarkOf } from '../../src/playground/local/orphans.ts';
+import { killOrphans, supervisorMarkOf } from '../../src/playground/local/orphaned-processes.ts';
 import { runningSupervisor, takeSupervisorLock } from '../../src/playground/local/supervisor-lock.ts';
 import { STATE_DIRECTORY_PREFIX } from './quorate-cluster.ts';
 

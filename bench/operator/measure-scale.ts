@@ -2,9 +2,9 @@
 import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
-import { signalWithTimeout } from '../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { startFakeKubernetes } from '../../test/support/fake-kubernetes.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
 import { type RealApiServer, startRealApiServer } from '../../test/support/real-api-server.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createReflector } from '../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
-import type { ObjectReader } from '../../src/adapters/kube/object-api.ts';
+import type { ObjectReader } from '../../src/adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { valueAt } from '../../test/support/real-api-server-client.ts';

@@ -1,4 +1,4 @@
-import type { Paint } from '../../src/runtime/terminal/paint.ts';
+import type { Paint } from '../../src/runtime/terminal/text-colors.ts';
 import { describeMachine, formatVerdict, renderTable } from '../harness/report.ts';
 import type { Machine } from '../harness/runner.ts';
 import type { ScaleFigures } from './measure-scale.ts';

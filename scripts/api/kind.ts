@@ -1,5 +1,5 @@
 /** Reads the settings of each kind from its doc comment, and combines them with its validation rules. */
-import { KIND_RULES, type KindName } from '../../src/api/validation/kind-rules.ts';
+import { KIND_RULES, type KindName } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { tagOf, tagsOf } from './doc-comment.ts';
 import type { Types } from './read-types.ts';
 

@@ -53,7 +53,7 @@ function wordsOf(name: string): readonly string[] {
 
 type FieldSchema = Readonly<Record<string, unknown>>;
 
-/** Flattens the schema at `path` into entries in the format of `src/api/validation/object-schema.ts`. */
+/** Flattens the schema at `path` into entries in the format of `src/api/validation/validate-against-crd-schema.ts`. */
 function pathsIn(schema: Schema, path: string): readonly (readonly [string, FieldSchema])[] {
   const { properties = {}, additionalProperties, items } = schema;
   const own = Object.fromEntries(Object.entries(schema).filter(([name]) => VALIDATED_KEYWORDS.has(name)));

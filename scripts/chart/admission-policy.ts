@@ -1,8 +1,8 @@
 /** Builds the ValidatingAdmissionPolicies (Kubernetes 1.30) for the rules that a CRD schema cannot express. */
 
 import { celIfSet } from '../../src/api/validation/cel.ts';
-import { LIMITS, SIZE_DEFAULT } from '../../src/api/validation/cluster-request-rules.ts';
-import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
+import { LIMITS, SIZE_DEFAULT } from '../../src/api/validation/cluster-admission-rules.ts';
+import { KIND_RULES } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { celVolumeSize } from '../../src/api/validation/storage-rules.ts';
 import { JOB_ANNOTATION } from '../../src/resources/backup/backup-job-config.ts';
 

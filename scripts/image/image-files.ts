@@ -1,6 +1,6 @@
 /** Lists the files of the image once, for both the Dockerfile's build stage and `make image-rootfs`. */
 import { join } from 'node:path';
-import { BACKUP_PROGRAM, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
+import { BACKUP_PROGRAM, IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
 
 export type ImageFile = {
   /** A path in the checkout, or the image directory of the program to generate a V8 code cache for. */

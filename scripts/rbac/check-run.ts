@@ -1,7 +1,7 @@
 /** Checks the RBAC permissions of the operator, the agents and the Jobs against the API calls of a test run. Pure. */
 import { agentRole } from '../../src/resources/agent-role.ts';
+import type { ResourceSettings } from '../../src/resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
-import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { AuditedCall } from './audit-log.ts';
 import {
   callText,

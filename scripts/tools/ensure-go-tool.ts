@@ -1,6 +1,6 @@
 import { access, constants, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runCommand } from '../../src/runtime/run-command.ts';
+import { runCommand } from '../../src/runtime/run-external-command.ts';
 import { cacheDirectoryOf } from './cache-directory.ts';
 import { folderHash } from './folder-hash.ts';
 import type { GoTool, OwnGoTool } from './go-tools.ts';

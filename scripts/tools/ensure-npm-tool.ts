@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runCommand } from '../../src/runtime/run-command.ts';
+import { runCommand } from '../../src/runtime/run-external-command.ts';
 import { cacheDirectoryOf } from './cache-directory.ts';
 import { assertPrepared } from './prepared-tools.ts';
 

@@ -1,5 +1,5 @@
-import type { EtcdGate } from '../adapters/etcd/etcd-gate.ts';
-import { withAbortScope } from '../runtime/abort.ts';
+import type { EtcdGate } from '../adapters/etcd/startup-gate-interface.ts';
+import { withAbortScope } from '../runtime/abort-signals.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 type AbortOnRestartDeps = { readonly gate: Pick<EtcdGate, 'state'>; readonly clock: Pick<Clock, 'pause'> };

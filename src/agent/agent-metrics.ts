@@ -1,8 +1,8 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { type Decision, STAGES } from '../model/agent-decision.ts';
 import type { AgentStatus } from '../model/agent-status.ts';
-import { type Decision, STAGES } from '../model/decision.ts';
 import { registerProcessMetrics } from '../runtime/process-metrics.ts';
-import { MEMBER_CHANGES, type TimedChange } from './change-timer.ts';
+import { MEMBER_CHANGES, type TimedChange } from './member-transition-timer.ts';
 
 /** The kinds of client request that the agent measures. Both need a quorum. */
 type ClientRequest = 'read' | 'write';

@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import { type NameServer, parseServers } from '../adapters/dns/resolv-conf.ts';
 import { type EtcdOptions, parseEtcdOptions } from '../model/etcd-options.ts';
 import { type EtcdVersion, isSupported, parseEtcdVersion, SUPPORTED_MINORS } from '../model/etcd-version.ts';
-import { type ClusterNames, ORDINAL_MAX, ordinalOfPodName } from '../model/naming.ts';
+import { type ClusterNames, ORDINAL_MAX, ordinalOfPodName } from '../model/member-names-and-urls.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { LOG_LEVELS, type LogLevel } from '../runtime/log-level.ts';
 import { type PodAddresses, podAddresses } from './pod-addresses.ts';

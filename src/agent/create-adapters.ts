@@ -6,30 +6,33 @@ import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
 import { type NameServer, parseResolvConf } from '../adapters/dns/resolv-conf.ts';
 import { resolveUrlHost } from '../adapters/dns/resolve-url-host.ts';
 import type { Resolver } from '../adapters/dns/resolver.ts';
-import { type BootStatusApi, createBootStatusApi } from '../adapters/etcd/boot-status.ts';
 import { createEtcd3Clients, type DialUrlResolver } from '../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../adapters/etcd/etcd3-member-api.ts';
 import type { MaintenanceApi, MemberApi } from '../adapters/etcd/member-api.ts';
 import { createPeerHttp, type PeerHttp } from '../adapters/etcd/peer-http.ts';
-import { createEtcdPerformanceApi, type EtcdPerformanceApi } from '../adapters/etcd/performance-api.ts';
-import { createFileVolumeStore } from '../adapters/volume/file-volume-store.ts';
-import type { VolumeStore } from '../adapters/volume/volume-store.ts';
-import { clientUrlOf, hostOf, peerUrlOf } from '../model/naming.ts';
+import {
+  createEtcdPerformanceApi,
+  type EtcdPerformanceApi,
+} from '../adapters/etcd/read-performance-metrics.ts';
+import { type BootStatusApi, createBootStatusApi } from '../adapters/etcd/startup-status-reader.ts';
+import { createFileVolumeStore } from '../adapters/volume/filesystem-member-volume.ts';
+import type { VolumeStore } from '../adapters/volume/member-volume-interface.ts';
+import { clientUrlOf, hostOf, peerUrlOf } from '../model/member-names-and-urls.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { trackOutboundSockets } from '../runtime/outbound-sockets.ts';
-import { fetchRestored } from './act/fetch-restored.ts';
-import type { PerformDeps } from './act/perform.ts';
+import type { PerformDeps } from './act/apply-decision.ts';
+import { fetchRestored } from './act/download-restored-data.ts';
 import { stopEtcd } from './act/stop-etcd.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
-import { checkRestoreSpace } from './decide/restore/restore-space.ts';
-import type { ClusterApi } from './kubernetes/cluster-api.ts';
-import { createHttpClusterApi } from './kubernetes/http-cluster-api.ts';
-import { type AddressBook, createAddressBook, type KnownName } from './observe/address-book.ts';
-import { type AgentHttp, createAgentHttp } from './observe/agent-http.ts';
+import { checkRestoreSpace } from './decide/restore/check-restore-disk-space.ts';
+import { createHttpClusterApi } from './kubernetes/http-kubernetes-client.ts';
+import type { ClusterApi } from './kubernetes/kubernetes-client-interface.ts';
+import { type AddressBook, createAddressBook, type KnownName } from './observe/host-name-resolver.ts';
+import { type AgentHttp, createAgentHttp } from './observe/peer-agent-http-client.ts';
 import type { MemberCertificates } from './tls/member-certificates.ts';
 
 /** Each connection needs a handshake, which uses more CPU than all the requests of one observation. */

@@ -2,26 +2,26 @@
 
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { GateUnusableError } from '../adapters/etcd/etcd-gate.ts';
-import { describeIgnoredSettings } from '../adapters/etcd/ignored-settings.ts';
-import { NamedPipeGate } from '../adapters/etcd/named-pipe-gate.ts';
-import { clientUrlOf, SCHEMES } from '../model/naming.ts';
+import { NamedPipeGate } from '../adapters/etcd/named-pipe-startup-gate.ts';
+import { describeIgnoredSettings } from '../adapters/etcd/settings-ignored-by-old-etcd.ts';
+import { GateUnusableError } from '../adapters/etcd/startup-gate-interface.ts';
+import { clientUrlOf, SCHEMES } from '../model/member-names-and-urls.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
 import { createAgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
 import { type AgentAdapters, createAgentAdapters } from './create-adapters.ts';
-import { createLoop, selfOf } from './create-loop.ts';
-import { dataPathForRecovery } from './decide/restore/recovery-fence.ts';
+import { createLoop, selfOf } from './create-control-loop.ts';
+import { dataPathForRecovery } from './decide/restore/keep-etcd-stopped-for-recovery.ts';
 import { AgentListeners } from './http/agent-listeners.ts';
-import { canReach } from './http/reachability.ts';
+import { canReach } from './http/check-member-reachable.ts';
 import { checkMemberReadiness } from './http/readiness.ts';
 import { RecoveryDataEndpoints } from './http/recovery-data-endpoints.ts';
-import { StatusPublisher } from './http/status-publisher.ts';
+import { StatusPublisher } from './http/status-long-poll-publisher.ts';
 import type { StatusServerDeps } from './http/status-server.ts';
 import { findPortInUse } from './observe/port-in-use.ts';
-import { WriteProbe } from './observe/write-probe.ts';
+import { WriteProbe } from './observe/write-latency-probe.ts';
 import { MemberCertificates } from './tls/member-certificates.ts';
 import { Waker } from './waker.ts';
 

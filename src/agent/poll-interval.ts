@@ -1,5 +1,5 @@
 import type { Refusal } from '../adapters/etcd/member-api.ts';
-import type { Decision } from '../model/decision.ts';
+import type { Decision } from '../model/agent-decision.ts';
 
 /** A settled member observes once a second, so that its status is at most one second old. */
 const SETTLED_MS = 1_000;

@@ -1,4 +1,4 @@
-import { withAbortScope } from '../runtime/abort.ts';
+import { withAbortScope } from '../runtime/abort-signals.ts';
 import type { Clock } from '../runtime/clock.ts';
 
 /** Lets events end the loop's pause early. Events never act directly, so the loop controls the order of actions. */

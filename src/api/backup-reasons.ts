@@ -1,4 +1,4 @@
-import type { Problem } from '../model/problem.ts';
+import type { Problem } from '../model/problem-reason-and-message.ts';
 import type { ExternalReason } from './condition-reasons.ts';
 
 /** All reasons that quorate defines for the conditions of an EtcdBackup. `docs/reference/status.md` explains each. */

@@ -1,5 +1,5 @@
 /** Describes `status.quorumLoss` in sentences, for the operator's conditions and for the plugin. */
-import { survivorSummaryText } from '../model/survivor.ts';
+import { survivorSummaryText } from '../model/surviving-member.ts';
 import type { QuorumLossStatus } from './types/cluster-status.ts';
 
 export function describeQuorumLoss({

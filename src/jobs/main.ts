@@ -7,12 +7,12 @@ import { writeFileSync } from 'node:fs';
 import { PERMANENT_EXIT_CODE } from '../resources/backup/job-pod.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { createLogger } from '../runtime/logger.ts';
-import { runArchive } from './archive/run-archive.ts';
 import { runBackupJob } from './backup/run-backup-job.ts';
+import { runArchive } from './continuous-backup/run-continuous-backup-pod.ts';
 import { runDefrag } from './defrag/run-defrag.ts';
-import { isPermanent, problemOf } from './lifecycle/job-errors.ts';
+import { isPermanent, problemOf } from './job-runtime/job-errors.ts';
+import { runStoreCheck } from './restore/run-backup-store-check.ts';
 import { runRestoreJob } from './restore/run-restore-job.ts';
-import { runStoreCheck } from './restore/run-store-check.ts';
 import { runRestoreTest } from './verify/run-restore-test.ts';
 
 const TERMINATION_LOG = '/dev/termination-log';

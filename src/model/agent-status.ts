@@ -4,9 +4,9 @@
  * and timestamps are in RFC 3339 format.
  */
 import * as v from 'valibot';
-import { SIDES } from './certificates.ts';
-import { STAGES } from './decision.ts';
+import { STAGES } from './agent-decision.ts';
 import { etcdIdSchema } from './etcd-id-schema.ts';
+import { SIDES } from './mounted-certificate-state.ts';
 
 const memberSchema = v.object({
   id: v.string(),

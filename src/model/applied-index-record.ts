@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
-import type { LogEnd } from './last-entry.ts';
+import type { LogEnd } from './last-wal-entry.ts';
 import type { EtcdId } from './member.ts';
 import { parseConfigMapEntry } from './parse-config-map-entry.ts';
 

@@ -7,7 +7,7 @@
  * therefore restarted instead: its clients switch to other members immediately, and etcd defragments before it serves.
  * The function is pure.
  */
-import type { EtcdStatus } from './local-etcd.ts';
+import type { EtcdStatus } from './local-etcd-state.ts';
 import type { EtcdId, Member } from './member.ts';
 
 /** A voter and its etcd status. The status is undefined if the voter does not respond. */

@@ -3,7 +3,7 @@ import { wholeNumber } from '../runtime/cli/option-values.ts';
 import { type ListenAddress, parseListenAddress } from '../runtime/listen-address.ts';
 import { LOG_LEVELS } from '../runtime/log-level.ts';
 import type { SidecarMode } from './operator-config.ts';
-import type { OperatorArguments } from './run-command.ts';
+import type { OperatorArguments } from './run-operator-command.ts';
 import type { WebhookTarget } from './webhook/webhook-config.ts';
 
 const WORKERS_MAX = 64;
@@ -20,7 +20,7 @@ export function operatorCommand(): Command {
     command.addOption(option);
   }
   return command.addHelpText('after', HELP).action(async (options: OperatorArguments) => {
-    const { runOperatorCommand } = await import('./run-command.ts');
+    const { runOperatorCommand } = await import('./run-operator-command.ts');
     process.exitCode = await runOperatorCommand(options);
   });
 }

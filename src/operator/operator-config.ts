@@ -1,7 +1,7 @@
 /** The configuration of one operator process, from its command line and environment. */
 import type { ListenAddress } from '../runtime/listen-address.ts';
 import type { LogLevel } from '../runtime/log-level.ts';
-import type { SecretsAccess } from './cluster/reconcile/certificate-problem.ts';
+import type { SecretsAccess } from './cluster/reconcile/describe-tls-secret-failure.ts';
 import type { WebhookConfig } from './webhook/webhook-config.ts';
 
 /**

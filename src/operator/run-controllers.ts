@@ -13,9 +13,9 @@ import {
   type QueueNotification,
   type WorkQueue,
 } from '../adapters/controller-runtime/queue/work-queue.ts';
-import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-api.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
-import type { ResourceSettings } from '../resources/resource-settings.ts';
+import type { ResourceSettings } from '../resources/operator-wide-settings.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -23,20 +23,20 @@ import { AuthReconciler, type OpenAuthClient } from './auth/auth-reconciler.ts';
 import { clusterToBackUp } from './backup/cluster-to-back-up.ts';
 import { createBackupController } from './backup/controller.ts';
 import { type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
-import { AgentWatch } from './cluster/observe/agent-watch.ts';
+import { AgentWatch } from './cluster/observe/agent-status-poller.ts';
+import { KnownSchedules } from './cluster/observe/backup-schedule-cache.ts';
 import { ClusterUidTracker } from './cluster/observe/cluster-uid-tracker.ts';
-import { type ClusterViews, createClusterViews } from './cluster/observe/cluster-views.ts';
-import { KnownSchedules } from './cluster/observe/known-schedules.ts';
+import { type ClusterViews, createClusterViews } from './cluster/observe/kubernetes-object-caches.ts';
 import { observeCluster } from './cluster/observe/observe-cluster.ts';
-import { OwnWrites } from './cluster/observe/own-writes.ts';
-import { Warnings } from './cluster/observe/warnings.ts';
-import type { SecretsAccess } from './cluster/reconcile/certificate-problem.ts';
-import { AppliedObjects } from './objects/applied-objects.ts';
+import { Warnings } from './cluster/observe/read-warning-events.ts';
+import { OwnWrites } from './cluster/observe/track-uncached-writes.ts';
+import type { SecretsAccess } from './cluster/reconcile/describe-tls-secret-failure.ts';
+import { AppliedObjects } from './objects/skip-unchanged-applies.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
+import type { Issuer } from './tls/certificate-issuer-interface.ts';
 import { CertificateReconciler } from './tls/certificate-reconciler.ts';
-import type { Issuer } from './tls/issuer.ts';
-import { OperatorIdentities } from './tls/operator-identities.ts';
+import { OperatorIdentities } from './tls/operator-client-certificates.ts';
 
 type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordClient;

@@ -4,7 +4,7 @@
 import { benchCommand } from '../../bench/local/bench-command.ts';
 import { agentCommand } from '../agent/command.ts';
 import { operatorCommand } from '../operator/command.ts';
-import { ctlCommand } from '../plugin/commands/ctl-command.ts';
+import { ctlCommand } from '../plugin/commands/root-command.ts';
 import { runCommandLine } from '../runtime/cli/command-line.ts';
 import { backupCommand } from './commands/backup-command.ts';
 import { demoCommand } from './commands/demo-command.ts';

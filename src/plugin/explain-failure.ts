@@ -1,8 +1,8 @@
-import { type Failure, failureText } from '../adapters/kube/outcome.ts';
+import { type Failure, failureText } from '../adapters/kube/api-call-outcome.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { waitForServerMinor } from '../adapters/kube/server-version.ts';
-import type { Access } from './access.ts';
-import { CtlError } from './ctl-error.ts';
+import type { Access } from './connect-to-kubernetes.ts';
+import { CtlError } from './plugin-error.ts';
 
 /** The oldest Kubernetes minor version that supports quorate's CRDs. */
 const MINOR_MIN = 22;

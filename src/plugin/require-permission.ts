@@ -1,6 +1,6 @@
 import { type AccessReviewRequest, checkAccess } from '../adapters/kube/access-review.ts';
-import type { Access } from './access.ts';
-import { CtlError } from './ctl-error.ts';
+import type { Access } from './connect-to-kubernetes.ts';
+import { CtlError } from './plugin-error.ts';
 
 /**
  * Checks an RBAC permission before a command changes anything. If the check itself fails, the command continues,

@@ -1,18 +1,18 @@
 import { agentEnvironment } from './agent-environment.ts';
-import { CONTAINER_SECURITY, type Container, type Handler, type Probe } from './container.ts';
+import { API_ACCESS_PATH, GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
 import {
   AGENT_RESOURCES,
   auxiliaryResources,
   type ConfiguredResources,
   PIPE_RESOURCES,
 } from './container-resources.ts';
-import { DATA_VOLUME } from './names.ts';
-import { API_ACCESS_PATH, GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './paths.ts';
+import { CONTAINER_SECURITY, type Container, type Handler, type Probe } from './container-spec-types.ts';
+import { DATA_VOLUME } from './object-names.ts';
+import type { ResourceSettings } from './operator-wide-settings.ts';
+import { tlsMountsOf } from './pod-tls-volumes.ts';
+import { API_ACCESS_VOLUME, GATE_VOLUME } from './pod-volumes.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import type { ResourceSettings } from './resource-settings.ts';
-import { tlsMountsOf } from './tls.ts';
-import { API_ACCESS_VOLUME, GATE_VOLUME } from './volumes.ts';
 
 export const AGENT_CONTAINER = 'agent';
 

@@ -1,11 +1,11 @@
 import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 import { formatEtcdVersion } from '../model/etcd-version.ts';
-import { API_ACCESS_PATH, GATE_PATH, VOLUME_PATH } from './paths.ts';
-import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
+import { API_ACCESS_PATH, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
+import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settings.ts';
+import { tlsEnvironmentOf } from './pod-tls-volumes.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { tlsEnvironmentOf } from './tls.ts';
-import { agentVolumeBytes } from './volume-bytes.ts';
+import { agentVolumeBytes } from './volume-size-for-agent.ts';
 
 /** Returns the environment that configures the agent. It is the same for every Pod and every cluster size. */
 export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVariable[] {

@@ -3,10 +3,10 @@
  * uses the same ServiceAccount, and can also evict member Pods.
  */
 
-import type { AppliedObject } from './applied-object.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { freeRatioAtStart } from './maintenance/defrag-settings.ts';
-import { everyPodNameOf } from './names.ts';
 import { objectMetadata } from './object-metadata.ts';
+import { everyPodNameOf } from './object-names.ts';
 import { podTemplate } from './pod-template.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 

@@ -2,7 +2,7 @@ import type { Annotations, Labels } from '../api/types/kubernetes.ts';
 import type { VolumeClaimSpec } from '../api/types/storage-spec.ts';
 import { storageClassOf, volumeSizeOf } from '../api/validation/storage-rules.ts';
 import { selectorLabelsOf } from './labels.ts';
-import { DATA_VOLUME } from './names.ts';
+import { DATA_VOLUME } from './object-names.ts';
 import { stringifyQuantities } from './quantity-strings.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 

@@ -1,5 +1,5 @@
 import { agentRole, agentRoleBinding } from './agent-role.ts';
-import type { AppliedObject } from './applied-object.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { optionsConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { defragCronJob } from './maintenance/defrag-cron-job.ts';

@@ -1,6 +1,6 @@
+import { type FormationRecord, formatFormationRecord } from '../model/cluster-formation-record.ts';
 import { type EtcdVersion, maxLearnersOf } from '../model/etcd-version.ts';
-import { type FormationRecord, formatFormationRecord } from '../model/formation-record.ts';
-import type { AppliedObject } from './applied-object.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { objectMetadata } from './object-metadata.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 

@@ -1,5 +1,5 @@
 import type { ResourceRequirements } from '../api/types/kubernetes.ts';
-import type { Resources } from './container.ts';
+import type { Resources } from './container-spec-types.ts';
 import { stringifyQuantities } from './quantity-strings.ts';
 
 const ETCD_DEFAULT: Resources = {

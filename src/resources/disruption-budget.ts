@@ -1,9 +1,9 @@
 import type { Labels } from '../api/types/kubernetes.ts';
-import type { AppliedObject } from './applied-object.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
+import { SUPPORTED_SINCE_MINOR } from './operator-wide-settings.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { SUPPORTED_SINCE_MINOR } from './resource-settings.ts';
 
 type PodDisruptionBudget = AppliedObject & {
   readonly apiVersion: 'policy/v1';

@@ -1,12 +1,12 @@
-import { CONTAINER_SECURITY, type Container } from './container.ts';
+import { GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
 import { etcdResourcesOf } from './container-resources.ts';
+import { CONTAINER_SECURITY, type Container } from './container-spec-types.ts';
 import { etcdProbesOf } from './etcd-probes.ts';
-import { DATA_VOLUME } from './names.ts';
-import { GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './paths.ts';
+import { DATA_VOLUME } from './object-names.ts';
+import { tlsMountsOf } from './pod-tls-volumes.ts';
+import { GATE_VOLUME } from './pod-volumes.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { tlsMountsOf } from './tls.ts';
-import { GATE_VOLUME } from './volumes.ts';
 
 /** The name of the etcd container, for `kubectl logs` and for programs that read a Pod's status. */
 export const ETCD_CONTAINER = 'etcd';

@@ -1,6 +1,6 @@
 import { DEFRAG_BLOCKED_SECONDS_MAX } from '../model/defrag-timeout.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
-import type { Handler, Probe } from './container.ts';
+import type { Handler, Probe } from './container-spec-types.ts';
 import { PORTS } from './ports.ts';
 
 export type EtcdProbes = {

@@ -1,5 +1,5 @@
 import { type EtcdVersion, formatEtcdVersion } from '../model/etcd-version.ts';
-import type { Problem } from '../model/problem.ts';
+import type { Problem } from '../model/problem-reason-and-message.ts';
 
 /** Matches a tag or a digest. The colon before a registry port does not match, because a slash follows it. */
 const TAG_OR_DIGEST = /@|:[^/]*$/;

@@ -1,5 +1,5 @@
 import type { Annotations } from '../api/types/kubernetes.ts';
-import type { AppliedMetadata, OwnerReference } from './applied-object.ts';
+import type { AppliedMetadata, OwnerReference } from './applied-object-types.ts';
 import { type Component, labelsOf } from './labels.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 

@@ -5,18 +5,18 @@ import {
   configuredAgentResources,
   pipeInitContainer,
 } from './agent-container.ts';
-import type { Container } from './container.ts';
+import type { Container } from './container-spec-types.ts';
 import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';
 import { labelsOf } from './labels.ts';
-import { affinityOf, topologySpreadOf } from './placement.ts';
-import { findForbiddenPodChange } from './pod-guards.ts';
-import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-lifetime.ts';
+import { affinityOf, topologySpreadOf } from './pod-affinity-and-spread.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
+import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settings.ts';
+import { tlsAnnotationsOf } from './pod-tls-volumes.ts';
+import { type Volume, volumesOf } from './pod-volumes.ts';
+import { findForbiddenPodChange } from './reject-protected-pod-changes.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { findPatchFault, strategicMerge } from './strategic-merge.ts';
-import { tlsAnnotationsOf } from './tls.ts';
-import { type Volume, volumesOf } from './volumes.ts';
 
 export type PodTemplate = {
   readonly metadata: { readonly labels: Labels; readonly annotations: Annotations };

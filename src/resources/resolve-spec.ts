@@ -5,14 +5,14 @@ import {
   parseEtcdVersion,
   SUPPORTED_MINORS,
 } from '../model/etcd-version.ts';
-import type { Problem } from '../model/problem.ts';
+import type { Problem } from '../model/problem-reason-and-message.ts';
 import { validateJobPodTemplate } from './backup/job-pod-settings.ts';
-import { etcdOptionsText } from './etcd-options-text.ts';
 import { imageReferenceOf } from './image-reference.ts';
-import { objectNamesOf } from './names.ts';
+import { objectNamesOf } from './object-names.ts';
+import type { ResourceSettings } from './operator-wide-settings.ts';
 import { validatePodPatch } from './pod-template.ts';
 import type { ClusterSource, ResolvedSpec } from './resolved-spec.ts';
-import type { ResourceSettings } from './resource-settings.ts';
+import { etcdOptionsText } from './serialize-etcd-options.ts';
 import type { ResolvedTls } from './tls-mode.ts';
 
 /**

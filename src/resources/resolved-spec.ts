@@ -1,7 +1,7 @@
 import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
-import type { ObjectNames } from './names.ts';
-import type { ResourceSettings } from './resource-settings.ts';
+import type { ObjectNames } from './object-names.ts';
+import type { ResourceSettings } from './operator-wide-settings.ts';
 import type { ResolvedTls } from './tls-mode.ts';
 
 /** The cluster to build objects for. */

@@ -1,4 +1,4 @@
-import type { AppliedObject } from './applied-object.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { objectMetadata } from './object-metadata.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 

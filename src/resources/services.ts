@@ -1,5 +1,5 @@
 import type { Labels } from '../api/types/kubernetes.ts';
-import type { AppliedObject } from './applied-object.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { objectMetadata } from './object-metadata.ts';
 import { PORTS } from './ports.ts';

@@ -1,14 +1,14 @@
 import type { Annotations, Labels, PassThrough } from '../api/types/kubernetes.ts';
-import { DEFRAG_ANNOTATION } from '../model/defrag-start.ts';
-import type { AppliedObject } from './applied-object.ts';
+import { DEFRAG_ANNOTATION } from '../model/defrag-at-startup.ts';
+import type { AppliedObject } from './applied-object-types.ts';
 import { type ClaimTemplate, claimTemplateOf } from './claim-template.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { freeRatioAtStart } from './maintenance/defrag-settings.ts';
 import { objectMetadata } from './object-metadata.ts';
+import { SUPPORTED_SINCE_MINOR } from './operator-wide-settings.ts';
 import { type PodTemplate, podTemplate } from './pod-template.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { SUPPORTED_SINCE_MINOR } from './resource-settings.ts';
-import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteText } from './volumes-to-delete.ts';
+import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteText } from './volumes-to-delete-annotation.ts';
 
 type Retention = 'Retain' | 'Delete';
 

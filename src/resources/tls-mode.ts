@@ -1,6 +1,6 @@
 /** Whether the members of a cluster use TLS, and which CAs they trust. */
-import type { EtcdSide } from '../model/certificates.ts';
-import { alternateSecretName } from './names.ts';
+import type { EtcdSide } from '../model/mounted-certificate-state.ts';
+import { alternateSecretName } from './object-names.ts';
 
 /** `both` and `prepared` are intermediate modes for enabling and disabling TLS; see ADR 0012. */
 export type TlsMode = {

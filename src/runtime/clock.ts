@@ -1,4 +1,4 @@
-import { pause, withAbortScope } from './abort.ts';
+import { pause, withAbortScope } from './abort-signals.ts';
 
 /** The source of time and delays. Tests and the simulator provide their own implementations. */
 export type Clock = {

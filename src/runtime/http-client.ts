@@ -10,7 +10,7 @@ import {
 } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent, request as openSecure } from 'node:https';
 import type { LookupFunction } from 'node:net';
-import { signalWithTimeout } from './abort.ts';
+import { signalWithTimeout } from './abort-signals.ts';
 import { errorCode, errorText } from './error-text.ts';
 import { noResponseText, readResponseText, sendHttpRequest } from './http-response.ts';
 import type { TlsMaterial } from './tls-material.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import type { GateState } from '../../src/adapters/etcd/etcd-gate.ts';
+import type { GateState } from '../../src/adapters/etcd/startup-gate-interface.ts';
 import { abortOnEtcdRestart } from '../../src/agent/abort-on-etcd-restart.ts';
 
 const IDLE: GateState = { kind: 'idle' };

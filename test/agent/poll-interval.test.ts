@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { REFUSALS } from '../../src/adapters/etcd/member-api.ts';
 import { pauseAfterRejection, pollIntervalOf } from '../../src/agent/poll-interval.ts';
-import { type Decision, STAGES, type Stage } from '../../src/model/decision.ts';
+import { type Decision, STAGES, type Stage } from '../../src/model/agent-decision.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,15 +1,15 @@
 /** F66: a process that stalls between observing and acting must observe again, whatever it was about to do. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { VolumeStore } from '../../src/adapters/volume/volume-store.ts';
+import type { VolumeStore } from '../../src/adapters/volume/member-volume-interface.ts';
+import { perform } from '../../src/agent/act/apply-decision.ts';
 import { createMembershipCalls } from '../../src/agent/act/membership-calls.ts';
-import { perform } from '../../src/agent/act/perform.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { Cycle } from '../../src/agent/cycle.ts';
-import { emptyHistory } from '../../src/agent/decide/history.ts';
-import { RULES } from '../../src/agent/decide/rules.ts';
+import { Cycle } from '../../src/agent/control-loop.ts';
+import { RULES } from '../../src/agent/decide/decision-functions.ts';
+import { emptyHistory } from '../../src/agent/decide/update-decision-history.ts';
 import { Waker } from '../../src/agent/waker.ts';
-import { formatFormationRecord } from '../../src/model/formation-record.ts';
+import { formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { anAgentConfig } from '../support/agent-config-fixture.ts';
 import { captureLog } from '../support/captured-log.ts';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { before, describe, it, type TestContext } from 'node:test';
-import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { serveHttp } from '../support/http-origin.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';

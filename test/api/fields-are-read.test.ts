@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parse } from '@babel/parser';
 import { readTypes, type Shape } from '../../scripts/api/read-types.ts';
-import { valueAt } from '../../src/api/validation/value-at.ts';
+import { valueAt } from '../../src/api/validation/value-at-field-path.ts';
 
 /** The fields that no code reads, each with the reason why it exists. */
 const UNREAD: Readonly<Record<string, string>> = {

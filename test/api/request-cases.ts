@@ -4,9 +4,9 @@ import type { EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../src/api/types/etcd-restore.ts';
 import type { PassThrough } from '../../src/api/types/kubernetes.ts';
-import type { KindName } from '../../src/api/validation/kind-rules.ts';
-import type { AdmissionInput } from '../../src/api/validation/request-rule.ts';
-import type { RuleSubject } from '../../src/api/validation/rule.ts';
+import type { AdmissionInput } from '../../src/api/validation/evaluate-admission-rules.ts';
+import type { RuleSubject } from '../../src/api/validation/rule-definition.ts';
+import type { KindName } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { NAMESPACE } from './rule-case.ts';
 
 /** A request and the rule that it violates, which is `undefined` for a valid request. */

@@ -1,4 +1,4 @@
-import type { RuleSubject } from '../../src/api/validation/rule.ts';
+import type { RuleSubject } from '../../src/api/validation/rule-definition.ts';
 
 /** An object and the rule that it violates, which is `undefined` for a valid object. */
 export type RuleCase<Spec> = {

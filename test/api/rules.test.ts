@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BACKUP_RULES, BACKUP_TRANSITIONS } from '../../src/api/validation/backup-rules.ts';
 import { CLUSTER_RULES, CLUSTER_TRANSITIONS } from '../../src/api/validation/cluster-rules.ts';
-import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
 import {
   type KindRules,
   validateRequest,
   validateScaleRequest,
-} from '../../src/api/validation/request-rule.ts';
+} from '../../src/api/validation/evaluate-admission-rules.ts';
 import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/validation/restore-rules.ts';
 import {
   findViolatedRule,
   findViolatedTransition,
   type Rule,
   type Transition,
-} from '../../src/api/validation/rule.ts';
+} from '../../src/api/validation/rule-definition.ts';
+import { KIND_RULES } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../src/api/validation/security-rules.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from './backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from './cluster-cases.ts';

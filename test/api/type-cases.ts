@@ -1,5 +1,5 @@
 /** Specs with a value that violates the schema, and the path of that value. */
-import type { KindName } from '../../src/api/validation/kind-rules.ts';
+import type { KindName } from '../../src/api/validation/rules-by-resource-kind.ts';
 
 export type TypeCase = {
   readonly kind: KindName;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { LEAVE_REASONS } from '../../src/agent/decide/leave/leave-verdict.ts';
-import { REASONS } from '../../src/model/reason.ts';
+import { LEAVE_REASONS } from '../../src/agent/decide/leave/prestop-decision-types.ts';
+import { REASONS } from '../../src/model/agent-decision-reasons.ts';
 import { PLUGIN_REASONS } from '../../src/resources/diagnosis/plugin-reasons.ts';
 import { assertMeaningAndAction, namesUnder, rowsUnder } from './reference-tables.ts';
 import { readSources, readText } from './source-files.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { BACKUP_REASONS } from '../../src/api/backup-reasons.ts';
 import { CONDITION_REASONS } from '../../src/api/condition-reasons.ts';
-import { RESTORE_REASONS } from '../../src/model/restore/reasons.ts';
+import { RESTORE_REASONS } from '../../src/model/restore/restore-condition-reasons.ts';
 import { EVENT_REASONS } from '../../src/operator/cluster/status/events/event-reasons.ts';
 import { assertMeaningAndAction, namesUnder, type Row, rowsUnder } from './reference-tables.ts';
 import { readText } from './source-files.ts';

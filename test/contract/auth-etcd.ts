@@ -7,7 +7,7 @@ import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-mainten
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
 import type { MaintenanceApi, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import { ROOT } from '../../src/model/etcd-auth.ts';
-import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import type { EtcdProcess } from '../support/etcd-process.ts';
 import { freezeProcess } from '../support/freeze-process.ts';
 import { type EtcdUnderContract, listOf } from './etcd-api-contract.ts';

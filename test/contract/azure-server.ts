@@ -4,9 +4,9 @@ import type { TestContext } from 'node:test';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { BlobServiceClient, StorageSharedKeyCredential } from '@azure/storage-blob';
 import { AZURITE, ensureNpmTool } from '../../scripts/tools/ensure-npm-tool.ts';
-import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
+import type { AzureSettings } from '../../src/adapters/backup-store/store-settings.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
-import type { AzureSettings } from '../../src/adapters/storage/store-settings.ts';
 import { startServer } from './server-process.ts';
 
 const PORT = 10_000;

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { createAzureStore } from '../../src/adapters/storage/azure-store.ts';
-import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
-import { createGcsStore } from '../../src/adapters/storage/gcs-store.ts';
-import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
+import { createAzureStore } from '../../src/adapters/backup-store/azure-store.ts';
+import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import { createGcsStore } from '../../src/adapters/backup-store/gcs-store.ts';
+import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
 import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
 import type { SeenRequest } from '../support/faulty-http-proxy.ts';
 import { seededBytes } from '../support/test-seed.ts';

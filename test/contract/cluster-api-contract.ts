@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import type { ClusterApi } from '../../src/agent/kubernetes/cluster-api.ts';
-import { type FormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
-import type { Known } from '../../src/model/known.ts';
+import type { ClusterApi } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import { type FormationRecord, parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
+import type { Known } from '../../src/model/known-or-unknown-value.ts';
 import { formed, forming, UID, unformed } from '../support/member-view-fixture.ts';
 
 /** Kubernetes as seen by an agent of `demo` in `default`: size 3, an Unformed record, and no Pods. */

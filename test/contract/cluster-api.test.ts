@@ -1,7 +1,8 @@
 import type { TestContext } from 'node:test';
-import { createHttpClusterApi } from '../../src/agent/kubernetes/http-cluster-api.ts';
-import { formatFormationRecord } from '../../src/model/formation-record.ts';
-import type { ApiFault } from '../../src/playground/local/api-fault.ts';
+import { createHttpClusterApi } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
+import { formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
+import type { ApiFault } from '../../src/playground/local/fake-api-fault-injection.ts';
+import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import {
   addPod,
   createApiState,
@@ -11,9 +12,8 @@ import {
   removeConfigMap,
   reportPod,
   scaleStatefulSet,
-} from '../../src/playground/local/api-state.ts';
-import { createApiStore } from '../../src/playground/local/api-store.ts';
-import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
+} from '../../src/playground/local/fake-api-state.ts';
+import { createApiStore } from '../../src/playground/local/fake-api-state-store.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { aFakeClusterApi } from '../support/fake-cluster-api.ts';
 import { aManualClock } from '../support/manual-clock.ts';

@@ -16,12 +16,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
-import { folderOf } from '../../src/catalog/backup-names.ts';
-import { formatManifest, parseManifest } from '../../src/catalog/manifest.ts';
-import { type BackupKey, parseBackupKey } from '../../src/jobs/format/key.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
+import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { folderOf } from '../../src/backup-catalog/backup-names.ts';
+import { formatManifest, parseManifest } from '../../src/backup-catalog/manifest.ts';
+import { type BackupKey, parseBackupKey } from '../../src/jobs/backup-format/encryption-keys.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { createPrng } from '../simulation/prng.ts';
 import { startEtcd } from '../support/etcd-process.ts';

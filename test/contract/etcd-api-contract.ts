@@ -7,7 +7,7 @@ import type {
   MemberApi,
   MemberList,
 } from '../../src/adapters/etcd/member-api.ts';
-import type { EtcdStatus } from '../../src/model/local-etcd.ts';
+import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import { type EtcdId, learnersOf } from '../../src/model/member.ts';
 import { until } from '../support/poll-until.ts';
 

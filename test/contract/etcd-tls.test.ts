@@ -8,7 +8,7 @@ import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import type { EtcdStart } from '../../src/adapters/etcd/render-config.ts';
 import { issueCa } from '../../src/adapters/pki/x509-issuer.ts';
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
-import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
 import { untilDefined } from '../support/poll-until.ts';

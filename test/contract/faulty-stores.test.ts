@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { S3Client } from '@aws-sdk/client-s3';
-import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
-import { listMultipartUploads } from '../../src/adapters/storage/multipart-uploads.ts';
-import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
-import { StoreError, type StoreErrorCode } from '../../src/adapters/storage/store-error.ts';
-import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
-import { isBackupObject } from '../../src/catalog/read-catalog.ts';
+import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
+import { listMultipartUploads } from '../../src/adapters/backup-store/multipart-uploads.ts';
+import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
+import { StoreError, type StoreErrorCode } from '../../src/adapters/backup-store/store-error.ts';
+import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
+import { isBackupObject } from '../../src/backup-catalog/list-stored-backups.ts';
 import { createPrng, type Prng } from '../simulation/prng.ts';
 import type { Fault, SeenRequest } from '../support/faulty-http-proxy.ts';
 import { TEST_SEED } from '../support/test-seed.ts';

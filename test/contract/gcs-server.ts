@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { FAKE_GCS } from '../../scripts/tools/go-tools.ts';
-import type { GcsSettings } from '../../src/adapters/storage/store-settings.ts';
+import type { GcsSettings } from '../../src/adapters/backup-store/store-settings.ts';
 import { startServer } from './server-process.ts';
 
 const PORT = 4443;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createGcsStore } from '../../src/adapters/storage/gcs-store.ts';
-import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
+import { createGcsStore } from '../../src/adapters/backup-store/gcs-store.ts';
+import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
 import type { SeenRequest } from '../support/faulty-http-proxy.ts';
 import { GCS_TOKEN, startGcsServer } from './gcs-server.ts';
 import { behindProxy } from './server-process.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createBootStatusApi } from '../../src/adapters/etcd/boot-status.ts';
 import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
-import { createEtcdPerformanceApi } from '../../src/adapters/etcd/performance-api.ts';
+import { createEtcdPerformanceApi } from '../../src/adapters/etcd/read-performance-metrics.ts';
+import { createBootStatusApi } from '../../src/adapters/etcd/startup-status-reader.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { until } from '../support/poll-until.ts';
 import { versionOf } from '../support/render-input-fixture.ts';

@@ -6,15 +6,19 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-changes-api.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-api.ts';
+import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-watch-changes-api.ts';
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import { openWalAppender } from '../../src/adapters/etcd/wal-appender.ts';
-import type { Change } from '../../src/jobs/format/change.ts';
-import { decodeChanges, encodeChange, encodeHeader } from '../../src/jobs/format/change-codec.ts';
-import { raftRequestsOf } from '../../src/jobs/format/raft-requests.ts';
+import {
+  decodeChanges,
+  encodeChange,
+  encodeHeader,
+} from '../../src/jobs/backup-format/change-segment-codec.ts';
+import { raftRequestsOf } from '../../src/jobs/backup-format/changes-to-raft-entries.ts';
+import type { Change } from '../../src/jobs/backup-format/revision-change-types.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { allOf, inChunks } from '../jobs/byte-fixtures.ts';

@@ -5,13 +5,13 @@
 
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { createFolderStore } from '../../src/adapters/storage/folder-store.ts';
-import { moveToDataDirectory } from '../../src/adapters/volume/move-data.ts';
-import { fetchRestored } from '../../src/agent/act/fetch-restored.ts';
-import { folderOf } from '../../src/catalog/backup-names.ts';
-import { buildSelectedData } from '../../src/jobs/restore/build-selected-data.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-private-etcd.ts';
-import type { RestoreSource } from '../../src/model/restore-source.ts';
+import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { moveToDataDirectory } from '../../src/adapters/volume/move-data-directory.ts';
+import { fetchRestored } from '../../src/agent/act/download-restored-data.ts';
+import { folderOf } from '../../src/backup-catalog/backup-names.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import type { RestoreSource } from '../../src/model/restored-data-location.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 import { STORED_CLUSTER } from './stored-cluster-fixture.ts';
 

@@ -6,7 +6,7 @@ import type { TestContext } from 'node:test';
 import { S3Client } from '@aws-sdk/client-s3';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { VERSITYGW } from '../../scripts/tools/go-tools.ts';
-import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
+import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
 import { startServer } from './server-process.ts';
 
 const PORT = 7070;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CreateMultipartUploadCommand, ListMultipartUploadsCommand } from '@aws-sdk/client-s3';
-import { createS3Store } from '../../src/adapters/storage/s3-store.ts';
-import type { S3Settings } from '../../src/adapters/storage/store-settings.ts';
-import { itSatisfiesStoreContract } from '../adapters/storage/store-contract.ts';
+import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
+import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
+import { itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
 import { inChunks } from '../jobs/byte-fixtures.ts';
 import { s3ClientOf, startS3Server } from './s3-server.ts';
 import { behindProxy, xmlError } from './server-process.ts';

@@ -1,16 +1,16 @@
 /** Stores a real cluster in a backup store: a snapshot, and the later changes in several segments. */
 
 import assert from 'node:assert/strict';
-import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-changes-api.ts';
+import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from '../../src/adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
 import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-api.ts';
+import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-watch-changes-api.ts';
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
-import type { BackupStore } from '../../src/adapters/storage/backup-store.ts';
-import type { BackupManifest } from '../../src/catalog/manifest.ts';
-import { archiveCluster } from '../../src/jobs/archive/archive-cluster.ts';
-import type { BackupKey } from '../../src/jobs/format/key.ts';
+import type { BackupManifest } from '../../src/backup-catalog/manifest.ts';
+import type { BackupKey } from '../../src/jobs/backup-format/encryption-keys.ts';
+import { archiveCluster } from '../../src/jobs/continuous-backup/start-continuous-backup.ts';
 import { seededBytes } from '../support/test-seed.ts';
 
 export const STORED_CLUSTER = { namespace: 'team', name: 'demo' };

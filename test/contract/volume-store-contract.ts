@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { type VolumeStore, VolumeUnwritableError } from '../../src/adapters/volume/volume-store.ts';
+import {
+  type VolumeStore,
+  VolumeUnwritableError,
+} from '../../src/adapters/volume/member-volume-interface.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import type { ManualClock } from '../support/manual-clock.ts';
 import { aMarker, CLUSTER, memberId } from '../support/member-view-fixture.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { createFileVolumeStore } from '../../src/adapters/volume/file-volume-store.ts';
+import { createFileVolumeStore } from '../../src/adapters/volume/filesystem-member-volume.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { aFakeVolume } from '../support/fake-volume-store.ts';
 import { aManualClock } from '../support/manual-clock.ts';

@@ -1,6 +1,6 @@
 /** Takes a backup with an EtcdBackup, checks the stored files, and restores the backup with an EtcdRestore. */
 import assert from 'node:assert/strict';
-import { parseManifest } from '../../src/catalog/manifest.ts';
+import { parseManifest } from '../../src/backup-catalog/manifest.ts';
 import { backUp, keysOf, put, readFile, restore } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { assertInvariants } from './support/oracle.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { limitsPolicy, type PolicySpec, requestPolicy } from '../../scripts/chart/admission-policy.ts';
-import type { KindName } from '../../src/api/validation/kind-rules.ts';
+import type { KindName } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { BACKUP_CASES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES } from '../api/cluster-cases.ts';
 import { RESTORE_CASES } from '../api/restore-cases.ts';

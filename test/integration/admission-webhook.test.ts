@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
-import type { KindName } from '../../src/api/validation/kind-rules.ts';
+import type { KindName } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { openWebhook, type Webhook } from '../../src/operator/webhook/open-webhook.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';

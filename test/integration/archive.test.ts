@@ -2,20 +2,24 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, it, type TestContext } from 'node:test';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
-import type { ObjectPage, ObjectReader, WatchEvent } from '../../src/adapters/kube/object-api.ts';
+import type {
+  ObjectPage,
+  ObjectReader,
+  WatchEvent,
+} from '../../src/adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../src/api/custom-resource-kinds.ts';
-import { NO_ARCHIVE } from '../../src/jobs/archive/archive-state.ts';
-import { archiveStatusOf } from '../../src/jobs/archive/report-archive.ts';
+import { NO_ARCHIVE } from '../../src/jobs/continuous-backup/continuous-backup-state.ts';
+import { archiveStatusOf } from '../../src/jobs/continuous-backup/report-continuous-backup-status.ts';
 import { createBackupController } from '../../src/operator/backup/controller.ts';
-import { KnownSchedules } from '../../src/operator/cluster/observe/known-schedules.ts';
+import { KnownSchedules } from '../../src/operator/cluster/observe/backup-schedule-cache.ts';
 import {
   JOB_ANNOTATION,
   SCHEDULE_LABEL,
   STATUS_OWNERS,
 } from '../../src/resources/backup/backup-job-config.ts';
-import { DEPLOYMENT } from '../../src/resources/kinds.ts';
+import { DEPLOYMENT } from '../../src/resources/kubernetes-resource-kinds.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createLogger } from '../../src/runtime/logger.ts';

@@ -1,5 +1,5 @@
 /** Helpers for quorate's custom resources on a test API server. */
-import type { RuleSubject } from '../../src/api/validation/rule.ts';
+import type { RuleSubject } from '../../src/api/validation/rule-definition.ts';
 import { type RealApiAnswer, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 
 export const API = '/apis/etcd.etcd.io/v1alpha1';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext } from 'node:test';
 import type { ApiCredentials } from '../../src/adapters/kube/api-credentials.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
 import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
@@ -14,7 +14,7 @@ import type {
   ObjectWriter,
   PodEvictor,
   RecordClient,
-} from '../../src/adapters/kube/object-api.ts';
+} from '../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';

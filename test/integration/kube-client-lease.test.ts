@@ -6,10 +6,10 @@ import {
   type Term,
 } from '../../src/adapters/controller-runtime/election/lease-election.ts';
 import { readLease } from '../../src/adapters/controller-runtime/election/lease-record.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { LEASE } from '../../src/adapters/kube/resource-type.ts';
-import { pause } from '../../src/runtime/abort.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { seededRandom } from '../support/test-seed.ts';
 import { credentialsOf, setUpRealServer } from './kube-client-fixture.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { EVENT } from '../../src/adapters/controller-runtime/events/event-record.ts';
+import { EVENT } from '../../src/adapters/controller-runtime/events/build-event-object.ts';
 import {
   createEventRecorder,
   type RecorderNotification,
 } from '../../src/adapters/controller-runtime/events/event-recorder.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import type { Outcome } from '../../src/adapters/kube/api-call-outcome.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
-import type { ObjectPage } from '../../src/adapters/kube/object-api.ts';
-import type { Outcome } from '../../src/adapters/kube/outcome.ts';
+import type { ObjectPage } from '../../src/adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { itMeetsRecordContract } from '../adapters/controller-runtime/election/record-client-contract.ts';

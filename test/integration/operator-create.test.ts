@@ -1,7 +1,7 @@
 /** Tests the creation and deletion of a cluster. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { APPLIED_KINDS, STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { APPLIED_KINDS, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { ownerReferenceOf } from '../../src/resources/object-metadata.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { type ApiCall, isWrite, textOf } from '../support/watched-object-api.ts';

@@ -1,7 +1,7 @@
 /** Tests API server outages, rejected requests, unresponsive agents, and specs that refer to missing objects. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { backingEtcdOf } from './kube-client-fixture.ts';
 import {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { POD, resourcePath } from '../../src/adapters/kube/resource-type.ts';
-import { APPLIED_KINDS, CLAIM, SECRET } from '../../src/resources/kinds.ts';
+import { APPLIED_KINDS, CLAIM, SECRET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   createCluster,

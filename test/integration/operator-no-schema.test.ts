@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import { STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { API, anObject, create, messageOf } from './custom-resources.ts';
 import { conditionOf, listAt, setUpOperatorTestbed, startOperator, untilObject } from './operator-fixture.ts';

@@ -1,7 +1,7 @@
 /** Tests volumes that are older than their cluster, and a missing formation record. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { FakeEtcdMembership } from '../support/fake-etcd-membership.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { isWrite } from '../support/watched-object-api.ts';

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
-import { parseFormationRecord } from '../../src/model/formation-record.ts';
-import { APPLIED_KINDS, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
+import { APPLIED_KINDS, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   type ClusterHandle,

@@ -18,7 +18,7 @@ import { HELM } from '../../scripts/tools/go-tools.ts';
 import { runOperator } from '../../src/operator/main.ts';
 import type { OperatorConfig } from '../../src/operator/operator-config.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
-import { CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { BACKUP_CASES } from '../api/backup-cases.ts';
 import { RESTORE_CASES } from '../api/restore-cases.ts';
 import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';

@@ -1,7 +1,7 @@
 /** Tests scaling. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   type ClusterHandle,

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { isWrite } from '../support/watched-object-api.ts';
 import {

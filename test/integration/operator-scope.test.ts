@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
 import { runOperator } from '../../src/operator/main.ts';
-import { pause } from '../../src/runtime/abort.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { API } from './custom-resources.ts';
 import { configWith, kubeconfigFor } from './operator-config.ts';

@@ -1,7 +1,7 @@
 /** Tests storage that cannot be provisioned, and the correction of the spec. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import {
   type ClusterHandle,

@@ -20,7 +20,7 @@ import { parseAllDocuments } from 'yaml';
 import { PINS_FILE } from '../../scripts/release/base-packages.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';
-import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
+import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
 import { commitAll, commitCopy } from '../support/committed-copy.ts';
 import { serveHttp } from '../support/http-origin.ts';
 import { readImageLayout } from '../support/image-layout.ts';

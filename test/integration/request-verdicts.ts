@@ -1,6 +1,6 @@
 /** Sends the request cases of the validation rules to a real API server. */
 import assert from 'node:assert/strict';
-import { KIND_RULES, type KindName } from '../../src/api/validation/kind-rules.ts';
+import { KIND_RULES, type KindName } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { REQUEST_CASES, type RequestCase } from '../api/request-cases.ts';
 import { type RealApiAnswer, type RealApiClient, valueAt } from '../support/real-api-server-client.ts';
 import { anObject, create, messageOf, pathOf } from './custom-resources.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
+import type { ResourceSettings } from '../../src/resources/operator-wide-settings.ts';
 import { serviceAccount } from '../../src/resources/service-account.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { apply, podOf } from '../resources/apply-object.ts';

@@ -10,7 +10,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
 import { decide } from '../../src/agent/decide/decide.ts';
-import { parseFormationRecord } from '../../src/model/formation-record.ts';
+import { parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import {
   aMemberView,
   aSelf,

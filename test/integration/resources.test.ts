@@ -3,12 +3,12 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as v from 'valibot';
-import { createHttpClusterApi } from '../../src/agent/kubernetes/http-cluster-api.ts';
+import { createHttpClusterApi } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
+import type { ResourceSettings } from '../../src/resources/operator-wide-settings.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
-import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import { type StatefulSetOptions, statefulSet } from '../../src/resources/stateful-set.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';

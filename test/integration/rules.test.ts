@@ -13,7 +13,7 @@ import {
   findViolatedTransition,
   type Rule,
   type Transition,
-} from '../../src/api/validation/rule.ts';
+} from '../../src/api/validation/rule-definition.ts';
 import { backupCronJob } from '../../src/resources/backup/backup-job.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { ETCD_CLUSTER_SCHEMA } from '../../src/api/generated/etcd-cluster-schema.ts';
-import { findSchemaFault } from '../../src/api/validation/object-schema.ts';
+import { findSchemaFault } from '../../src/api/validation/validate-against-crd-schema.ts';
 import { NAMESPACE } from '../api/rule-case.ts';
 import { TYPE_CASES } from '../api/type-cases.ts';
 import { valueAt } from '../support/real-api-server-client.ts';

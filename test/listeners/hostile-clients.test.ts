@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import type { HttpServerTimeouts } from '../../src/runtime/bounded-server.ts';
+import type { HttpServerTimeouts } from '../../src/runtime/http-server-with-limits.ts';
 import { HTTP_LISTENERS, type HttpListener, type OpenListener } from './http-listeners.ts';
 
 /** Short timeouts that still suffice for a well-behaved client on a loaded machine. */

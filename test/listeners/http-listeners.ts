@@ -13,17 +13,17 @@ import {
 } from '../../src/adapters/controller-runtime/endpoints/endpoint-server.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../src/agent/agent-metrics.ts';
-import { StatusPublisher } from '../../src/agent/http/status-publisher.ts';
+import { StatusPublisher } from '../../src/agent/http/status-long-poll-publisher.ts';
 import {
   createSecureStatusServer,
   createStatusServer,
   type StatusServerDeps,
 } from '../../src/agent/http/status-server.ts';
-import { createApiState } from '../../src/playground/local/api-state.ts';
-import { createApiStore } from '../../src/playground/local/api-store.ts';
 import { startControlServer } from '../../src/playground/local/control-server.ts';
 import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
-import type { HttpServerTimeouts } from '../../src/runtime/bounded-server.ts';
+import { createApiState } from '../../src/playground/local/fake-api-state.ts';
+import { createApiStore } from '../../src/playground/local/fake-api-state-store.ts';
+import type { HttpServerTimeouts } from '../../src/runtime/http-server-with-limits.ts';
 import { captureLog } from '../support/captured-log.ts';
 import { aManualClock } from '../support/manual-clock.ts';
 import { aSelf } from '../support/member-view-fixture.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { STAGES } from '../../src/model/agent-decision.ts';
 import { type AgentStatus, parseAgentStatus } from '../../src/model/agent-status.ts';
-import { STAGES } from '../../src/model/decision.ts';
 import { anAgentStatus } from '../support/agent-status-fixture.ts';
 import fc from '../support/fast-check.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdStatus } from '../../src/model/local-etcd.ts';
+import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import { type DefragCandidate, planDefrag } from '../../src/model/plan-defrag.ts';
 import { aMember, memberId, running } from '../support/member-view-fixture.ts';
 

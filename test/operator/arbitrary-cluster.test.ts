@@ -4,14 +4,14 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
-import { planOldData } from '../../src/operator/cluster/plan/old-data.ts';
+import { planOldData } from '../../src/operator/cluster/plan/plan-preexisting-data-handling.ts';
 import { planVolumeGrowth } from '../../src/operator/cluster/plan/volume-growth.ts';
 import { clusterStatus } from '../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../src/operator/cluster/status/conditions/findings.ts';
+import { findingsOf } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { clusterEvents } from '../../src/operator/cluster/status/events/cluster-events.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import type { ObservedCluster, TypedCluster } from '../../src/resources/read/observed-cluster.ts';
-import { readCluster } from '../../src/resources/read/read-cluster.ts';
+import { readCluster } from '../../src/resources/read/parse-cluster-resource.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import { aStatefulSetOptions, someSettings } from '../resources/resolved-spec-fixture.ts';
 import { anySpec } from '../resources/spec-arbitraries.ts';

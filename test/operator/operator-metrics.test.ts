@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ClusterStats } from '../../src/operator/cluster/status/cluster-stats.ts';
+import type { ClusterStats } from '../../src/operator/cluster/status/compute-metric-values.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 
 /** Returns the series of a metric, such as `etcd_cluster_size{…} 3`. */

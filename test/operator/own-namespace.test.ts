@@ -16,24 +16,24 @@ import {
   createEventRecorder,
   type EventRecorder,
 } from '../../src/adapters/controller-runtime/events/event-recorder.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { DISCARD_ANNOTATION, RESTORE_ANNOTATION } from '../../src/api/annotations.ts';
 import { AuthReconciler } from '../../src/operator/auth/auth-reconciler.ts';
 import { type ReconcileDeps, reconcileCluster } from '../../src/operator/cluster/controller.ts';
-import { AgentWatch } from '../../src/operator/cluster/observe/agent-watch.ts';
+import { AgentWatch } from '../../src/operator/cluster/observe/agent-status-poller.ts';
 import { ClusterUidTracker } from '../../src/operator/cluster/observe/cluster-uid-tracker.ts';
-import { createClusterViews } from '../../src/operator/cluster/observe/cluster-views.ts';
-import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
-import { Warnings } from '../../src/operator/cluster/observe/warnings.ts';
-import { AppliedObjects } from '../../src/operator/objects/applied-objects.ts';
+import { createClusterViews } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
+import { Warnings } from '../../src/operator/cluster/observe/read-warning-events.ts';
+import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { AppliedObjects } from '../../src/operator/objects/skip-unchanged-applies.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
+import type { Issuer } from '../../src/operator/tls/certificate-issuer-interface.ts';
 import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
-import type { Issuer } from '../../src/operator/tls/issuer.ts';
-import { OperatorIdentities } from '../../src/operator/tls/operator-identities.ts';
+import { OperatorIdentities } from '../../src/operator/tls/operator-client-certificates.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
-import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete.ts';
+import { VOLUMES_TO_DELETE_ANNOTATION } from '../../src/resources/volumes-to-delete-annotation.ts';
 import type { HttpClient } from '../../src/runtime/http-client.ts';
 import { someSettings } from '../resources/resolved-spec-fixture.ts';
 import { anAgentStatus } from '../support/agent-status-fixture.ts';

@@ -14,7 +14,7 @@ import { renderValuesFile, renderValuesTable } from '../../scripts/chart/render-
 import { type ChartEntry, flattenValues, readValuesSchema } from '../../scripts/chart/values-schema.ts';
 import { CHART, renderChart } from '../../scripts/generate-chart.ts';
 import { operatorCommand } from '../../src/operator/command.ts';
-import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/paths.ts';
+import { IMAGE_NODE, IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { LOG_LEVELS } from '../../src/runtime/log-level.ts';
 import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../src/runtime/low-memory-settings.ts';

@@ -8,7 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { IMAGE_FILES } from '../../scripts/image/image-files.ts';
 import { layOutImage } from '../../scripts/image/lay-out-image.ts';
-import { IMAGE_PROGRAM } from '../../src/resources/paths.ts';
+import { IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
 import { lowMemoryNodeFlagsFor } from '../../src/runtime/low-memory-settings.ts';
 import { readSources, type SourceFile } from '../architecture/source-files.ts';
 

@@ -7,10 +7,10 @@ import { parseAllDocuments } from 'yaml';
 import { parseQuantity } from '../../src/api/quantity.ts';
 import type { EtcdBackup } from '../../src/api/types/etcd-backup.ts';
 import type { EtcdCluster } from '../../src/api/types/etcd-cluster.ts';
-import { KIND_RULES } from '../../src/api/validation/kind-rules.ts';
-import { findViolatedRule } from '../../src/api/validation/rule.ts';
+import { findViolatedRule } from '../../src/api/validation/rule-definition.ts';
+import { KIND_RULES } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { runDoctorChecks } from '../../src/plugin/diagnose/doctor-checks.ts';
-import { quotaBytesOf } from '../../src/resources/diagnosis/spec-patches.ts';
+import { quotaBytesOf } from '../../src/resources/diagnosis/suggested-spec-patches.ts';
 import { anExamination } from '../support/examination-fixture.ts';
 
 const SAMPLE = join(import.meta.dirname, '..', '..', 'manifests', 'samples', 'cluster-production.yaml');

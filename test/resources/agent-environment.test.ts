@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import * as v from 'valibot';
 import { readAgentConfig } from '../../src/agent/config.ts';
 import type { EnvironmentVariable } from '../../src/api/types/kubernetes.ts';
-import { peerUrlOf } from '../../src/model/naming.ts';
+import { peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { agentEnvironment } from '../../src/resources/agent-environment.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import { etcdContainer } from '../../src/resources/etcd-container.ts';

@@ -1,6 +1,6 @@
 /** Applies objects over plain HTTP as the operator does: with server-side apply and strict field validation. */
 import assert from 'node:assert/strict';
-import type { AppliedObject } from '../../src/resources/applied-object.ts';
+import type { AppliedObject } from '../../src/resources/applied-object-types.ts';
 import type { PodTemplate } from '../../src/resources/pod-template.ts';
 import type { RealApiClient } from '../support/real-api-server-client.ts';
 import { valueAt } from '../support/real-api-server-client.ts';

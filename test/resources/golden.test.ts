@@ -8,7 +8,7 @@ import { stringify } from 'yaml';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
-import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
+import type { ResourceSettings } from '../../src/resources/operator-wide-settings.ts';
 import type { ResolvedTls } from '../../src/resources/tls-mode.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC, TLS } from './resolved-spec-fixture.ts';
 

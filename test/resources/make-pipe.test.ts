@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { agentSidecar, pipeInitContainer } from '../../src/resources/agent-container.ts';
-import { GATE_PATH } from '../../src/resources/paths.ts';
+import { GATE_PATH } from '../../src/resources/container-paths.ts';
 import { aGate } from '../support/gate-fixture.ts';
 import { aResolvedSpec, someSettings } from './resolved-spec-fixture.ts';
 

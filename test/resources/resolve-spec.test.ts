@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
-import type { Problem } from '../../src/model/problem.ts';
+import type { Problem } from '../../src/model/problem-reason-and-message.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import { aResolvedSpec, aSource, someSettings } from './resolved-spec-fixture.ts';
 

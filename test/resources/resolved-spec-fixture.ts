@@ -1,9 +1,9 @@
 /** Fixtures for testing the object builders. */
 
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import type { ResourceSettings } from '../../src/resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../src/resources/resolve-spec.ts';
 import type { ClusterSource, ResolvedSpec } from '../../src/resources/resolved-spec.ts';
-import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import type { StatefulSetOptions } from '../../src/resources/stateful-set.ts';
 import type { ResolvedTls } from '../../src/resources/tls-mode.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { blockToTry, namesOf, pathsOf } from '../../src/playground/local/cluster-layout.ts';
-import { agentCommand, etcdCommand } from '../../src/playground/local/pod-commands.ts';
+import { blockToTry, namesOf, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
+import { agentCommand, etcdCommand } from '../../src/playground/local/container-command-lines.ts';
 import { clusterObjects } from '../../src/resources/cluster-objects.ts';
 import { aResolvedSpec, aStatefulSetOptions } from './resolved-spec-fixture.ts';
 

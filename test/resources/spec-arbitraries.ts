@@ -1,8 +1,8 @@
 /** Generates specs that the API server accepts, for property tests. */
 
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import type { ResourceSettings } from '../../src/resources/operator-wide-settings.ts';
 import type { ClusterSource } from '../../src/resources/resolved-spec.ts';
-import type { ResourceSettings } from '../../src/resources/resource-settings.ts';
 import fc from '../support/fast-check.ts';
 import { someSettings } from './resolved-spec-fixture.ts';
 

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { claimTemplateOf } from '../../src/resources/claim-template.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
-import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../../src/resources/volumes-to-delete.ts';
+import {
+  VOLUMES_TO_DELETE_ANNOTATION,
+  volumesToDeleteIn,
+} from '../../src/resources/volumes-to-delete-annotation.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 describe('the StatefulSet', () => {

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { before, describe, it, type TestContext } from 'node:test';
-import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate-types.ts';
 import { issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
-import { createBoundedSecureServer } from '../../src/runtime/bounded-server.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
+import { createBoundedSecureServer } from '../../src/runtime/http-server-with-limits.ts';
 import { trustAnchors } from '../../src/runtime/trust-anchors.ts';
 import { aForeignCa, type ForeignCa } from '../adapters/pki/third-party-ca.ts';
 

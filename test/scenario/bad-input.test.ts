@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { PORTS, pathsOf, podAddressOf } from '../../src/playground/local/cluster-layout.ts';
+import { PORTS, pathsOf, podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { makeFolder, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants, countCalls } from './support/cluster-invariants.ts';

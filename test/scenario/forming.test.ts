@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
+import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { installedEtcd } from '../support/installed-etcd.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
 import { isStarted } from '../../src/model/member.ts';
-import { podAddressOf } from '../../src/playground/local/cluster-layout.ts';
+import { podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';

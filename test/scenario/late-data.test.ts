@@ -7,8 +7,8 @@ import {
   type FormationRecord,
   formatFormationRecord,
   parseFormationRecord,
-} from '../../src/model/formation-record.ts';
-import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
+} from '../../src/model/cluster-formation-record.ts';
+import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { makeFolder, type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { freshStarts } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';

@@ -1,7 +1,7 @@
 /** A leader that is starved of CPU transfers leadership before the followers start an election. */
 import { test } from 'node:test';
 import { TIMEOUTS_MS } from '../../src/agent/decide/timeouts.ts';
-import { pause } from '../../src/runtime/abort.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
-import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
+import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { startCluster } from './support/cluster-fixture.ts';

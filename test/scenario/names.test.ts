@@ -1,7 +1,7 @@
 /** F6, F34, F57, F58 with members that reach each other by DNS name instead of by address, as on Kubernetes. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { podAddressOf } from '../../src/playground/local/cluster-layout.ts';
+import { podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';

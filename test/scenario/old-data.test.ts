@@ -10,11 +10,11 @@ import {
   type FormationRecord,
   formatFormationRecord,
   parseFormationRecord,
-} from '../../src/model/formation-record.ts';
-import { type Marker, parseMarker } from '../../src/model/marker.ts';
-import { peerUrlOf } from '../../src/model/naming.ts';
-import type { ApiFault } from '../../src/playground/local/api-fault.ts';
-import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
+} from '../../src/model/cluster-formation-record.ts';
+import { peerUrlOf } from '../../src/model/member-names-and-urls.ts';
+import { type Marker, parseMarker } from '../../src/model/volume-identity-marker.ts';
+import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
+import type { ApiFault } from '../../src/playground/local/fake-api-fault-injection.ts';
 import { randomAddressSeed } from '../support/loopback-address.ts';
 import { startWriter, type Writer } from './support/acknowledged-writer.ts';
 import { makeFolder, type Scenario, startCluster } from './support/cluster-fixture.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { pathsOf, podAddressOf } from '../../src/playground/local/cluster-layout.ts';
+import { pathsOf, podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { errorCode } from '../../src/runtime/error-text.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';

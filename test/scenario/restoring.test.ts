@@ -4,17 +4,21 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { restoreSnapshot } from '../../src/adapters/etcd/etcdutl.ts';
-import { serveData } from '../../src/adapters/transfer/serve-data.ts';
+import { serveData } from '../../src/adapters/transfer/serve-data-directory.ts';
 import {
   type FormationRecord,
   type FormedRecord,
   formatFormationRecord,
   parseFormationRecord,
   tokenOf,
-} from '../../src/model/formation-record.ts';
-import { memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
-import { formatRestoreSource, RESTORE_KEY, type RestoreSource } from '../../src/model/restore-source.ts';
-import { formatRollbackRecord, RETURN_KEY } from '../../src/model/rollback-record.ts';
+} from '../../src/model/cluster-formation-record.ts';
+import { memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
+import { formatRollbackRecord, RETURN_KEY } from '../../src/model/restore-rollback-record.ts';
+import {
+  formatRestoreSource,
+  RESTORE_KEY,
+  type RestoreSource,
+} from '../../src/model/restored-data-location.ts';
 import { etcdutlOf } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';

@@ -4,7 +4,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { APPLIED_KEY, formatAppliedIndexRecord } from '../../src/model/applied-index-record.ts';
-import { pathsOf } from '../../src/playground/local/cluster-layout.ts';
+import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decimalOf, type EtcdId } from '../../src/model/member.ts';
-import { memberNameOf } from '../../src/model/naming.ts';
+import { memberNameOf } from '../../src/model/member-names-and-urls.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';

@@ -1,7 +1,7 @@
 /** F62, F63: etcd rejects writes before the volumes are full. No member crashes, and no data is lost. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/space-budget.ts';
+import { quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/disk-space-budget.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
-import { PORTS, podAddressOf } from '../../src/playground/local/cluster-layout.ts';
+import { PORTS, podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { whileDown } from './support/suspend-member.ts';
 import { waitUntilHealthy } from './support/wait-until-healthy.ts';

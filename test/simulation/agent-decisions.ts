@@ -1,5 +1,5 @@
 /** Records an agent's decisions, and the observations on which its actions are based. */
-import type { Rules } from '../../src/agent/decide/rules.ts';
+import type { Rules } from '../../src/agent/decide/decision-functions.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { writeTrace } from './base-world.ts';
 import { VIEW_AGE_MS_MAX } from './check-agent.ts';

@@ -1,11 +1,11 @@
 /** A simulated agent process: the production loop and preStop hook, connected to simulated adapters. */
 
 import type { AgentConfig } from '../../src/agent/config.ts';
-import { createLoop, type LoopDeps } from '../../src/agent/create-loop.ts';
-import { createAddressBook } from '../../src/agent/observe/address-book.ts';
+import { createLoop, type LoopDeps } from '../../src/agent/create-control-loop.ts';
+import { createAddressBook } from '../../src/agent/observe/host-name-resolver.ts';
 import { Waker } from '../../src/agent/waker.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../src/model/etcd-options.ts';
-import { hostOf } from '../../src/model/naming.ts';
+import { hostOf } from '../../src/model/member-names-and-urls.ts';
 import { recordingRules } from './agent-decisions.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { agentStep, createAgentClock } from './agent-time.ts';

@@ -1,7 +1,7 @@
 /** The state of a simulated agent process. */
-import type { Loop } from '../../src/agent/create-loop.ts';
-import type { Decision } from '../../src/model/decision.ts';
-import type { MemberView } from '../../src/model/member-view.ts';
+import type { Loop } from '../../src/agent/create-control-loop.ts';
+import type { Decision } from '../../src/model/agent-decision.ts';
+import type { MemberView } from '../../src/model/agent-observed-state.ts';
 import type { RequestBatch } from './agent-requests.ts';
 import type { Evidence } from './etcd-log.ts';
 import type { Pod } from './kube-state.ts';

@@ -1,6 +1,6 @@
 /** Virtual time for an agent process: event delivery, timers and pauses. */
-import type { Decision } from '../../src/model/decision.ts';
-import { withAbortScope } from '../../src/runtime/abort.ts';
+import type { Decision } from '../../src/model/agent-decision.ts';
+import { withAbortScope } from '../../src/runtime/abort-signals.ts';
 import type { Clock } from '../../src/runtime/clock.ts';
 import type { Agent } from './agent-state.ts';
 import { schedule, writeTrace } from './base-world.ts';

@@ -1,5 +1,5 @@
 /** Checks an agent's calls, confirmations and reported status (invariants 5, 6, 11 and 12). */
-import { CONFIRMED_KINDS, isSameDecision } from '../../src/model/decision.ts';
+import { CONFIRMED_KINDS, isSameDecision } from '../../src/model/agent-decision.ts';
 import { reportViolation } from './invariant.ts';
 import type { FactOf, World } from './world.ts';
 

@@ -1,5 +1,5 @@
 /** Checks which data etcd starts with, and which data is quarantined (invariants 1, 2, 3, 6, 7 and 9). */
-import { tokenOf } from '../../src/model/formation-record.ts';
+import { tokenOf } from '../../src/model/cluster-formation-record.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { clusterIdOf, memberIdOf, memberOf } from './etcd-log.ts';
 import { isVoter, truthOf } from './etcd-state.ts';

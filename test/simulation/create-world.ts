@@ -1,4 +1,4 @@
-import type { Rules } from '../../src/agent/decide/rules.ts';
+import type { Rules } from '../../src/agent/decide/decision-functions.ts';
 import { type EtcdVersion, maxLearnersOf } from '../../src/model/etcd-version.ts';
 import { checkFact } from './check-invariants.ts';
 import { createDnsModel, resolve } from './dns-model.ts';

@@ -1,14 +1,18 @@
 /** Mutants of the production decision function. Each function contains one bug. */
 import { decide } from '../../src/agent/decide/decide.ts';
-import { markerOf } from '../../src/agent/decide/startup/ownership.ts';
+import { markerOf } from '../../src/agent/decide/startup/volume-data-ownership.ts';
 import { FAILED_STARTS_MAX } from '../../src/agent/decide/timeouts.ts';
-import type { Decision } from '../../src/model/decision.ts';
-import { type FormationRecord, tokenOf, type VersionedRecord } from '../../src/model/formation-record.ts';
-import { known } from '../../src/model/known.ts';
+import type { Decision } from '../../src/model/agent-decision.ts';
+import { type Intent, type MemberView, waitedMs } from '../../src/model/agent-observed-state.ts';
+import {
+  type FormationRecord,
+  tokenOf,
+  type VersionedRecord,
+} from '../../src/model/cluster-formation-record.ts';
+import { known } from '../../src/model/known-or-unknown-value.ts';
 import { isStarted } from '../../src/model/member.ts';
-import { type Intent, type MemberView, waitedMs } from '../../src/model/member-view.ts';
-import { memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
-import type { ContactedMember, LeaderReport } from '../../src/model/voters-report.ts';
+import type { ContactedMember, LeaderReport } from '../../src/model/member-list-query-result.ts';
+import { memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 
 const MUTANT_FIELDS = { stage: 'starting', reason: 'SeedClaimed', message: 'Decided by a mutant.' } as const;
 

@@ -1,4 +1,4 @@
-import { RULES, type Rules } from '../../src/agent/decide/rules.ts';
+import { RULES, type Rules } from '../../src/agent/decide/decision-functions.ts';
 import type { InvariantName } from './invariant.ts';
 import { type FaultProfile, type Plan, planOf } from './plan.ts';
 import { type Code, PRODUCTION_CODE } from './run-plan.ts';

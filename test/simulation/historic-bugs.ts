@@ -2,7 +2,7 @@
  * Bugs that real operators, charts and agents have had, each injected into the production rules or adapters. The
  * simulator must catch all of them. The numbers refer to the failure catalog.
  */
-import { RULES } from '../../src/agent/decide/rules.ts';
+import { RULES } from '../../src/agent/decide/decision-functions.ts';
 import * as adapters from './adapter-mutants.ts';
 import * as decides from './decision-mutants.ts';
 import * as profiles from './fault-profiles.ts';

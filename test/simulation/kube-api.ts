@@ -1,6 +1,6 @@
 /** The API server as agents see it: unavailable, slow, stale or current. */
-import type { SwapOutcome } from '../../src/agent/kubernetes/cluster-api.ts';
-import type { FormationRecord } from '../../src/model/formation-record.ts';
+import type { SwapOutcome } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import type { Agent } from './agent-state.ts';
 import type { Evidence } from './etcd-log.ts';
 import type { ApiPod, ApiState } from './kube-state.ts';

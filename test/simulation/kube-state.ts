@@ -1,14 +1,14 @@
 /** A model of Kubernetes that covers the StatefulSet, its Pods, its volumes and three API calls. */
 import type { AppliedIndexRecord } from '../../src/model/applied-index-record.ts';
+import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import type { ContainerTermination } from '../../src/model/container-termination.ts';
-import type { FenceRecord } from '../../src/model/fence-record.ts';
-import type { FormationRecord } from '../../src/model/formation-record.ts';
-import type { Marker } from '../../src/model/marker.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { ORDINAL_MAX } from '../../src/model/naming.ts';
-import type { RestoreSource } from '../../src/model/restore-source.ts';
-import type { RollbackRecord } from '../../src/model/rollback-record.ts';
-import type { DiscardedCopy } from '../../src/model/volume.ts';
+import { ORDINAL_MAX } from '../../src/model/member-names-and-urls.ts';
+import type { DiscardedCopy } from '../../src/model/member-volume-state.ts';
+import type { FenceRecord } from '../../src/model/recovery-fencing-record.ts';
+import type { RollbackRecord } from '../../src/model/restore-rollback-record.ts';
+import type { RestoreSource } from '../../src/model/restored-data-location.ts';
+import type { Marker } from '../../src/model/volume-identity-marker.ts';
 import type { Agent } from './agent-state.ts';
 import type { DataDir } from './etcd-log.ts';
 import type { EtcdBoot, EtcdProc } from './etcd-state.ts';

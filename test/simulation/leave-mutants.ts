@@ -1,8 +1,8 @@
 /** Mutants of the production preStop verdict. Each function contains one bug. */
-import { decideLeave } from '../../src/agent/decide/leave/decide-leave.ts';
-import type { LeaveVerdict, LeaveView } from '../../src/agent/decide/leave/leave-verdict.ts';
-import { known } from '../../src/model/known.ts';
-import type { Intent } from '../../src/model/member-view.ts';
+import { decideLeave } from '../../src/agent/decide/leave/decide-prestop-action.ts';
+import type { LeaveVerdict, LeaveView } from '../../src/agent/decide/leave/prestop-decision-types.ts';
+import type { Intent } from '../../src/model/agent-observed-state.ts';
+import { known } from '../../src/model/known-or-unknown-value.ts';
 
 /** Leaves whenever the Pod terminates. */
 export function leavesOnRestart(view: LeaveView): LeaveVerdict {

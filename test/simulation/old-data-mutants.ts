@@ -1,9 +1,9 @@
 /** Mutants of the production decision function that mishandle data from before the cluster was created. */
 import { decide } from '../../src/agent/decide/decide.ts';
-import type { Decision } from '../../src/model/decision.ts';
-import { known } from '../../src/model/known.ts';
-import type { MemberView } from '../../src/model/member-view.ts';
-import { memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
+import type { Decision } from '../../src/model/agent-decision.ts';
+import type { MemberView } from '../../src/model/agent-observed-state.ts';
+import { known } from '../../src/model/known-or-unknown-value.ts';
+import { memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 
 const ORDINALS = [0, 1, 2] as const;
 const MUTANT_FIELDS = { stage: 'starting', reason: 'OwnData', message: 'Decided by a mutant.' } as const;

@@ -1,6 +1,7 @@
 /** A cluster that finds old data on its volumes, and the user who decides what happens to the data. */
+
+import type { BlockedRecord, FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
-import type { BlockedRecord, FormationRecord } from '../../src/model/formation-record.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { schedule, writeTrace } from './base-world.ts';
 import { createUnmanagedData } from './foreign-cluster.ts';

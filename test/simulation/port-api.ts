@@ -1,9 +1,13 @@
 /** The simulated Kubernetes API adapter of one agent. */
-import type { ClusterApi, DesiredStatefulSet, SwapOutcome } from '../../src/agent/kubernetes/cluster-api.ts';
-import type { VersionedRecord } from '../../src/model/formation-record.ts';
-import { type Known, known, unknown } from '../../src/model/known.ts';
-import { ordinalOfPodName } from '../../src/model/naming.ts';
-import type { SiblingPod } from '../../src/model/sibling.ts';
+import type {
+  ClusterApi,
+  DesiredStatefulSet,
+  SwapOutcome,
+} from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import type { VersionedRecord } from '../../src/model/cluster-formation-record.ts';
+import { type Known, known, unknown } from '../../src/model/known-or-unknown-value.ts';
+import { ordinalOfPodName } from '../../src/model/member-names-and-urls.ts';
+import type { SiblingPod } from '../../src/model/peer-pod-state.ts';
 import { recordAction } from './agent-decisions.ts';
 import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';

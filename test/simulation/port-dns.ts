@@ -1,6 +1,6 @@
 /** The simulated DNS resolver of one agent. */
 import type { Lookup, Resolver } from '../../src/adapters/dns/resolver.ts';
-import { dnsNameOf, hostOf, ORDINAL_MAX } from '../../src/model/naming.ts';
+import { dnsNameOf, hostOf, ORDINAL_MAX } from '../../src/model/member-names-and-urls.ts';
 import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';

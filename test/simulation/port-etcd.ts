@@ -1,8 +1,9 @@
 /** The simulated etcd adapters of one agent: client ports, peer ports, and the metrics endpoint of the local etcd. */
-import type { BootStatus, BootStatusApi } from '../../src/adapters/etcd/boot-status.ts';
+
 import type { Answer, MaintenanceApi, MemberApi, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
-import type { PeerContact } from '../../src/model/voters-report.ts';
+import type { BootStatus, BootStatusApi } from '../../src/adapters/etcd/startup-status-reader.ts';
+import type { PeerContact } from '../../src/model/member-list-query-result.ts';
 import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';

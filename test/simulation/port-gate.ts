@@ -1,5 +1,5 @@
 /** Returns the gate of one Pod. The modeled etcd starts with the actual configuration that the agent renders. */
-import type { EtcdGate } from '../../src/adapters/etcd/etcd-gate.ts';
+import type { EtcdGate } from '../../src/adapters/etcd/startup-gate-interface.ts';
 import { recordAction } from './agent-decisions.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { bootEtcd, type EtcdStart } from './etcd-boot.ts';

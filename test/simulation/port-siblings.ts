@@ -1,5 +1,5 @@
 /** The simulated HTTP client with which one agent queries the other agents. */
-import type { AgentAddress, AgentHttp, AgentReport } from '../../src/agent/observe/agent-http.ts';
+import type { AgentAddress, AgentHttp, AgentReport } from '../../src/agent/observe/peer-agent-http-client.ts';
 import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';

@@ -1,10 +1,13 @@
 /** The simulated volume store of one agent. */
 
-import { type VolumeStore, VolumeUnwritableError } from '../../src/adapters/volume/volume-store.ts';
-import type { LogEnd } from '../../src/model/last-entry.ts';
-import type { LogTail } from '../../src/model/log-tail.ts';
-import type { Marker } from '../../src/model/marker.ts';
-import type { Volume as VolumeFinding } from '../../src/model/volume.ts';
+import {
+  type VolumeStore,
+  VolumeUnwritableError,
+} from '../../src/adapters/volume/member-volume-interface.ts';
+import type { LogEnd } from '../../src/model/last-wal-entry.ts';
+import type { Volume as VolumeFinding } from '../../src/model/member-volume-state.ts';
+import type { Marker } from '../../src/model/volume-identity-marker.ts';
+import type { LogTail } from '../../src/model/wal-v2-entry-scan-result.ts';
 import { recordAction } from './agent-decisions.ts';
 import type { Agent } from './agent-state.ts';
 import { agentStep } from './agent-time.ts';

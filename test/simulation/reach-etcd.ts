@@ -1,6 +1,6 @@
 /** The result of an agent's connection to an etcd: client ports, peer ports and the local process. */
-import type { EtcdStatus } from '../../src/model/local-etcd.ts';
-import type { PeerContact } from '../../src/model/voters-report.ts';
+import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
+import type { PeerContact } from '../../src/model/member-list-query-result.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';
 import { memberOf } from './etcd-log.ts';

@@ -1,6 +1,6 @@
 /** Determines whether enough data remains within the desired size for the quorum to return automatically. */
 import { type EtcdId, quorumOf } from '../../src/model/member.ts';
-import { ORDINAL_MAX } from '../../src/model/naming.ts';
+import { ORDINAL_MAX } from '../../src/model/member-names-and-urls.ts';
 import type { DataDir } from './etcd-log.ts';
 import { truthOf } from './etcd-state.ts';
 import type { World } from './world.ts';

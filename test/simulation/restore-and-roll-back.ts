@@ -1,5 +1,5 @@
 /** The operator's part of an in-place restore and of its rollback. */
-import type { FormedRecord } from '../../src/model/formation-record.ts';
+import type { FormedRecord } from '../../src/model/cluster-formation-record.ts';
 import { schedule, writeTrace } from './base-world.ts';
 import { changeApi } from './kube-api.ts';
 import type { ApiState, Pod } from './kube-state.ts';

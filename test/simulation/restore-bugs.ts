@@ -1,11 +1,11 @@
 /** Bugs in restore rollbacks and with rolled-back volumes, each injected into the production decision function. */
 
-import { decideRolledBack } from '../../src/agent/decide/data/rolled-back.ts';
+import { decideRolledBack } from '../../src/agent/decide/data/detect-rolled-back-volume.ts';
 import { decide } from '../../src/agent/decide/decide.ts';
-import { versionedRecordOf } from '../../src/agent/decide/startup/ownership.ts';
-import type { Decision } from '../../src/model/decision.ts';
-import { known } from '../../src/model/known.ts';
-import type { MemberView } from '../../src/model/member-view.ts';
+import { versionedRecordOf } from '../../src/agent/decide/startup/volume-data-ownership.ts';
+import type { Decision } from '../../src/model/agent-decision.ts';
+import type { MemberView } from '../../src/model/agent-observed-state.ts';
+import { known } from '../../src/model/known-or-unknown-value.ts';
 import { FENCED, RESTORE_ROLLBACK, RESTORE_ROLLBACK_WHILE_PAUSED, ROLLED_BACK } from './fault-profiles.ts';
 import { decisionBug, type HistoricBug } from './historic-bug.ts';
 

@@ -1,5 +1,5 @@
 /** The seed's download of restored data. */
-import { tokenOf } from '../../src/model/formation-record.ts';
+import { tokenOf } from '../../src/model/cluster-formation-record.ts';
 import { createRestoredData } from './foreign-cluster.ts';
 import type { Pod } from './kube-state.ts';
 import type { World } from './world.ts';

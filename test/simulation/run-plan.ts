@@ -2,7 +2,7 @@
 
 import { nextTick } from 'node:process';
 import { setImmediate as breathe } from 'node:timers/promises';
-import { RULES, type Rules } from '../../src/agent/decide/rules.ts';
+import { RULES, type Rules } from '../../src/agent/decide/decision-functions.ts';
 import { continueAgent } from './agent-time.ts';
 import { scheduleFault } from './apply-fault.ts';
 import { schedule, step } from './base-world.ts';

@@ -1,10 +1,15 @@
 /** The types and names of the simulated world. */
-import type { Rules } from '../../src/agent/decide/rules.ts';
-import type { Decision } from '../../src/model/decision.ts';
+import type { Rules } from '../../src/agent/decide/decision-functions.ts';
+import type { Decision } from '../../src/model/agent-decision.ts';
+import type { MemberView } from '../../src/model/agent-observed-state.ts';
+import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
-import type { FormationRecord } from '../../src/model/formation-record.ts';
-import type { MemberView } from '../../src/model/member-view.ts';
-import { type ClusterNames, clientUrlOf, ORDINAL_MAX, peerUrlOf } from '../../src/model/naming.ts';
+import {
+  type ClusterNames,
+  clientUrlOf,
+  ORDINAL_MAX,
+  peerUrlOf,
+} from '../../src/model/member-names-and-urls.ts';
 import type { AgentPorts } from './agent-process.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import type { DnsModel } from './dns-model.ts';

@@ -1,5 +1,5 @@
+import type { Stage } from '../../src/model/agent-decision.ts';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
-import type { Stage } from '../../src/model/decision.ts';
 import { CLUSTER, memberId } from './member-view-fixture.ts';
 
 type Fields = {

@@ -1,6 +1,6 @@
 /** Generators for property tests. */
 
-import type { FormationRecord } from '../../src/model/formation-record.ts';
+import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { type EtcdId, etcdIdOfHex, etcdIdOfInteger } from '../../src/model/member.ts';
 import fc from './fast-check.ts';
 import { id } from './member-view-fixture.ts';

@@ -2,14 +2,14 @@
 
 import type { MaintenanceApi, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
-import type { EtcdStatus } from '../../src/model/local-etcd.ts';
+import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
+import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
+import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
 import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
-import { MemberWatch } from '../../src/playground/demo/member-watch.ts';
-import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
-import { Writer } from '../../src/playground/demo/writer.ts';
-import { addressBlockOf, namesOf, pathsOf } from '../../src/playground/local/cluster-layout.ts';
+import { MemberWatch } from '../../src/playground/demo/track-member-states.ts';
+import { WriteLedger } from '../../src/playground/demo/track-write-acknowledgments.ts';
+import { addressBlockOf, namesOf, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
 import { anAgentStatus } from './agent-status-fixture.ts';
 import { id } from './member-view-fixture.ts';

@@ -1,7 +1,7 @@
 /** The fake agents of one StatefulSet. They form an etcd cluster, join it, and remove stale members. */
-import type { FormationRecord } from '../../src/model/formation-record.ts';
-import { ordinalOfPodName } from '../../src/model/naming.ts';
-import { CONFIG_MAP } from '../../src/resources/kinds.ts';
+import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
+import { ordinalOfPodName } from '../../src/model/member-names-and-urls.ts';
+import { CONFIG_MAP } from '../../src/resources/kubernetes-resource-kinds.ts';
 import {
   type FakeAgentStep,
   type FakeAgentView,

@@ -1,10 +1,10 @@
 /** Pure functions for a fake agent's next step and status. They are a condensed version of `src/agent/decide`. */
 import { createHash } from 'node:crypto';
+import type { Stage } from '../../src/model/agent-decision.ts';
+import type { Reason } from '../../src/model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../src/model/agent-status.ts';
-import type { Stage } from '../../src/model/decision.ts';
-import type { FormationRecord } from '../../src/model/formation-record.ts';
+import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import type { Reason } from '../../src/model/reason.ts';
 import type { FakeEtcdMembership } from './fake-etcd-membership.ts';
 
 /** The data on a volume. */

@@ -1,7 +1,7 @@
-import type { ClusterApi } from '../../src/agent/kubernetes/cluster-api.ts';
-import { formatFormationRecord, parseFormationRecord } from '../../src/model/formation-record.ts';
-import { type Known, known, unknown } from '../../src/model/known.ts';
-import type { SiblingPod } from '../../src/model/sibling.ts';
+import type { ClusterApi } from '../../src/agent/kubernetes/kubernetes-client-interface.ts';
+import { formatFormationRecord, parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
+import { type Known, known, unknown } from '../../src/model/known-or-unknown-value.ts';
+import type { SiblingPod } from '../../src/model/peer-pod-state.ts';
 import { UID, unformed } from './member-view-fixture.ts';
 
 /** An in-memory Kubernetes API that satisfies the `ClusterApi` contract. */

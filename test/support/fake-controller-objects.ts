@@ -1,7 +1,7 @@
 /** Builds objects and statuses as the StatefulSet controller, the kubelet and the volume controllers write them. */
-import { podNameOf } from '../../src/model/naming.ts';
+import { podNameOf } from '../../src/model/member-names-and-urls.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
-import { claimNameOf } from '../../src/resources/names.ts';
+import { claimNameOf } from '../../src/resources/object-names.ts';
 import type { FakeControllerObject } from './fake-controller-api.ts';
 import type { CachedPod, CachedSet, Image } from './fake-controller-caches.ts';
 

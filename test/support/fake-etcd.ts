@@ -7,9 +7,9 @@ import type {
   Refusal,
 } from '../../src/adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
-import type { EtcdStatus } from '../../src/model/local-etcd.ts';
+import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import { type EtcdId, learnersOf, type Member, quorumOf, votersOf } from '../../src/model/member.ts';
-import type { PeerContact } from '../../src/model/voters-report.ts';
+import type { PeerContact } from '../../src/model/member-list-query-result.ts';
 import { CLUSTER, memberId } from './member-view-fixture.ts';
 
 /** An in-memory etcd cluster that satisfies the `MemberApi` and `MaintenanceApi` contract. */

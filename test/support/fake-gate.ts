@@ -1,4 +1,4 @@
-import type { EtcdGate, GateState } from '../../src/adapters/etcd/etcd-gate.ts';
+import type { EtcdGate, GateState } from '../../src/adapters/etcd/startup-gate-interface.ts';
 
 /** A gate without a pipe. The test simulates etcd's requests, and reads the documents that were written. */
 export type FakeGate = EtcdGate & {

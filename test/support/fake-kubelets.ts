@@ -1,6 +1,6 @@
 import { POD } from '../../src/adapters/kube/resource-type.ts';
-import { podNameOf } from '../../src/model/naming.ts';
-import { CLAIM } from '../../src/resources/kinds.ts';
+import { podNameOf } from '../../src/model/member-names-and-urls.ts';
+import { CLAIM } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { fakeAgentStatus, nextStep } from './fake-agent-rules.ts';
 import type { CachedClaim, CachedPod, CachedSet } from './fake-controller-caches.ts';
 import { buildFakePodStatus } from './fake-controller-objects.ts';

@@ -9,10 +9,10 @@
 import { once } from 'node:events';
 import type { CachedObject } from '../../src/adapters/controller-runtime/cache/object-store.ts';
 import { createWorkQueue, type WorkQueue } from '../../src/adapters/controller-runtime/queue/work-queue.ts';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import { APPLIED_KINDS } from '../../src/resources/kinds.ts';
+import { APPLIED_KINDS } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { systemClock } from '../../src/runtime/clock.ts';

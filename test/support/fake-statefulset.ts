@@ -1,5 +1,5 @@
 import { POD } from '../../src/adapters/kube/resource-type.ts';
-import { CLAIM, STATEFUL_SET } from '../../src/resources/kinds.ts';
+import { CLAIM, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { FakeAgentGroup } from './fake-agent-group.ts';
 import type { FakeAgentServer } from './fake-agent-servers.ts';
 import type { CachedPod, CachedSet } from './fake-controller-caches.ts';

@@ -1,9 +1,12 @@
-import { type VolumeStore, VolumeUnwritableError } from '../../src/adapters/volume/volume-store.ts';
-import type { LogTail } from '../../src/model/log-tail.ts';
-import type { Marker } from '../../src/model/marker.ts';
-import { parseMarker } from '../../src/model/marker.ts';
+import {
+  type VolumeStore,
+  VolumeUnwritableError,
+} from '../../src/adapters/volume/member-volume-interface.ts';
 import type { EtcdId } from '../../src/model/member.ts';
-import type { DiscardedCopy, MarkerFinding, Volume, Wal } from '../../src/model/volume.ts';
+import type { DiscardedCopy, MarkerFinding, Volume, Wal } from '../../src/model/member-volume-state.ts';
+import type { Marker } from '../../src/model/volume-identity-marker.ts';
+import { parseMarker } from '../../src/model/volume-identity-marker.ts';
+import type { LogTail } from '../../src/model/wal-v2-entry-scan-result.ts';
 import { seededRandom } from './test-seed.ts';
 
 /** An in-memory volume that satisfies the `VolumeStore` contract. */

@@ -2,8 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { GateState } from '../../src/adapters/etcd/etcd-gate.ts';
-import { NamedPipeGate } from '../../src/adapters/etcd/named-pipe-gate.ts';
+import { NamedPipeGate } from '../../src/adapters/etcd/named-pipe-startup-gate.ts';
+import type { GateState } from '../../src/adapters/etcd/startup-gate-interface.ts';
 
 /** A gate in its own directory, with helpers to observe it. */
 export type GateUnderTest = {

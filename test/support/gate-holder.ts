@@ -1,5 +1,5 @@
 /** A program that holds the gate and never answers: `node gate-holder.ts PIPE MINOR`. Prints each state of the gate. */
-import { NamedPipeGate } from '../../src/adapters/etcd/named-pipe-gate.ts';
+import { NamedPipeGate } from '../../src/adapters/etcd/named-pipe-startup-gate.ts';
 
 const [path = '', minor = ''] = process.argv.slice(2);
 const gate = new NamedPipeGate({

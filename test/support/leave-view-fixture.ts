@@ -1,5 +1,5 @@
-import type { LeaveView } from '../../src/agent/decide/leave/leave-verdict.ts';
-import type { ContactedMember, VotersReport } from '../../src/model/voters-report.ts';
+import type { LeaveView } from '../../src/agent/decide/leave/prestop-decision-types.ts';
+import type { ContactedMember, VotersReport } from '../../src/model/member-list-query-result.ts';
 import {
   aMember,
   anIntent,

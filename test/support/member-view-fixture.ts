@@ -1,17 +1,22 @@
-import { emptyHistory } from '../../src/agent/decide/history.ts';
-import type { Stage } from '../../src/model/decision.ts';
-import type { FormationRecord, VersionedRecord } from '../../src/model/formation-record.ts';
-import { tokenOf } from '../../src/model/formation-record.ts';
-import { type Known, known } from '../../src/model/known.ts';
-import type { EtcdStatus, LocalEtcd } from '../../src/model/local-etcd.ts';
-import type { Marker } from '../../src/model/marker.ts';
+import { emptyHistory } from '../../src/agent/decide/update-decision-history.ts';
+import type { Stage } from '../../src/model/agent-decision.ts';
+import type { History, Intent, MemberView, Self } from '../../src/model/agent-observed-state.ts';
+import type { FormationRecord, VersionedRecord } from '../../src/model/cluster-formation-record.ts';
+import { tokenOf } from '../../src/model/cluster-formation-record.ts';
+import { type Known, known } from '../../src/model/known-or-unknown-value.ts';
+import type { EtcdStatus, LocalEtcd } from '../../src/model/local-etcd-state.ts';
 import { type EtcdId, etcdIdOfHex } from '../../src/model/member.ts';
-import type { History, Intent, MemberView, Self } from '../../src/model/member-view.ts';
-import { type ClusterNames, clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
-import type { RestoreSource } from '../../src/model/restore-source.ts';
-import type { Sibling } from '../../src/model/sibling.ts';
-import type { Volume } from '../../src/model/volume.ts';
-import type { ContactedMember, PeerContact, VotersReport } from '../../src/model/voters-report.ts';
+import type { ContactedMember, PeerContact, VotersReport } from '../../src/model/member-list-query-result.ts';
+import {
+  type ClusterNames,
+  clientUrlOf,
+  memberNameOf,
+  peerUrlOf,
+} from '../../src/model/member-names-and-urls.ts';
+import type { Volume } from '../../src/model/member-volume-state.ts';
+import type { Sibling } from '../../src/model/peer-pod-state.ts';
+import type { RestoreSource } from '../../src/model/restored-data-location.ts';
+import type { Marker } from '../../src/model/volume-identity-marker.ts';
 
 export const NAMES: ClusterNames = {
   cluster: 'demo',

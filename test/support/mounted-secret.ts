@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { KeyPair } from '../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../src/adapters/pki/certificate-types.ts';
 
 /** A Secret as the kubelet mounts it: each version of the files has its own directory, and a symlink is swapped. */
 export type MountedSecret = {

@@ -2,11 +2,11 @@ import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { ObjectMeta } from '../../src/api/types/kubernetes.ts';
 import type { AgentStatus, AgentStatusMember } from '../../src/model/agent-status.ts';
+import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { parseEtcdVersion } from '../../src/model/etcd-version.ts';
-import type { FormationRecord } from '../../src/model/formation-record.ts';
 import { type ClusterPlan, planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
 import { clusterStatus, type StatusSettings } from '../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../src/operator/cluster/status/conditions/findings.ts';
+import { findingsOf } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import type {
   AgentReport,
   ObservedClaim,

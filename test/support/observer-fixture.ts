@@ -1,9 +1,9 @@
-import { RULES } from '../../src/agent/decide/rules.ts';
-import { createAddressBook } from '../../src/agent/observe/address-book.ts';
-import type { AgentHttp } from '../../src/agent/observe/agent-http.ts';
+import { RULES } from '../../src/agent/decide/decision-functions.ts';
+import { Observer, type ObserverDeps } from '../../src/agent/observe/collect-observations.ts';
+import { createAddressBook } from '../../src/agent/observe/host-name-resolver.ts';
 import { LocalEtcdProbe } from '../../src/agent/observe/local-etcd-probe.ts';
-import { Observer, type ObserverDeps } from '../../src/agent/observe/observer.ts';
-import { clientUrlOf, dnsNameOf, memberNameOf, peerUrlOf } from '../../src/model/naming.ts';
+import type { AgentHttp } from '../../src/agent/observe/peer-agent-http-client.ts';
+import { clientUrlOf, dnsNameOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { aFakeClusterApi } from './fake-cluster-api.ts';
 import { aFakeEtcd } from './fake-etcd.ts';
 import { aFakeGate } from './fake-gate.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
-import { runCommand } from '../../src/runtime/run-command.ts';
+import { runCommand } from '../../src/runtime/run-external-command.ts';
 
 /** A promtool test normally takes less than a second. */
 const TIMEOUT_MS = 60_000;

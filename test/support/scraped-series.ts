@@ -1,7 +1,7 @@
 /** Generates the series that Prometheus would scrape from the operator and etcd over a sequence of cluster states. */
 
-import { OwnWrites } from '../../src/operator/cluster/observe/own-writes.ts';
-import { reportClusterState } from '../../src/operator/cluster/status/report-cluster.ts';
+import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { reportClusterState } from '../../src/operator/cluster/status/publish-status-events-metrics.ts';
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Expiry } from '../../src/operator/tls/expiry.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';

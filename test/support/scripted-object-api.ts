@@ -1,5 +1,5 @@
 import type { TestContext } from 'node:test';
-import { createHttpObjectApi } from '../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { type ScriptedApiServer, serveScriptedApi } from './scripted-api-server.ts';
 

@@ -1,11 +1,11 @@
+import type { Failure, Outcome } from '../../src/adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type {
   ObjectReader,
   ObjectWriter,
   RecordClient,
   WatchEvent,
-} from '../../src/adapters/kube/object-api.ts';
-import type { Failure, Outcome } from '../../src/adapters/kube/outcome.ts';
+} from '../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 
 export type ObjectApi = ObjectReader & ObjectWriter & RecordClient;

@@ -2,11 +2,11 @@ import { randomInt } from 'node:crypto';
 import { isIP } from 'node:net';
 import { canonicalAddress } from '../../runtime/ip-address.ts';
 import { createAnswerCache } from './answer-cache.ts';
-import { canonicalName } from './canonical-name.ts';
 import { type AddressType, encodeQuery, isReplyTo, isTruncated, readAddresses } from './dns-message.ts';
-import { type Exchange, queryOverTcp, queryOverUdp, type Request } from './exchange.ts';
+import { canonicalName } from './normalize-dns-name.ts';
 import { formatServer, type NameServer } from './resolv-conf.ts';
 import type { Lookup, NotFound, Resolver } from './resolver.ts';
+import { type Exchange, queryOverTcp, queryOverUdp, type Request } from './udp-tcp-query.ts';
 
 /** The timeouts and the number of attempts before a lookup is `unknown`. */
 export type ResolverLimits = {

@@ -1,11 +1,11 @@
-import type { ChangesApi } from './changes-api.ts';
-import { createEtcd3ChangesApi } from './etcd3-changes-api.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from './etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from './etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from './etcd3-member-api.ts';
 import { createEtcd3SnapshotApi } from './etcd3-snapshot-api.ts';
+import { createEtcd3ChangesApi } from './etcd3-watch-changes-api.ts';
 import type { MaintenanceApi, MemberApi } from './member-api.ts';
 import type { SnapshotApi } from './snapshot-api.ts';
+import type { ChangesApi } from './watch-changes-api.ts';
 
 type BackupApis = {
   readonly members: MemberApi;

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@grpc/grpc-js';
-import { signalWithTimeout } from '../../runtime/abort.ts';
+import { signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 
 /** The result of one unary call. On failure, `text` is the error message from etcd or gRPC. */

@@ -1,6 +1,6 @@
 import type { CallOptions } from '@grpc/grpc-js';
 import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
-import type { EtcdStatus } from '../../model/local-etcd.ts';
+import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { decimalOf, etcdIdOfDecimal } from '../../model/member.ts';
 import { type CallResult, callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';

@@ -3,8 +3,8 @@
 import { rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import { startRevisionOf } from '../../model/revision-bump.ts';
-import { type CommandResult, runCommand } from '../../runtime/run-command.ts';
+import { startRevisionOf } from '../../model/restore-revision-bump.ts';
+import { type CommandResult, runCommand } from '../../runtime/run-external-command.ts';
 import type { HashKv } from './member-api.ts';
 
 export type SnapshotRestore = {

@@ -2,7 +2,7 @@
  * The interface to etcd's membership API. Every call goes to a specific member, has a deadline, and is never retried.
  * An unanswered call is `unknown`, and the caller must list the members again before it decides.
  */
-import type { EtcdStatus } from '../../model/local-etcd.ts';
+import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import type { EtcdId, Member } from '../../model/member.ts';
 
 /** A member list and the ID of its cluster. */

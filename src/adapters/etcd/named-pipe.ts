@@ -2,9 +2,9 @@
 import { execFile } from 'node:child_process';
 import { closeSync, constants, fstatSync, lstatSync, openSync, renameSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
-import { pause } from '../../runtime/abort.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { GateUnusableError } from './etcd-gate.ts';
+import { GateUnusableError } from './startup-gate-interface.ts';
 
 /** The result of opening the pipe for writing. */
 type OpenResult =

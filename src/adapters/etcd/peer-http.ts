@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { type EtcdId, etcdIdOfDecimal, etcdIdOfHex, type Member } from '../../model/member.ts';
-import type { PeerContact } from '../../model/voters-report.ts';
+import type { PeerContact } from '../../model/member-list-query-result.ts';
 import type { HttpClient, HttpClientResult } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { Answer, MemberList } from './member-api.ts';

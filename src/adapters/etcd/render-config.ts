@@ -2,7 +2,13 @@ import { assertNever } from '../../model/assert-never.ts';
 import { type ConfigValue, extraEntryOf } from '../../model/etcd-extra-args.ts';
 import type { EtcdOptions } from '../../model/etcd-options.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import { type ClusterNames, clientUrlOf, memberNameOf, peerUrlOf, type Scheme } from '../../model/naming.ts';
+import {
+  type ClusterNames,
+  clientUrlOf,
+  memberNameOf,
+  peerUrlOf,
+  type Scheme,
+} from '../../model/member-names-and-urls.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 
 /** The three ways in which etcd can start. */

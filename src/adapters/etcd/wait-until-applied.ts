@@ -3,7 +3,7 @@
  */
 import type { Clock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
-import { readMetrics } from './boot-status.ts';
+import { readMetrics } from './startup-status-reader.ts';
 
 /** The temporary etcd has stopped making progress on the replayed changes. */
 class ReplayStalledError extends Error {

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
+import { type Outcome, outcomeOf } from './api-call-outcome.ts';
 import type { ApiTransport } from './api-transport.ts';
-import { type Outcome, outcomeOf } from './outcome.ts';
 
 /** An action to check, in the terms of an RBAC rule. */
 export type AccessReviewRequest = {

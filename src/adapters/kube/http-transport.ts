@@ -1,6 +1,6 @@
 import { type IncomingMessage, request as openPlain, Agent as PlainAgent } from 'node:http';
 import { request as openSecure, Agent as SecureAgent } from 'node:https';
-import { pause, signalWithTimeout } from '../../runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
 import {
   noResponseText,
   readResponseText,

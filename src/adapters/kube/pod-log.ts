@@ -1,6 +1,6 @@
 import { parseJson } from '../../runtime/parse-json.ts';
+import { failureOf, type Outcome } from './api-call-outcome.ts';
 import type { ApiTransport } from './api-transport.ts';
-import { failureOf, type Outcome } from './outcome.ts';
 
 type LogQuery = {
   readonly namespace: string;

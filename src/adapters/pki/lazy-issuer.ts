@@ -1,4 +1,4 @@
-import type { KeyPair, LeafRequest } from './certificate.ts';
+import type { KeyPair, LeafRequest } from './certificate-types.ts';
 
 /** Issues certificates. The library is loaded on first use, because most operators never issue any. */
 export const lazyIssuer = {

@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { CertificateFacts, Usage } from './certificate.ts';
+import type { CertificateFacts, Usage } from './certificate-types.ts';
 import { isValidAt } from './validity.ts';
 
 /** The extended key usage OIDs (RFC 5280, §4.2.1.12). */

@@ -1,5 +1,5 @@
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { CertificateFacts } from './certificate.ts';
+import type { CertificateFacts } from './certificate-types.ts';
 
 type Validity = Pick<CertificateFacts, 'notBeforeMs' | 'notAfterMs'>;
 

@@ -16,7 +16,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509';
-import type { KeyPair, LeafRequest, Usage } from './certificate.ts';
+import type { KeyPair, LeafRequest, Usage } from './certificate-types.ts';
 
 /** Fast, and supported by etcd, Node and OpenSSL. */
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;

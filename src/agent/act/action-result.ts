@@ -1,5 +1,5 @@
 import type { Refusal } from '../../adapters/etcd/member-api.ts';
-import type { Reason } from '../../model/reason.ts';
+import type { Reason } from '../../model/agent-decision-reasons.ts';
 
 /**
  * The result of an action. `failed` needs time or manual intervention; the effect of any other result shows in the next

@@ -21,21 +21,21 @@
  * `wait` with a reason. docs/contributing/agent-spec.md lists the rules and their sources.
  */
 
-import type { Decision } from '../../model/decision.ts';
-import type { FormationRecord } from '../../model/formation-record.ts';
-import type { LocalEtcd } from '../../model/local-etcd.ts';
-import type { Marker } from '../../model/marker.ts';
-import { isOwnPodStaying, type MemberView, type Self } from '../../model/member-view.ts';
-import type { Denial, Volume } from '../../model/volume.ts';
-import { stayOut, wait } from './no-action.ts';
+import type { Decision } from '../../model/agent-decision.ts';
+import { isOwnPodStaying, type MemberView, type Self } from '../../model/agent-observed-state.ts';
+import type { FormationRecord } from '../../model/cluster-formation-record.ts';
+import type { LocalEtcd } from '../../model/local-etcd-state.ts';
+import type { Denial, Volume } from '../../model/member-volume-state.ts';
+import type { Marker } from '../../model/volume-identity-marker.ts';
 import { decideRestoreRollback } from './restore/restore-rollback.ts';
-import { stopForRestore } from './restore/restore-steps.ts';
-import { decideRunning } from './running/running.ts';
-import { decideForming, decideUnformed } from './startup/at-gate-forming.ts';
-import { decideJoining } from './startup/at-gate-joining.ts';
-import { decideUnreadableData, decideWithData } from './startup/at-gate-with-data.ts';
-import { isMarkedAsFormed, markerOf } from './startup/ownership.ts';
-import { decideStarting } from './startup/starting.ts';
+import { stopForRestore } from './restore/switch-to-restored-data.ts';
+import { decideRunning } from './running/decide-while-etcd-runs.ts';
+import { decideForming, decideUnformed } from './startup/form-new-cluster.ts';
+import { decideJoining } from './startup/join-existing-cluster.ts';
+import { decideUnreadableData, decideWithData } from './startup/start-with-existing-data.ts';
+import { isMarkedAsFormed, markerOf } from './startup/volume-data-ownership.ts';
+import { decideStarting } from './startup/wait-while-etcd-starts.ts';
+import { stayOut, wait } from './wait-decisions.ts';
 
 /** Returns the agent's next decision for `view`. */
 export function decide(view: MemberView): Decision {

@@ -1,8 +1,8 @@
 import type { Server } from 'node:http';
 import type { Server as SecureServer } from 'node:https';
 import type { Server as AnyServer } from 'node:net';
-import { setServerTlsMaterial } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
+import { setServerTlsMaterial } from '../../runtime/http-server-with-limits.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { listenAt } from '../../runtime/listen-address.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { createDataEndpoints, type DataEndpoints } from '../../adapters/transfer/serve-data.ts';
+import { createDataEndpoints, type DataEndpoints } from '../../adapters/transfer/serve-data-directory.ts';
 
 /** Serves the member's data to a recovery Job while etcd is prevented from writing to that data. */
 export class RecoveryDataEndpoints {

@@ -2,18 +2,18 @@ import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'n
 import type { Server as SecureServer } from 'node:https';
 import { TLSSocket } from 'node:tls';
 import type { Registry } from 'prom-client';
-import { ORDINAL_MAX } from '../../model/naming.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { errorText } from '../../runtime/error-text.ts';
 import {
   createBoundedSecureServer,
   createBoundedServer,
   type HttpServerTimeouts,
-} from '../../runtime/bounded-server.ts';
-import { errorText } from '../../runtime/error-text.ts';
+} from '../../runtime/http-server-with-limits.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import type { LeaveVerdict } from '../decide/leave/leave-verdict.ts';
+import type { LeaveVerdict } from '../decide/leave/prestop-decision-types.ts';
 import type { RecoveryDataEndpoints } from './recovery-data-endpoints.ts';
-import type { StatusPublisher } from './status-publisher.ts';
+import type { StatusPublisher } from './status-long-poll-publisher.ts';
 
 export type StatusServerDeps = {
   readonly board: StatusPublisher;

@@ -1,7 +1,7 @@
-import { isAlive } from '../../model/local-etcd.ts';
+import { isAlive } from '../../model/local-etcd-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AgentConfig } from '../config.ts';
-import type { LeaveVerdict } from '../decide/leave/leave-verdict.ts';
+import type { LeaveVerdict } from '../decide/leave/prestop-decision-types.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
 
 type WaitForExitDeps = {

@@ -1,6 +1,6 @@
-import { findHashOutlier, hashVerdictOf } from '../../adapters/etcd/hash-verdict.ts';
+import { findHashOutlier, hashVerdictOf } from '../../adapters/etcd/compare-member-hashes.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import type { HashCheck } from '../../model/member-view.ts';
+import type { HashCheck } from '../../model/agent-observed-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
 type HashComparisonDeps = {

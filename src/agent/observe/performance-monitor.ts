@@ -1,5 +1,8 @@
-import type { EtcdPerformanceApi, EtcdPerformanceCounters } from '../../adapters/etcd/performance-api.ts';
-import type { MemberView } from '../../model/member-view.ts';
+import type {
+  EtcdPerformanceApi,
+  EtcdPerformanceCounters,
+} from '../../adapters/etcd/read-performance-metrics.ts';
+import type { MemberView } from '../../model/agent-observed-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
 type PerformanceMonitorDeps = { readonly etcdPace: EtcdPerformanceApi; readonly clock: Clock };

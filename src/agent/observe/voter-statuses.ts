@@ -1,7 +1,7 @@
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import type { EtcdStatus } from '../../model/local-etcd.ts';
+import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { type EtcdId, votersOf } from '../../model/member.ts';
-import type { VotersReport } from '../../model/voters-report.ts';
+import type { VotersReport } from '../../model/member-list-query-result.ts';
 
 /** Returns the status of each responding voter. Skips voters whose peer port does not respond. */
 export async function statusesOfVoters(

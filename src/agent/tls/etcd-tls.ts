@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { EtcdTls, TlsFiles } from '../../adapters/etcd/render-config.ts';
-import { TLS_FILES } from '../../adapters/pki/tls-directory.ts';
+import { TLS_FILES } from '../../adapters/pki/read-mounted-tls-secret.ts';
 import type { TlsSettings } from './tls-settings.ts';
 
 /** Returns the TLS part of etcd's configuration for these settings. */

@@ -1,12 +1,12 @@
+import { TlsWatch } from '../../adapters/pki/mounted-tls-secret-cache.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
-import type { MountedTls } from '../../adapters/pki/tls-directory.ts';
-import { TlsWatch } from '../../adapters/pki/tls-watch.ts';
+import type { MountedTls } from '../../adapters/pki/read-mounted-tls-secret.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
-import { type CertificatesFinding, SIDES, type Side } from '../../model/certificates.ts';
+import { type CertificatesFinding, SIDES, type Side } from '../../model/mounted-certificate-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { type LoadedCas, readLoadedCas, writeLoadedCas } from './loaded-cas.ts';
+import { type LoadedCas, readLoadedCas, writeLoadedCas } from './ca-digests-loaded-by-etcd.ts';
 import type { TlsSettings } from './tls-settings.ts';
 
 type MemberCertificatesOptions = {

@@ -1,6 +1,6 @@
 /** The agent's TLS settings, and the environment variables that they come from. */
 import * as v from 'valibot';
-import type { EtcdSide, Side } from '../../model/certificates.ts';
+import type { EtcdSide, Side } from '../../model/mounted-certificate-state.ts';
 
 export type TlsSettings = {
   /** The mount path of each side's Secret. Sides without TLS are omitted. */

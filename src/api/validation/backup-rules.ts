@@ -3,12 +3,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdBackupSpec } from '../types/etcd-backup.ts';
+import { storeRules } from './backup-store-rules.ts';
 import { celUnchanged } from './cel.ts';
+import { cronRules, timeSpanRule, timeZoneRule } from './cron-and-duration-rules.ts';
 import { nameLengthRule, sameNamespaceRule } from './name-rules.ts';
-import { requestsWithinLimits } from './resource-rules.ts';
-import type { Rule, Transition } from './rule.ts';
-import { storeRules } from './store-rules.ts';
-import { cronRules, timeSpanRule, timeZoneRule } from './time-rules.ts';
+import { requestsWithinLimits } from './requests-and-limits-rules.ts';
+import type { Rule, Transition } from './rule-definition.ts';
 
 /** At this rate, 8Gi (the largest database that etcd recommends) is uploaded and read back within five hours. */
 const RATE_BYTES_MIN = 2 ** 20;

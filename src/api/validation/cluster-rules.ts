@@ -3,16 +3,16 @@
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { Labels } from '../types/kubernetes.ts';
 import { celMatches, celStringList } from './cel.ts';
+import { cronRules } from './cron-and-duration-rules.ts';
 import { ETCD_OPTION_RULES } from './etcd-option-rules.ts';
 import { IMAGE_RULES } from './image-rules.ts';
 import { nameLengthRule, serviceNameRule } from './name-rules.ts';
 import { POD_RULES } from './pod-rules.ts';
-import { requestsWithinLimits } from './resource-rules.ts';
-import type { Rule, Transition } from './rule.ts';
+import { requestsWithinLimits } from './requests-and-limits-rules.ts';
+import type { Rule, Transition } from './rule-definition.ts';
 import { SECURITY_RULES } from './security-rules.ts';
 import { SERVICE_RULES, SERVICE_TRANSITIONS } from './service-rules.ts';
 import { STORAGE_RULES, STORAGE_TRANSITIONS } from './storage-rules.ts';
-import { cronRules } from './time-rules.ts';
 
 const SUPPORTED = /^v?3\.[567]\./;
 

@@ -1,5 +1,5 @@
 /** Parses the cron expressions that users write, and translates them into the syntax that a CronJob accepts. */
-import { timeSpanMs } from '../time-span.ts';
+import { timeSpanMs } from '../parse-duration.ts';
 
 type Field = {
   readonly min: number;

@@ -4,7 +4,7 @@ import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdOptionsSpec } from '../types/etcd-options-spec.ts';
 import { celHas, celIfSet, celMatches, celStringList } from './cel.ts';
-import { type Rule, ruleFactoryFor } from './rule.ts';
+import { type Rule, ruleFactoryFor } from './rule-definition.ts';
 
 /** etcd's defaults (`embed.NewConfig`, 3.5 to 3.7). */
 const ELECTION_TIMEOUT_MS_DEFAULT = 1_000;

@@ -2,7 +2,7 @@
 import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import { celIfSet, celMatches, celString } from './cel.ts';
-import type { Rule } from './rule.ts';
+import type { Rule } from './rule-definition.ts';
 
 /** The schema default of `spec.repository`. */
 export const REPOSITORY_DEFAULT = 'quay.io/coreos/etcd';

@@ -1,6 +1,6 @@
 /** Validation rules for object names, so that the names derived from them are also valid. */
 import { celHas, celMatches } from './cel.ts';
-import type { Rule } from './rule.ts';
+import type { Rule } from './rule-definition.ts';
 
 /**
  * The StatefulSet controller labels Pods with `NAME-` and a ten-character hash (`controller-revision-hash`, Kubernetes

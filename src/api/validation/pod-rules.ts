@@ -12,7 +12,7 @@ import {
   PROTECTED_CONTAINER_FIELDS,
   PROTECTED_POD_FIELDS,
 } from './protected-pod-fields.ts';
-import { type Rule, ruleFactoryFor } from './rule.ts';
+import { type Rule, ruleFactoryFor } from './rule-definition.ts';
 
 const PATCH_PATH = 'spec.podTemplate.spec';
 const ruleForPatch = ruleFactoryFor<EtcdClusterSpec, PassThrough>(

@@ -2,11 +2,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../types/etcd-restore.ts';
+import { storeRules } from './backup-store-rules.ts';
 import { CLUSTER_RULES } from './cluster-rules.ts';
 import { nameLengthRule, sameNamespaceRule } from './name-rules.ts';
-import { requestsWithinLimits } from './resource-rules.ts';
-import type { Rule, Transition } from './rule.ts';
-import { storeRules } from './store-rules.ts';
+import { requestsWithinLimits } from './requests-and-limits-rules.ts';
+import type { Rule, Transition } from './rule-definition.ts';
 
 export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
   nameLengthRule('EtcdRestore'),

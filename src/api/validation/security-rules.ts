@@ -4,7 +4,7 @@ import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { SecuritySpec, TlsSpec } from '../types/security-spec.ts';
 import { celHas, celMatches, celString, celStringList } from './cel.ts';
 import { IPV4, IPV6 } from './ip-address.ts';
-import { type Rule, ruleFactoryFor } from './rule.ts';
+import { type Rule, ruleFactoryFor } from './rule-definition.ts';
 
 /** Returns whether the spec enables TLS for client traffic. */
 export function isClientTlsOn(security: SecuritySpec | undefined): boolean {

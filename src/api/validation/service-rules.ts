@@ -4,7 +4,7 @@ import type { ClientServiceSpec } from '../types/client-service-spec.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import { celMatches, celUnchanged } from './cel.ts';
 import { IPV4, IPV6 } from './ip-address.ts';
-import { type Rule, ruleFactoryFor, type Transition } from './rule.ts';
+import { type Rule, ruleFactoryFor, type Transition } from './rule-definition.ts';
 
 const NETWORK = new RegExp(`^(${IPV4}/(3[0-2]|[12]?[0-9])|${IPV6}/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))$`);
 

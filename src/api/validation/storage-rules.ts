@@ -6,13 +6,13 @@ import {
   quotaFitting,
   USABLE_SHARE,
   VOLUME_BYTES_MIN,
-} from '../../model/space-budget.ts';
+} from '../../model/disk-space-budget.ts';
 import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { Quantity } from '../types/kubernetes.ts';
 import type { StorageSpec } from '../types/storage-spec.ts';
 import { celHas, celIfSet, celUnchanged } from './cel.ts';
-import type { Rule, Transition } from './rule.ts';
+import type { Rule, Transition } from './rule-definition.ts';
 
 /** The volume size if the spec does not set one. */
 export const VOLUME_SIZE_DEFAULT = '10Gi';

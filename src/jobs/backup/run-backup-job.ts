@@ -1,9 +1,9 @@
 /** The entry point of a backup Job, which takes one backup, reports its progress, and applies the retention policy. */
 
-import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import type { BackupManifest } from '../../catalog/manifest.ts';
-import type { ManifestCache } from '../../catalog/read-catalog.ts';
-import { isBackupObject } from '../../catalog/read-catalog.ts';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
+import { isBackupObject } from '../../backup-catalog/list-stored-backups.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
   BACKUP_CONFIG_VARIABLE,
@@ -14,17 +14,17 @@ import {
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { beginRun } from '../lifecycle/begin-run.ts';
-import type { Environment } from '../lifecycle/job-status.ts';
-import { openJobStatus } from '../lifecycle/job-status.ts';
-import { openCluster } from '../lifecycle/open-cluster.ts';
-import type { OpenedStore } from '../lifecycle/open-job-store.ts';
-import { openJobStore } from '../lifecycle/open-job-store.ts';
-import { backupFolderOf, catalogStatusOf, listStore, ownerOf } from '../lifecycle/report-catalog.ts';
-import { LEFTOVER_AGE_MS } from '../retention/plan-retention.ts';
+import { beginRun } from '../job-runtime/backup-object-for-run.ts';
+import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
+import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
+import type { OpenedStore } from '../job-runtime/open-job-store.ts';
+import { openJobStore } from '../job-runtime/open-job-store.ts';
+import { backupFolderOf, catalogStatusOf, listStore, ownerOf } from '../job-runtime/report-stored-backups.ts';
 import { pruneBackups } from '../retention/prune-backups.ts';
-import { completedStatus, failedStatus, runningStatus } from './report-backup.ts';
-import { takeCatalogedBackup } from './take-cataloged-backup.ts';
+import { LEFTOVER_AGE_MS } from '../retention/select-objects-to-delete.ts';
+import { takeCatalogedBackup } from './add-backup-to-history.ts';
+import { completedStatus, failedStatus, runningStatus } from './build-backup-status.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runBackupJob(

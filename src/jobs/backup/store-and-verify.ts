@@ -1,7 +1,7 @@
-import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import { StoreError, type StoreErrorCode } from '../../adapters/storage/store-error.ts';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { StoreError, type StoreErrorCode } from '../../adapters/backup-store/store-error.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
-import { measureStream } from '../format/measure-stream.ts';
+import { measureStream } from '../backup-format/stream-size-and-checksum.ts';
 
 /** The data that was read back from the store differs from the data that was written. */
 class StoredDifferentlyError extends Error {

@@ -3,14 +3,14 @@
  * which makes it a backup.
  */
 
-import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import { BACKUP_FORMAT, type BackupManifest, formatManifest } from '../../catalog/manifest.ts';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { BACKUP_FORMAT, type BackupManifest, formatManifest } from '../../backup-catalog/manifest.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
-import { compressStream } from '../format/compression.ts';
-import { encryptStream } from '../format/encryption.ts';
-import { type BackupKey, cipherOf } from '../format/key.ts';
-import { measureStream } from '../format/measure-stream.ts';
-import { verifySnapshotStream } from '../format/verify-snapshot.ts';
+import { compressStream } from '../backup-format/compression.ts';
+import { encryptStream } from '../backup-format/encryption.ts';
+import { type BackupKey, cipherOf } from '../backup-format/encryption-keys.ts';
+import { measureStream } from '../backup-format/stream-size-and-checksum.ts';
+import { verifySnapshotStream } from '../backup-format/verify-snapshot.ts';
 import { storeAndVerify } from './store-and-verify.ts';
 
 /** The manifest fields that are known before the first byte of the snapshot arrives. */

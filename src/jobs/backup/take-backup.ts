@@ -2,10 +2,15 @@
 
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { SnapshotApi } from '../../adapters/etcd/snapshot-api.ts';
-import type { BackupManifest } from '../../catalog/manifest.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { type FindMemberDeps, findMember, NoMemberError, type SnapshotMember } from './find-member.ts';
+import {
+  type FindMemberDeps,
+  findMember,
+  NoMemberError,
+  type SnapshotMember,
+} from './query-snapshot-candidates.ts';
 import { type SnapshotOrigin, type StoreSnapshotDeps, storeSnapshot } from './store-snapshot.ts';
 
 export type TakeBackupDeps = FindMemberDeps &

@@ -3,11 +3,11 @@
  * it stops, and other members serve its clients.
  */
 import * as v from 'valibot';
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-api.ts';
-import { failureText } from '../../adapters/kube/outcome.ts';
+import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { pause } from '../../runtime/abort.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 
 type PodReplacement =
   | { readonly kind: 'replaced' }

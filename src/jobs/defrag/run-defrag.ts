@@ -2,25 +2,25 @@
  * The entry point of the defragmentation Job, which defragments one voter at a time and skips voters that would gain
  * little.
  */
-import { isSendingSnapshot } from '../../adapters/etcd/snapshot-streams.ts';
-import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
+import { isSendingSnapshot } from '../../adapters/etcd/count-snapshots-in-progress.ts';
+import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
-import type { PodEvictor, RecordClient } from '../../adapters/kube/object-api.ts';
+import type { PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import { type EtcdId, isStarted, type Member, votersOf } from '../../model/member.ts';
 import { type DefragCandidate, type DefragStep, planDefrag } from '../../model/plan-defrag.ts';
+import { API_ACCESS_PATH } from '../../resources/container-paths.ts';
 import {
   DEFRAG_CONFIG_VARIABLE,
   type DefragJobConfig,
   parseDefragJobConfig,
 } from '../../resources/maintenance/defrag-job-config.ts';
-import { API_ACCESS_PATH } from '../../resources/paths.ts';
 import { PORTS } from '../../resources/ports.ts';
-import { pause } from '../../runtime/abort.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { listConfirmedMembers } from '../backup/find-member.ts';
-import { type ClusterAccess, openCluster } from '../lifecycle/open-cluster.ts';
+import { listConfirmedMembers } from '../backup/query-snapshot-candidates.ts';
+import { type ClusterAccess, openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import { replacePod } from './replace-pod.ts';
 
 /** A member recovers within this time from a leadership transfer or a defragmentation. */

@@ -1,6 +1,6 @@
-import type { BackupManifest } from '../../catalog/manifest.ts';
-import { findMember } from '../backup/find-member.ts';
-import { type ClusterAddress, openCluster } from '../lifecycle/open-cluster.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
+import { findMember } from '../backup/query-snapshot-candidates.ts';
+import { type ClusterAddress, openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 
 /**
  * Returns a sentence that describes the data that the cluster loses if it is restored to `revision`. An unreachable

@@ -1,16 +1,16 @@
 /** Downloads, decrypts and decompresses a stored snapshot, and verifies every byte against the manifest. */
 
-import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import type { BackupManifest } from '../../catalog/manifest.ts';
-import { BackupDamagedError } from '../../catalog/read-manifest.ts';
-import { BackupKeyError } from '../../catalog/routes.ts';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { BackupKeyError } from '../../backup-catalog/find-backups-for-revision.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
+import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { decompressStream, isDecompressionError } from '../format/compression.ts';
-import { DecryptionError, decryptStream } from '../format/encryption.ts';
-import type { BackupKey } from '../format/key.ts';
-import { keysOf } from '../format/key.ts';
-import { measureStream } from '../format/measure-stream.ts';
+import { decompressStream, isDecompressionError } from '../backup-format/compression.ts';
+import { DecryptionError, decryptStream } from '../backup-format/encryption.ts';
+import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import { keysOf } from '../backup-format/encryption-keys.ts';
+import { measureStream } from '../backup-format/stream-size-and-checksum.ts';
 
 /**
  * Returns the snapshot as etcd sent it. Do not use any of the data before the stream has ended, because a mismatch is

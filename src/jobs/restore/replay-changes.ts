@@ -9,9 +9,9 @@ import { hasActiveAlarm, waitUntilApplied } from '../../adapters/etcd/wait-until
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
-import type { Change } from '../format/change.ts';
-import { raftRequestsOf } from '../format/raft-requests.ts';
-import { type PrivateEtcd, withPrivateEtcd } from './private-etcd.ts';
+import { raftRequestsOf } from '../backup-format/changes-to-raft-entries.ts';
+import type { Change } from '../backup-format/revision-change-types.ts';
+import { type PrivateEtcd, withPrivateEtcd } from './temporary-etcd.ts';
 
 export type Replay = {
   readonly etcd: PrivateEtcd;

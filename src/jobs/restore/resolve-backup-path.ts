@@ -3,9 +3,9 @@
  * directory.
  */
 
-import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import { BACKUP_EXTENSIONS, readSnapshotName } from '../../catalog/backup-names.ts';
-import { NoBackupError } from '../../catalog/read-manifest.ts';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { BACKUP_EXTENSIONS, readSnapshotName } from '../../backup-catalog/backup-names.ts';
+import { NoBackupError } from '../../backup-catalog/read-backup-manifest.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 
 /** Returns `pick` with a path relative to the store. A directory selects the newest backup in that directory. */

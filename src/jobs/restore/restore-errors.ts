@@ -2,7 +2,7 @@
 import type { RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { isPermanent, problemOf } from '../lifecycle/job-errors.ts';
+import { isPermanent, problemOf } from '../job-runtime/job-errors.ts';
 
 const BACKUP = 'spec.backupName or spec.source.path';
 const KEY = 'encryption.keySecret of spec.source, or of the EtcdBackup';

@@ -4,14 +4,14 @@
  */
 
 import { once } from 'node:events';
-import { createHttpObjectApi } from '../../adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
-import { serveData } from '../../adapters/transfer/serve-data.ts';
+import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoreJobReport } from '../../api/types/etcd-restore.ts';
-import { historyIdOf } from '../../catalog/backup-names.ts';
-import { API_ACCESS_PATH, TLS_PATH } from '../../resources/paths.ts';
+import { historyIdOf } from '../../backup-catalog/backup-names.ts';
+import { API_ACCESS_PATH, TLS_PATH } from '../../resources/container-paths.ts';
 import {
   POD_ADDRESS_VARIABLE,
   POD_UID_VARIABLE,
@@ -22,11 +22,11 @@ import {
 } from '../../resources/restore/restore-job-config.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { Environment } from '../lifecycle/job-status.ts';
-import { readAgentTlsIdentity } from '../lifecycle/read-agent-tls-identity.ts';
-import { StatusWriter } from '../lifecycle/status-writer.ts';
+import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+import { readAgentTlsIdentity } from '../job-runtime/read-agent-tls-identity.ts';
+import { StatusWriter } from '../job-runtime/status-writer.ts';
 import { describeDataLoss } from './describe-data-loss.ts';
-import { type PreparedCopy, prepareCopy } from './prepare-copy.ts';
+import { type PreparedCopy, prepareCopy } from './prepare-data-to-serve.ts';
 import { errorReportOf } from './restore-errors.ts';
 
 /**

@@ -3,15 +3,15 @@
  * stored.
  */
 
-import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import { MANIFEST_EXTENSION } from '../../catalog/backup-names.ts';
-import type { StoredSnapshot } from '../../catalog/history.ts';
-import type { ManifestCache } from '../../catalog/read-catalog.ts';
-import { readCatalog } from '../../catalog/read-catalog.ts';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { MANIFEST_EXTENSION } from '../../backup-catalog/backup-names.ts';
+import type { StoredSnapshot } from '../../backup-catalog/backup-revision-history.ts';
+import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
+import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import type { RetentionPolicy } from './expired-backups.ts';
-import type { RetentionOwner } from './plan-retention.ts';
-import { expiredSnapshots, leftoversOf, obsoleteSegments } from './plan-retention.ts';
+import type { RetentionOwner } from './select-objects-to-delete.ts';
+import { expiredSnapshots, leftoversOf, obsoleteSegments } from './select-objects-to-delete.ts';
 
 export type PruneResult = {
   /** The stems of deleted snapshots, and the names of other deleted objects. */

@@ -18,13 +18,13 @@ import { systemClock } from '../../runtime/clock.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { problemOf } from '../lifecycle/job-errors.ts';
-import type { Environment } from '../lifecycle/job-status.ts';
-import { openJobStatus } from '../lifecycle/job-status.ts';
-import { openJobStore } from '../lifecycle/open-job-store.ts';
-import { readBackupStatus } from '../lifecycle/read-backup-status.ts';
-import { backupFolderOf } from '../lifecycle/report-catalog.ts';
-import { findEtcdContainerBinaries } from '../restore/etcd-binaries.ts';
+import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
+import { problemOf } from '../job-runtime/job-errors.ts';
+import { openJobStore } from '../job-runtime/open-job-store.ts';
+import { readBackupStatus } from '../job-runtime/read-backup-status.ts';
+import { backupFolderOf } from '../job-runtime/report-stored-backups.ts';
+import { findEtcdContainerBinaries } from '../restore/find-etcd-binaries.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */

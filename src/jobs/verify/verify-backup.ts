@@ -1,23 +1,23 @@
 /** Restores a backup into a temporary etcd, and checks that this etcd serves the data that the cluster had. */
 
 import { join } from 'node:path';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { waitUntilApplied } from '../../adapters/etcd/wait-until-applied.ts';
 import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
-import type { BackupStore } from '../../adapters/storage/backup-store.ts';
-import type { BackupManifest } from '../../catalog/manifest.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
-import type { BackupKey } from '../format/key.ts';
-import type { BuiltData } from '../restore/build-selected-data.ts';
-import { buildSelectedData } from '../restore/build-selected-data.ts';
+import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { BuiltData } from '../restore/build-from-restore-point.ts';
+import { buildSelectedData } from '../restore/build-from-restore-point.ts';
 import { findFreePort, HOST, startEtcd } from '../restore/etcd-process.ts';
-import { createPrivateEtcd } from '../restore/spawn-private-etcd.ts';
+import { createPrivateEtcd } from '../restore/spawn-temporary-etcd.ts';
 
 /** The restored etcd does not serve requests, or its keys differ from the keys that the cluster had. */
 class RestoreTestFailedError extends Error {

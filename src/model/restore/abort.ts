@@ -1,7 +1,7 @@
 /** Aborts a restore in any state before the commit point. */
-import type { Problem } from '../problem.ts';
-import type { RestoreAction, Running, StateChange } from './facts.ts';
-import { enter, finish, isOverdue, minutesMaxOf } from './transitions.ts';
+import type { Problem } from '../problem-reason-and-message.ts';
+import type { RestoreAction, Running, StateChange } from './state-machine-types.ts';
+import { enter, finish, isOverdue, minutesMaxOf } from './state-transitions.ts';
 
 /** Aborts the restore if it was cancelled, or if it is overdue and `action` does not leave the state. */
 export function unlessAborted(running: Running, action: RestoreAction): RestoreAction {

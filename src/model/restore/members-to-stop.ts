@@ -2,7 +2,7 @@
  * Finds the members whose etcd must stop, because a recovery fences them or a restore has replaced their data. This
  * also applies after a restore has finished: a member on an unreachable node may return much later.
  */
-import type { MemberFacts, RestoreFacts } from './facts.ts';
+import type { MemberFacts, RestoreFacts } from './state-machine-types.ts';
 
 type Facts = Pick<RestoreFacts, 'stored' | 'cluster'>;
 

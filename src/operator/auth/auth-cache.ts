@@ -1,6 +1,6 @@
 import type { AuthStatus } from '../../adapters/etcd/auth-api.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
-import { KnownCredentials } from './known-credentials.ts';
+import { KnownCredentials } from './verified-credentials-cache.ts';
 
 /** Caches what is known about one cluster's users and roles. If the cache is lost, they are read from etcd again. */
 export class AuthCache {

@@ -1,6 +1,6 @@
 /** Reconciles etcd's authentication, users and roles with the spec of each cluster. */
 import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
-import type { RecordClient } from '../../adapters/kube/object-api.ts';
+import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';

@@ -2,13 +2,13 @@
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { RecordClient } from '../../adapters/kube/object-api.ts';
+import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { AuthSpec } from '../../api/types/security-spec.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
-import type { Problem } from '../../model/problem.ts';
-import type { AppliedMetadata } from '../../resources/applied-object.ts';
-import { SECRET } from '../../resources/kinds.ts';
-import type { ObjectNames } from '../../resources/names.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
+import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
+import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
+import type { ObjectNames } from '../../resources/object-names.ts';
 import { ClusterSecrets, SecretsError, secretsFailureOf } from '../objects/cluster-secrets.ts';
 
 /** Why a user's password cannot be used. The message is a clause. */

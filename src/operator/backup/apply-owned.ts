@@ -1,14 +1,14 @@
 /** Applies the objects of an EtcdBackup, without touching objects of the same name that have another owner. */
 
-import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
-import { failureText } from '../../adapters/kube/outcome.ts';
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
-import type { AppliedObject } from '../../resources/applied-object.ts';
-import { appliedKindOf, CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
+import type { AppliedObject } from '../../resources/applied-object-types.ts';
+import { appliedKindOf, CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { MANAGED_BY } from '../../resources/labels.ts';
-import type { CachedBackup } from '../../resources/read/read-backup.ts';
-import type { BackupDeps, Workloads } from './backup-deps.ts';
-import { sentenceOf } from './workload-problems.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import type { BackupDeps, Workloads } from './controller-dependencies.ts';
+import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
 
 const WORKLOADS = [JOB, CRON_JOB, DEPLOYMENT];
 

@@ -1,9 +1,9 @@
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
-import type { RestoreRecord } from '../../model/restore-record.ts';
-import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
+import type { RestoreRecord } from '../../model/restore-progress-record.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
+import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
-import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import { specForVersion } from '../../resources/spec-for-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 

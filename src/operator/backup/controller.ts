@@ -8,21 +8,21 @@ import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
-import { DEPLOYMENT, JOB } from '../../resources/kinds.ts';
+import { DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import type { CachedBackup } from '../../resources/read/read-backup.ts';
-import { readBackup } from '../../resources/read/read-backup.ts';
-import { Warnings } from '../cluster/observe/warnings.ts';
-import { AppliedObjects } from '../objects/applied-objects.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { readBackup } from '../../resources/read/parse-backup-resource.ts';
+import { Warnings } from '../cluster/observe/read-warning-events.ts';
+import { AppliedObjects } from '../objects/skip-unchanged-applies.ts';
 import { ownerCheckingWriter } from './apply-owned.ts';
-import type { BackupOptions, Workloads } from './backup-deps.ts';
-import type { OfCluster } from './cluster-index.ts';
-import { ClusterIndex, clusterKeyOf } from './cluster-index.ts';
-import { finishJob } from './finish-jobs.ts';
+import { finishJob } from './clean-up-jobs.ts';
+import type { BackupOptions, Workloads } from './controller-dependencies.ts';
+import type { OfCluster } from './objects-by-cluster-index.ts';
+import { ClusterIndex, clusterKeyOf } from './objects-by-cluster-index.ts';
 import type { ScheduleCache } from './observe-schedule.ts';
-import { readDeployment, readJob, readJobPod } from './read-workloads.ts';
+import { readDeployment, readJob, readJobPod } from './parse-jobs-and-deployments.ts';
+import { reconcileSingle } from './reconcile-one-time-backup.ts';
 import { reconcileSchedule } from './reconcile-schedule.ts';
-import { reconcileSingle } from './reconcile-single.ts';
 
 type BackupControllerOptions = BackupOptions & {
   /** Undefined means all namespaces. */

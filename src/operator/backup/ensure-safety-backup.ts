@@ -3,13 +3,13 @@
  * returns its status.
  */
 
+import { type Failure, failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectReader, RecordClient } from '../../adapters/kube/object-api.ts';
-import { type Failure, failureText, type Outcome } from '../../adapters/kube/outcome.ts';
+import type { ObjectReader, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
-import type { CachedBackup } from '../../resources/read/read-backup.ts';
-import { readBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type SafetyBackupStatus, safetyBackupStatusOf } from './safety-backup-status.ts';
 
 export type SafetyBackupDeps = {

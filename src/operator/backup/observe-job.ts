@@ -1,6 +1,6 @@
 /** Reads the state of the Job of a backup or a restore, and of its Pods. */
 import * as v from 'valibot';
-import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/pod-problem.ts';
+import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
 
 const jobSchema = v.object({
   status: maybe(

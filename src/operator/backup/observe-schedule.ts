@@ -1,17 +1,17 @@
 /** Gathers the facts from which the health of a schedule is derived. */
 
-import { archiveNameOf } from '../../resources/backup/archive-deployment.ts';
-import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
+import { archiveNameOf } from '../../resources/backup/continuous-backup-deployment.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import { drillNameOf } from '../../resources/backup/restore-test-job.ts';
-import { CRON_JOB } from '../../resources/kinds.ts';
-import type { CachedBackup } from '../../resources/read/read-backup.ts';
-import type { BackupDeps, Workloads } from './backup-deps.ts';
-import { failedAttemptOf } from './failed-attempt.ts';
-import type { CachedJob } from './read-workloads.ts';
+import { CRON_JOB } from '../../resources/kubernetes-resource-kinds.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import type { BackupDeps, Workloads } from './controller-dependencies.ts';
+import { archivePodProblem, isFinishedJob, jobProblem, stuckObjects } from './diagnose-stuck-backup-pods.ts';
+import { failedAttemptOf } from './last-backup-failure-cause.ts';
+import type { CachedJob } from './parse-jobs-and-deployments.ts';
 import type { ObservedRun, ScheduleFacts, ScheduleProblems } from './schedule-health.ts';
 import { backupDueMs, START_MS_MAX } from './schedule-health.ts';
 import { currentCatalog, lastSuccessMsOf } from './schedule-status.ts';
-import { archivePodProblem, isFinishedJob, jobProblem, stuckObjects } from './workload-problems.ts';
 
 type ScheduleContext = {
   readonly backup: CachedBackup & { readonly spec: ScheduleFacts['spec'] };

@@ -5,25 +5,26 @@ import type { WorkResult } from '../../adapters/controller-runtime/queue/work-qu
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { transitionTime } from '../../api/transition-time.ts';
-import type { AppliedObject } from '../../resources/applied-object.ts';
-import { archiveDeployment, archiveNameOf } from '../../resources/backup/archive-deployment.ts';
+import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
 import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
 import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
-import { CHECKED_ANNOTATION, checkJob, checkNameOf } from '../../resources/backup/check-job.ts';
-import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
-import { isPaused } from '../../resources/backup/resolved-backup.ts';
+import { CHECKED_ANNOTATION, checkJob, checkNameOf } from '../../resources/backup/backup-store-check-job.ts';
+import { archiveDeployment, archiveNameOf } from '../../resources/backup/continuous-backup-deployment.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
+import { isPaused } from '../../resources/backup/resolved-backup-spec.ts';
 import { drillCronJob, drillNameOf } from '../../resources/backup/restore-test-job.ts';
-import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kinds.ts';
-import type { CachedBackup } from '../../resources/read/read-backup.ts';
+import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import { applyOwned } from './apply-owned.ts';
-import type { BackupDeps, Workloads } from './backup-deps.ts';
-import { POLL, throwUnlessChanged, writeStatus } from './backup-deps.ts';
+import type { BackupDeps, Workloads } from './controller-dependencies.ts';
+import { POLL, throwUnlessChanged, writeStatus } from './controller-dependencies.ts';
+import { isFinishedJob } from './diagnose-stuck-backup-pods.ts';
 import type { ScheduleCache } from './observe-schedule.ts';
 import { nowMsOf, observeSchedule, timesOf } from './observe-schedule.ts';
-import { clusterMissing } from './plan-backup.ts';
-import type { CachedJob } from './read-workloads.ts';
+import type { CachedJob } from './parse-jobs-and-deployments.ts';
+import { clusterMissing } from './plan-one-time-backup.ts';
 import { removeOwnedObject } from './remove-owned.ts';
 import type { ScheduleFacts } from './schedule-health.ts';
 import { ARCHIVE_SILENT, backupDueMs, SILENCE_MS_MAX, scheduleProblems } from './schedule-health.ts';
@@ -35,7 +36,6 @@ import {
   predecessorText,
   scheduleStatusOf,
 } from './schedule-status.ts';
-import { isFinishedJob } from './workload-problems.ts';
 
 type Schedule = CachedBackup & { readonly spec: ScheduleFacts['spec'] };
 type Cluster = ResolvedBackup['cluster'];

@@ -1,7 +1,7 @@
-import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-api.ts';
-import type { Outcome } from '../../adapters/kube/outcome.ts';
+import type { Outcome } from '../../adapters/kube/api-call-outcome.ts';
+import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
-import type { CachedBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 
 /** Removes an object that this EtcdBackup owns. An object with the same name and another owner is left alone. */
 export async function removeOwnedObject(

@@ -9,8 +9,8 @@ import { parseCronLine } from '../../api/validation/cron-line.ts';
 import { maxLagMsOf } from '../../resources/backup/backup-job.ts';
 import { ARCHIVE_REPORT_MS } from '../../resources/backup/backup-job-config.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { nextRunMs } from './next-run.ts';
-import { sentenceOf } from './workload-problems.ts';
+import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
+import { nextRunMs } from './next-scheduled-run-time.ts';
 
 export type ObservedRun = {
   readonly name: string;

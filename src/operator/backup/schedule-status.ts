@@ -7,9 +7,9 @@ import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
-import type { ResolvedBackup } from '../../resources/backup/resolved-backup.ts';
+import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
-import type { CachedBackup } from '../../resources/read/read-backup.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 
 type Cluster = Pick<ResolvedBackup['cluster'], 'uid' | 'createdAtMs' | 'isHibernated' | 'parent'>;

@@ -2,36 +2,36 @@
 
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../api/condition-reasons.ts';
-import type { Problem } from '../../model/problem.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
+import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
-import type { ResourceSettings } from '../../resources/resource-settings.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { quorumStartupDeadlineMs } from './members/detect-quorum-loss.ts';
 import { readinessDoubtedUntilMs } from './members/member-health.ts';
-import { quorumStartupDeadlineMs } from './members/quorum-state.ts';
-import type { AgentWatch } from './observe/agent-watch.ts';
+import type { AgentWatch } from './observe/agent-status-poller.ts';
 import type { ClusterUidTracker } from './observe/cluster-uid-tracker.ts';
-import { splitKey } from './observe/cluster-views.ts';
-import { followAgents } from './observe/follow-agents.ts';
+import { findStuckObjects } from './observe/find-stuck-kubernetes-objects.ts';
+import { splitKey } from './observe/kubernetes-object-caches.ts';
 import { type ClusterObservation, type ObserveDeps, observeCluster } from './observe/observe-cluster.ts';
-import { findStuckObjects } from './observe/stuck-objects.ts';
-import type { Warnings } from './observe/warnings.ts';
+import type { Warnings } from './observe/read-warning-events.ts';
+import { followAgents } from './observe/select-agents-to-poll.ts';
 import { type ClusterPlan, planCluster } from './plan/cluster-plan.ts';
+import { strandedMembers } from './plan/find-unschedulable-members.ts';
 import type { Reconciled } from './plan/reconcile-result.ts';
-import { strandedMembers } from './plan/stranded-members.ts';
 import {
   type ApplyClusterPlanDeps,
   applyClusterPlan,
   type ClusterPlanOutcome,
 } from './reconcile/apply-plan.ts';
 import { renewCertificates } from './reconcile/reconcile-certificates.ts';
-import { CONTINUE } from './reconcile/step.ts';
+import { CONTINUE } from './reconcile/run-reconcile-steps.ts';
 import { LAST_STEP, tearDownCluster } from './reconcile/teardown.ts';
 import {
   announcerOf,
   type ClusterReportDeps,
   reportAuthChanges,
   reportClusterState,
-} from './status/report-cluster.ts';
+} from './status/publish-status-events-metrics.ts';
 
 export type ReconcileDeps = ObserveDeps &
   Omit<ApplyClusterPlanDeps, 'announce'> & {

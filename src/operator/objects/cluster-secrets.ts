@@ -1,8 +1,8 @@
+import { type Failure, failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { RecordClient } from '../../adapters/kube/object-api.ts';
-import { type Failure, failureText } from '../../adapters/kube/outcome.ts';
-import { SECRET } from '../../resources/kinds.ts';
-import { alternateSecretName } from '../../resources/names.ts';
+import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
+import { alternateSecretName } from '../../resources/object-names.ts';
 import { isManagedForCluster, isOwnedByOtherCluster, ownerUidOf } from './ownership.ts';
 
 /** Why Secrets could not be read or written. */

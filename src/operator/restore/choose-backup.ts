@@ -4,9 +4,9 @@ import type { BackupEncryption, BackupStore } from '../../api/types/backup-store
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
 import type { PointInTime } from '../../api/types/times.ts';
-import type { Objection } from '../../model/restore/checks.ts';
-import type { PodSettings } from '../../resources/backup/store-identity.ts';
-import { podSettingsOf } from '../../resources/backup/store-identity.ts';
+import type { Objection } from '../../model/restore/preflight-checks.ts';
+import type { PodSettings } from '../../resources/backup/pod-cloud-identity.ts';
+import { podSettingsOf } from '../../resources/backup/pod-cloud-identity.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { schedulePickOf } from '../../resources/restore/restore-job-config.ts';
 

@@ -8,9 +8,9 @@ import {
 } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
-import { type CachedRestore, readRestore } from '../../resources/read/read-restore.ts';
+import { type CachedRestore, readRestore } from '../../resources/read/parse-restore-resource.ts';
+import type { RestoreDeps } from './controller-dependencies.ts';
 import { reconcileRestores } from './reconcile-restores.ts';
-import type { RestoreDeps } from './restore-deps.ts';
 
 type RestoreControllerOptions = RestoreDeps & {
   /** Undefined means all namespaces. */

@@ -2,23 +2,27 @@
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
-import type { RestoreAction, RestoreFacts } from '../../model/restore/facts.ts';
+import {
+  applyStateChange,
+  type ConfigMapData,
+  readStoredState,
+} from '../../model/restore/config-map-state.ts';
 import { howToStop, membersToStop } from '../../model/restore/members-to-stop.ts';
-import { planRestores } from '../../model/restore/plan-restores.ts';
-import { applyStateChange, type ConfigMapData, readStoredState } from '../../model/restore/stored-state.ts';
-import { CONFIG_MAP } from '../../resources/kinds.ts';
-import { objectNamesOf } from '../../resources/names.ts';
-import { readRecord } from '../../resources/read/read-observed.ts';
-import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/read-restore.ts';
+import { planRestores } from '../../model/restore/restore-state-machine.ts';
+import type { RestoreAction, RestoreFacts } from '../../model/restore/state-machine-types.ts';
+import { CONFIG_MAP } from '../../resources/kubernetes-resource-kinds.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
+import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
+import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { isOwnedByOtherCluster, ownerUidOf } from '../objects/ownership.ts';
-import { clusterFactsOf } from './cluster-facts.ts';
-import { type Gathered, gatherFacts } from './gather-facts.ts';
-import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
+import { clusterFactsOf } from './cluster-state-for-restore.ts';
+import { type RestoreDeps, valueOrRetry } from './controller-dependencies.ts';
+import { type Gathered, gatherFacts } from './gather-state-machine-input.ts';
+import { reconcileWithoutRecord } from './reconcile-without-cluster.ts';
 import { startJob, stopJob } from './restore-jobs.ts';
-import { addFinalizers, reportRestore } from './restore-objects.ts';
 import { desiredRestoreStatusOf } from './restore-status.ts';
-import { reconcileWithoutRecord } from './without-record.ts';
+import { addFinalizers, reportRestore } from './write-finalizer-and-status.ts';
 
 /** Jobs, their Pods and EtcdBackups do not enqueue the cluster, so unfinished restores are polled. */
 const POLL: WorkResult = { kind: 'again', afterMs: 2_000 };

@@ -1,15 +1,15 @@
 /** Starts, observes and removes the Job of a restore. */
 
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import { failureText } from '../../adapters/kube/outcome.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import type { RestoredData } from '../../api/types/etcd-restore.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
-import type { JobFacts } from '../../model/restore/facts.ts';
-import type { Transaction } from '../../model/restore-record.ts';
-import { REVISION_MARGIN } from '../../model/revision-bump.ts';
-import { appliedKindOf, JOB } from '../../resources/kinds.ts';
-import type { CachedRestore } from '../../resources/read/read-restore.ts';
+import type { JobFacts } from '../../model/restore/state-machine-types.ts';
+import type { Transaction } from '../../model/restore-progress-record.ts';
+import { REVISION_MARGIN } from '../../model/restore-revision-bump.ts';
+import { appliedKindOf, JOB } from '../../resources/kubernetes-resource-kinds.ts';
+import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import {
   type ResolvedRestore,
   restoreJobNameOf,
@@ -19,7 +19,7 @@ import {
 } from '../../resources/restore/restore-job.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backup/observe-job.ts';
-import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
+import { type RestoreDeps, valueOrRetry } from './controller-dependencies.ts';
 
 type JobSubject = {
   readonly restore: CachedRestore;

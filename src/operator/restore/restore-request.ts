@@ -1,7 +1,7 @@
 /** Translates an EtcdRestore into a request for the state machine. */
-import type { Objection } from '../../model/restore/checks.ts';
-import type { Progress, RestoreRequest, StoredState } from '../../model/restore/facts.ts';
-import { type CachedRestore, isFinished, specDigestOf } from '../../resources/read/read-restore.ts';
+import type { Objection } from '../../model/restore/preflight-checks.ts';
+import type { Progress, RestoreRequest, StoredState } from '../../model/restore/state-machine-types.ts';
+import { type CachedRestore, isFinished, specDigestOf } from '../../resources/read/parse-restore-resource.ts';
 
 /**
  * Builds the request. `objection` is a problem that the operator found outside the object, such as a missing backup.

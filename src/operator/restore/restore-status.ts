@@ -2,11 +2,11 @@
 
 import { transitionTime } from '../../api/transition-time.ts';
 import type { EtcdRestoreStatus, RestorePhase } from '../../api/types/etcd-restore.ts';
-import type { Problem } from '../../model/problem.ts';
-import { admit } from '../../model/restore/admission.ts';
-import type { RestoreFacts } from '../../model/restore/facts.ts';
-import type { FinishedRestore, PreparedData, Transaction } from '../../model/restore-record.ts';
-import type { CachedRestore } from '../../resources/read/read-restore.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { admit } from '../../model/restore/accept-or-reject-request.ts';
+import type { RestoreFacts } from '../../model/restore/state-machine-types.ts';
+import type { FinishedRestore, PreparedData, Transaction } from '../../model/restore-progress-record.ts';
+import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 
 /** The values that the status of one restore should report. */

@@ -2,11 +2,11 @@
 
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { IssuerReference } from '../../api/types/security-spec.ts';
-import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object.ts';
-import type { ObjectNames } from '../../resources/names.ts';
+import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object-types.ts';
+import type { ObjectNames } from '../../resources/object-names.ts';
 import { isManagedForCluster } from '../objects/ownership.ts';
 import { type DesiredLeaf, LIFE_PER_PERIOD } from './desired-leaves.ts';
-import type { ProvidedSide } from './provided-certificates.ts';
+import type { ProvidedSide } from './validate-user-certificates.ts';
 
 export const CERTIFICATE = {
   apiVersion: 'cert-manager.io/v1',

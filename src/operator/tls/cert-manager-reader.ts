@@ -1,9 +1,9 @@
 /** Requests member certificates from cert-manager, and reads the issued certificates. */
 
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import { failureText } from '../../adapters/kube/outcome.ts';
-import { SECRET } from '../../resources/kinds.ts';
-import { alternateSecretName } from '../../resources/names.ts';
+import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
+import { alternateSecretName } from '../../resources/object-names.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
 import {
   CERTIFICATE,
@@ -14,11 +14,11 @@ import {
   unreadyMessageOf,
   withCertificateOwner,
 } from './cert-manager-objects.ts';
-import { secretMissing, type Unusable, unusableBecause } from './certificate-problems.ts';
+import type { CertificateSourceRequest, SourceReaderDeps } from './certificate-reader-inputs.ts';
 import type { CertificateSource } from './certificate-source.ts';
-import type { ProvidedPems, ProvidedSide } from './provided-certificates.ts';
-import { dataIn } from './secret-contents.ts';
-import type { CertificateSourceRequest, SourceReaderDeps } from './source-request.ts';
+import { dataIn } from './parse-and-build-tls-secrets.ts';
+import { secretMissing, type Unusable, unusableBecause } from './unusable-certificate-messages.ts';
+import type { ProvidedPems, ProvidedSide } from './validate-user-certificates.ts';
 
 type IssuerSource = Extract<CertificateSource, { kind: 'issuer' }>;
 

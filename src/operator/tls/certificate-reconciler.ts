@@ -6,11 +6,11 @@
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { SecretsError, type SecretsFailure } from '../objects/cluster-secrets.ts';
-import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-options.ts';
-import type { Unusable } from './certificate-problems.ts';
+import { isRotationInProgress } from './ca-rotation-steps.ts';
+import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-reconcile-types.ts';
 import type { Expiry } from './expiry.ts';
 import { type CertificateCache, type ReconcileSecretsDeps, reconcileSecrets } from './reconcile-secrets.ts';
-import { isRotationInProgress } from './rotation.ts';
+import type { Unusable } from './unusable-certificate-messages.ts';
 
 export type CertificateOutcome = ReconciledCertificates | SecretsFailure | Unusable;
 

@@ -1,9 +1,9 @@
 /** The CAs of one cluster: its own CA, which the operator signs with, and user-provided CAs. */
 
-import type { CertificateFacts, KeyPair } from '../../adapters/pki/certificate.ts';
+import type { CertificateFacts, KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
-import type { Side } from '../../model/certificates.ts';
-import type { CaFacts, StoredCa } from './plan-own-ca.ts';
+import type { Side } from '../../model/mounted-certificate-state.ts';
+import type { CaFacts, StoredCa } from './plan-operator-ca-rotation.ts';
 
 /** The CAs of a cluster, as they are stored. */
 export type ClusterCa = {

@@ -1,12 +1,17 @@
 /** Defines the leaf certificates that a cluster needs, and the names in them. */
 import { isIP } from 'node:net';
-import type { LeafRequest } from '../../adapters/pki/certificate.ts';
-import { timeSpanMs } from '../../api/time-span.ts';
+import type { LeafRequest } from '../../adapters/pki/certificate-types.ts';
+import { timeSpanMs } from '../../api/parse-duration.ts';
 import type { SecuritySpec, TlsSpec } from '../../api/types/security-spec.ts';
-import type { LeafName } from '../../model/certificates.ts';
-import { serviceHostOf } from '../../model/naming.ts';
-import { everyPodNameOf, memberHostOf, type ObjectNames, userTlsSecretOf } from '../../resources/names.ts';
-import { PEER_NAME } from '../../resources/tls.ts';
+import { serviceHostOf } from '../../model/member-names-and-urls.ts';
+import type { LeafName } from '../../model/mounted-certificate-state.ts';
+import {
+  everyPodNameOf,
+  memberHostOf,
+  type ObjectNames,
+  userTlsSecretOf,
+} from '../../resources/object-names.ts';
+import { PEER_NAME } from '../../resources/pod-tls-volumes.ts';
 
 export type DesiredLeaf = { readonly name: LeafName; readonly secret: string; readonly request: LeafRequest };
 

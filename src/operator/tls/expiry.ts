@@ -1,4 +1,4 @@
-import type { LeafName } from '../../model/certificates.ts';
+import type { LeafName } from '../../model/mounted-certificate-state.ts';
 
 /** The expiry time of a certificate. */
 export type Expiry = {

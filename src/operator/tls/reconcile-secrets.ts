@@ -3,19 +3,20 @@
  * desired.
  */
 
-import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { ownerUidOf } from '../objects/ownership.ts';
-import { type AdvancedCas, advanceCas } from './advance-cas.ts';
-import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-options.ts';
-import { type Unusable, unusableBecause } from './certificate-problems.ts';
+import { type AdvancedCas, advanceCas } from './advance-ca-transitions.ts';
+import { isRotationInProgress } from './ca-rotation-steps.ts';
+import type { Issuer } from './certificate-issuer-interface.ts';
+import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-reconcile-types.ts';
 import { type CertificateSource, sourceOf } from './certificate-source.ts';
 import { type ClusterCa, caFacts } from './cluster-ca.ts';
 import { type DesiredLeaf, desiredLeavesOf } from './desired-leaves.ts';
 import type { Expiry } from './expiry.ts';
-import type { Issuer } from './issuer.ts';
+import { caSecretOf, pairOf } from './parse-and-build-tls-secrets.ts';
 import {
   hasAllSides,
   readStoredSecrets,
@@ -23,10 +24,9 @@ import {
   type StoredSecrets,
   trustDigestsOf,
 } from './read-secrets.ts';
+import { type CertificateSourceResult, readSource } from './read-user-certificates.ts';
 import { type ReconciledLeaves, reconcileLeaves } from './reconcile-leaves.ts';
-import { isRotationInProgress } from './rotation.ts';
-import { caSecretOf, pairOf } from './secret-contents.ts';
-import { type CertificateSourceResult, readSource } from './source-reader.ts';
+import { type Unusable, unusableBecause } from './unusable-certificate-messages.ts';
 
 export type ReconcileSecretsDeps = {
   readonly secrets: RecordClient;

@@ -1,14 +1,14 @@
 /** Parses an admission.k8s.io/v1 AdmissionReview and builds the response. Pure. */
 import * as v from 'valibot';
-import { KIND_RULES, type KindName } from '../../api/validation/kind-rules.ts';
 import {
   type AdmissionInput,
   type KindRules,
   type RuleViolation,
   validateRequest,
   validateScaleRequest,
-} from '../../api/validation/request-rule.ts';
-import type { RuleSubject } from '../../api/validation/rule.ts';
+} from '../../api/validation/evaluate-admission-rules.ts';
+import type { RuleSubject } from '../../api/validation/rule-definition.ts';
+import { KIND_RULES, type KindName } from '../../api/validation/rules-by-resource-kind.ts';
 import { errorText } from '../../runtime/error-text.ts';
 
 export type Review = {

@@ -1,9 +1,13 @@
 import type { Server } from 'node:https';
-import type { ObjectReader, ObjectWriter, RecordClient } from '../../adapters/kube/object-api.ts';
-import { pause } from '../../runtime/abort.ts';
+import type {
+  ObjectReader,
+  ObjectWriter,
+  RecordClient,
+} from '../../adapters/kube/object-client-interface.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { runWebhook } from './maintain-certificate-and-registration.ts';
 import { createReviewHandler, type ReviewOutcome } from './review-handler.ts';
-import { runWebhook } from './run-webhook.ts';
 import { type WebhookConfig, webhookObjectNames } from './webhook-config.ts';
 import { openWebhookServer } from './webhook-server.ts';
 

@@ -1,8 +1,8 @@
+import { failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectName, RecordClient } from '../../adapters/kube/object-api.ts';
-import { failureText, type Outcome } from '../../adapters/kube/outcome.ts';
-import type { KeyPair } from '../../adapters/pki/certificate.ts';
-import { SECRET } from '../../resources/kinds.ts';
+import type { ObjectName, RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
+import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import {
   CA_LIFE_MS,
   caIn,

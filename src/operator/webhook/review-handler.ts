@@ -3,10 +3,10 @@ import {
   type EndpointResponse,
   plainTextResponse,
 } from '../../adapters/controller-runtime/endpoints/endpoint-server.ts';
-import type { ObjectName, ObjectReader } from '../../adapters/kube/object-api.ts';
-import { failureText } from '../../adapters/kube/outcome.ts';
-import type { AdmissionInput } from '../../api/validation/request-rule.ts';
-import { CONFIG_MAP } from '../../resources/kinds.ts';
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import type { ObjectName, ObjectReader } from '../../adapters/kube/object-client-interface.ts';
+import type { AdmissionInput } from '../../api/validation/evaluate-admission-rules.ts';
+import { CONFIG_MAP } from '../../resources/kubernetes-resource-kinds.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { buildReviewResponse, needsLimits, readReview } from './admission-review.ts';
 import type { ReviewHandler } from './webhook-server.ts';

@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot';
 import type { KubeObject } from '../../adapters/kube/kube-object.ts';
-import type { KeyPair } from '../../adapters/pki/certificate.ts';
+import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { renewalMs } from '../../adapters/pki/validity.ts';
 

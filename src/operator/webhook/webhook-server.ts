@@ -4,9 +4,9 @@ import {
   type EndpointResponse,
   plainTextResponse,
 } from '../../adapters/controller-runtime/endpoints/endpoint-server.ts';
-import { createBoundedServerOnlyTlsServer } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { readUpTo } from '../../runtime/http-response.ts';
+import { createBoundedServerOnlyTlsServer } from '../../runtime/http-server-with-limits.ts';
 import { type ListenAddress, listenAt } from '../../runtime/listen-address.ts';
 import { REVIEW_PATH } from './webhook-registration.ts';
 

@@ -1,9 +1,9 @@
 /** Parses the location of a backup on the command line: a file, or an object in a bucket. */
 
 import { basename, dirname, resolve } from 'node:path';
-import { s3SettingsOf } from '../../adapters/storage/parse-store-url.ts';
-import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
-import { BACKUP_EXTENSIONS } from '../../catalog/backup-names.ts';
+import { s3SettingsOf } from '../../adapters/backup-store/parse-store-url.ts';
+import type { StoreSettings } from '../../adapters/backup-store/store-settings.ts';
+import { BACKUP_EXTENSIONS } from '../../backup-catalog/backup-names.ts';
 
 type BackupLocation = {
   readonly settings: StoreSettings;

@@ -5,9 +5,9 @@ import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { chooseMember } from '../demo/choose-member.ts';
+import type { MemberSelector } from '../demo/demo-step-types.ts';
 import { createRandom } from '../demo/random.ts';
-import type { MemberSelector } from '../demo/step.ts';
-import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-snapshot.ts';
+import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-status-types.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 
 const SEED_END = 2 ** 32;

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { type AddressBlock, addressBlockOf } from '../local/cluster-layout.ts';
+import { type AddressBlock, addressBlockOf } from '../local/cluster-paths-and-addresses.ts';
 
 /** Returns the address block in `--network`, if the option is set. Exits with a usage error if the value is invalid. */
 export function networkOf(

@@ -3,10 +3,10 @@
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MemberApi } from '../../adapters/etcd/etcd3-member-api.ts';
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
-import { missingText } from '../../model/missing-voters.ts';
-import { pause, signalWithTimeout } from '../../runtime/abort.ts';
+import { missingText } from '../../model/voters-without-pods.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { findMemberProblems, verifyMemberLists } from '../demo/cluster-health.ts';
-import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
+import type { ClusterSnapshot } from '../local/cluster-status-types.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { memberStatesOf, statusReportOf } from './status-report.ts';
 

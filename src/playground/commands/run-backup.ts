@@ -1,10 +1,10 @@
 /** The implementation of `quorate backup`. */
 import type { Command } from 'commander';
+import { openStore } from '../../adapters/backup-store/open-store.ts';
 import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
-import { openStore } from '../../adapters/storage/open-store.ts';
 import { takeBackup } from '../../jobs/backup/take-backup.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';

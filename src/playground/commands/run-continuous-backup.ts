@@ -1,15 +1,18 @@
 /** The implementation of `quorate backup --continuous`. */
 
 import type { Command } from 'commander';
-import { openStore } from '../../adapters/storage/open-store.ts';
-import { parseStoreUrl } from '../../adapters/storage/parse-store-url.ts';
-import { applyArchiveNotification, NO_ARCHIVE } from '../../jobs/archive/archive-state.ts';
-import type { ArchiveNotification } from '../../jobs/archive/record-changes.ts';
+import { openStore } from '../../adapters/backup-store/open-store.ts';
+import { parseStoreUrl } from '../../adapters/backup-store/parse-store-url.ts';
+import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
+import {
+  applyArchiveNotification,
+  NO_ARCHIVE,
+} from '../../jobs/continuous-backup/continuous-backup-state.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { archiveLocalCluster } from './archive-local-cluster.ts';
+import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
 import type { BackupArguments } from './run-backup.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';

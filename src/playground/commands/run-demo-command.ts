@@ -5,24 +5,24 @@ import { tmpdir } from 'node:os';
 import type { Command } from 'commander';
 import { type EtcdVersion, formatEtcdVersion, maxLearnersOf } from '../../model/etcd-version.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { paintFor } from '../../runtime/terminal/paint.ts';
+import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import { cleanUpKilledDemos, makeDemoFolder } from '../demo/demo-folder.ts';
 import type { DemoReport } from '../demo/demo-report.ts';
+import type { Step } from '../demo/demo-step-types.ts';
 import { type DemoView, liveView, plainView } from '../demo/demo-view.ts';
 import { parseSteps } from '../demo/parse-steps.ts';
 import { defaultSteps, planDemoSteps } from '../demo/plan-steps.ts';
 import { renderDemoReport } from '../demo/render-report.ts';
 import { runDemo } from '../demo/run-demo.ts';
-import type { Step } from '../demo/step.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
-import { buildLocalDataFromSurvivor } from './build-local-data.ts';
+import { buildLocalDataFromSurvivor } from './build-restored-data-directory.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
 import { parseEtcdVersionArgument } from './etcd-version-arguments.ts';
 import { networkOf } from './network-argument.ts';
 import { agentProgram } from './program-paths.ts';
-import { unwritableReason, writeReport } from './report-file.ts';
 import { startDemoBackup } from './start-demo-backup.ts';
+import { unwritableReason, writeReport } from './write-demo-report-file.ts';
 
 export type DemoArguments = {
   readonly size: number;

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
-import { ORDINAL_MAX, ordinalOfPodName } from '../../model/naming.ts';
+import { ORDINAL_MAX, ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot, sendCommand } from '../local/control-client.ts';

@@ -1,25 +1,25 @@
 /** The implementation of `quorate recover`. */
 import type { Command } from 'commander';
-import type { Survivor } from '../../model/survivor.ts';
+import type { Survivor } from '../../model/surviving-member.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
-import { desiredSizeOf } from '../local/api-state.ts';
-import { pathsOf } from '../local/cluster-layout.ts';
-import { formationAccess } from '../local/formation-access.ts';
-import { assertRecoverable, localClusterFacts } from '../local/local-cluster-facts.ts';
-import { checkEtcdVersion, openExisting } from '../local/open-state.ts';
+import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
+import { assertRecoverable, localClusterFacts } from '../local/cluster-state-for-restore.ts';
+import { desiredSizeOf } from '../local/fake-api-state.ts';
+import { formationAccess } from '../local/formation-config-map-client.ts';
+import { checkEtcdVersion, openExisting } from '../local/load-or-initialize-cluster-state.ts';
 import {
   type RestoreDataTarget,
   readState,
   restoreData,
   rollBackAbandonedRestore,
-} from '../local/restore-data.ts';
-import { buildLocalDataFromSurvivor } from './build-local-data.ts';
+} from '../local/restore-local-cluster.ts';
+import { buildLocalDataFromSurvivor } from './build-restored-data-directory.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
-import { memberControls } from './member-controls.ts';
 import { stateFolderOf } from './state-folder.ts';
+import { memberControls } from './stop-and-start-members.ts';
 
 export type RecoverArguments = { readonly state?: string; readonly output: OutputFormat };
 

@@ -2,22 +2,22 @@
 
 import { statSync } from 'node:fs';
 import type { Command } from 'commander';
-import { openStore } from '../../adapters/storage/open-store.ts';
-import { parseStoreUrl } from '../../adapters/storage/parse-store-url.ts';
-import type { StoreSettings } from '../../adapters/storage/store-settings.ts';
-import { folderOf } from '../../catalog/backup-names.ts';
+import { openStore } from '../../adapters/backup-store/open-store.ts';
+import { parseStoreUrl } from '../../adapters/backup-store/parse-store-url.ts';
+import type { StoreSettings } from '../../adapters/backup-store/store-settings.ts';
+import { folderOf } from '../../backup-catalog/backup-names.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
-import { pathsOf } from '../local/cluster-layout.ts';
-import { checkEtcdVersion, openState } from '../local/open-state.ts';
-import { type RestoreDataDeps, type RestoreDataTarget, restoreData } from '../local/restore-data.ts';
+import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
+import { checkEtcdVersion, openState } from '../local/load-or-initialize-cluster-state.ts';
+import { type RestoreDataDeps, type RestoreDataTarget, restoreData } from '../local/restore-local-cluster.ts';
 import { parseBackupLocation } from './backup-location.ts';
-import { type BackupPick, buildLocalData } from './build-local-data.ts';
+import { type BackupPick, buildLocalData } from './build-restored-data-directory.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
-import { memberControls } from './member-controls.ts';
 import { stateFolderOf } from './state-folder.ts';
+import { memberControls } from './stop-and-start-members.ts';
 
 export type RestoreArguments = {
   readonly revision?: number;

@@ -3,17 +3,20 @@
  */
 
 import { join } from 'node:path';
-import { openStore } from '../../adapters/storage/open-store.ts';
-import { folderOf } from '../../catalog/backup-names.ts';
-import { applyArchiveNotification, NO_ARCHIVE } from '../../jobs/archive/archive-state.ts';
-import type { ArchiveNotification } from '../../jobs/archive/record-changes.ts';
+import { openStore } from '../../adapters/backup-store/open-store.ts';
+import { folderOf } from '../../backup-catalog/backup-names.ts';
+import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
+import {
+  applyArchiveNotification,
+  NO_ARCHIVE,
+} from '../../jobs/continuous-backup/continuous-backup-state.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
+import { unlessAborted } from '../demo/abortable-promise.ts';
 import type { DemoBackup } from '../demo/demo-backup.ts';
-import { unlessAborted } from '../demo/unless-aborted.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { archiveLocalCluster } from './archive-local-cluster.ts';
-import { buildLocalData } from './build-local-data.ts';
+import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
+import { buildLocalData } from './build-restored-data-directory.ts';
 
 /** Short, so that the demo does not pause while the last changes are archived. */
 const MAX_LAG_MS = 1_000;

@@ -1,11 +1,11 @@
 /** The status of a local cluster, as `quorate status` reports it. */
 
 import type { AgentStatus } from '../../model/agent-status.ts';
-import { type MissingVoters, missingVoters } from '../../model/missing-voters.ts';
-import { ordinalOfPodName } from '../../model/naming.ts';
+import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
+import { type MissingVoters, missingVoters } from '../../model/voters-without-pods.ts';
 import { type MemberRole, roleOf } from '../demo/member-role.ts';
 import { type DemoMemberState, isAboutThisEtcd, type MemberStates } from '../demo/member-states.ts';
-import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-snapshot.ts';
+import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-status-types.ts';
 
 export type StatusReport = {
   readonly name: string;

@@ -1,6 +1,6 @@
-import { type MissingVoters, missingText } from '../../model/missing-voters.ts';
-import type { Paint, Style } from '../../runtime/terminal/paint.ts';
+import { type MissingVoters, missingText } from '../../model/voters-without-pods.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
+import type { Paint, Style } from '../../runtime/terminal/text-colors.ts';
 import type { MemberRole } from '../demo/member-role.ts';
 import type { MemberReport, StatusReport } from './status-report.ts';
 

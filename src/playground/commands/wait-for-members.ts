@@ -1,5 +1,5 @@
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
-import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
+import type { ClusterSnapshot } from '../local/cluster-status-types.ts';
 import { type HealthWaitResult, pollUntilHealthy } from './poll-until-healthy.ts';
 
 /**

@@ -3,21 +3,21 @@
  * surviving member.
  */
 import type { SupervisedCluster } from '../local/local-cluster.ts';
-import type { RestoreDataDeps, RestoreDataTarget } from '../local/restore-data.ts';
+import type { RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
+import { unlessAborted } from './abortable-promise.ts';
+import type { Writer } from './continuous-write-client.ts';
 import type { DemoBackup } from './demo-backup.ts';
+import type { BackupStep } from './demo-step-types.ts';
 import type { KeyHistoryApi } from './etcd3-key-history-api.ts';
 import type { KeyValueApi } from './key-value-api.ts';
 import { killEtcds } from './kill-etcds.ts';
 import { roleOf } from './member-role.ts';
 import { endpointsOf, membersOf } from './member-states.ts';
-import type { MemberWatch } from './member-watch.ts';
 import type { NumberRanges } from './number-ranges.ts';
-import { readBack } from './read-back.ts';
-import type { BackupStep } from './step.ts';
-import { unlessAborted } from './unless-aborted.ts';
-import { KEY_END, KEY_PREFIX, keyOf, writeNumberOfKey } from './write-keys.ts';
-import type { WriteLedger } from './write-ledger.ts';
-import type { Writer } from './writer.ts';
+import { KEY_END, KEY_PREFIX, keyOf, writeNumberOfKey } from './test-key-format.ts';
+import type { MemberWatch } from './track-member-states.ts';
+import type { WriteLedger } from './track-write-acknowledgments.ts';
+import { readBack } from './verify-acknowledged-writes.ts';
 
 export type BackupStepsDeps = {
   readonly cluster: Pick<

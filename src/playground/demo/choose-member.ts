@@ -1,7 +1,7 @@
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import type { EtcdStatus } from '../../model/local-etcd.ts';
+import type { EtcdStatus } from '../../model/local-etcd-state.ts';
+import type { MemberSelector } from './demo-step-types.ts';
 import type { Random } from './random.ts';
-import type { MemberSelector } from './step.ts';
 
 export type MemberAddress = { readonly ordinal: number; readonly clientUrl: string };
 

@@ -1,6 +1,6 @@
-import { hashVerdictOf } from '../../adapters/etcd/hash-verdict.ts';
+import { hashVerdictOf } from '../../adapters/etcd/compare-member-hashes.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import { pause, signalWithTimeout } from '../../runtime/abort.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
 
 /** Whether all members have the same keys. If that is not confirmed, `why` has the details. */
 export type HashComparison =

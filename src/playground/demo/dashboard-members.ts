@@ -1,7 +1,7 @@
-import type { Style } from '../../runtime/terminal/paint.ts';
+import type { Style } from '../../runtime/terminal/text-colors.ts';
 import type { DashboardMember, DashboardState } from './dashboard-state.ts';
+import { fit, fitRight, type Line } from './fit-text-to-width.ts';
 import type { MemberRole } from './member-role.ts';
-import { fit, fitRight, type Line } from './text-line.ts';
 
 /** On a narrower terminal, the least important columns are hidden to leave space for the message. */
 const WIDE_COLUMNS = 100;

@@ -1,9 +1,9 @@
 /** The data that the demo's live dashboard shows. */
 
+import type { TimelineEntry } from './event-display-lines.ts';
 import { type MemberRole, roleOf } from './member-role.ts';
 import type { DemoMemberState } from './member-states.ts';
-import type { TimelineEntry } from './timeline.ts';
-import type { WriteTotals } from './write-ledger.ts';
+import type { WriteTotals } from './track-write-acknowledgments.ts';
 
 export type DashboardMember = {
   readonly name: string;

@@ -8,12 +8,12 @@
  *     ── timeline ──   the latest events, in the remaining space
  */
 
-import type { Paint, Style } from '../../runtime/terminal/paint.ts';
+import type { Paint, Style } from '../../runtime/terminal/text-colors.ts';
 import { memberLines } from './dashboard-members.ts';
 import type { DashboardState, DashboardStep } from './dashboard-state.ts';
-import { writeLines } from './dashboard-writes.ts';
-import { fit, fitRight, type Line, paintLine, type Span, widthOf } from './text-line.ts';
-import type { TimelineEntry, Tone } from './timeline.ts';
+import { writeLines } from './dashboard-write-statistics.ts';
+import type { TimelineEntry, Tone } from './event-display-lines.ts';
+import { fit, fitRight, type Line, paintLine, type Span, widthOf } from './fit-text-to-width.ts';
 
 type TerminalSize = { readonly columns: number; readonly rows: number };
 

@@ -1,4 +1,4 @@
-import type { RestoreDataTarget } from '../local/restore-data.ts';
+import type { RestoreDataTarget } from '../local/restore-local-cluster.ts';
 
 /** A running continuous backup of the demo cluster: a snapshot, and an archive of every later change. */
 export type DemoBackup = {

@@ -2,13 +2,13 @@
 import type { AgentLine } from '../local/agent-log-line.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 import { DemoProgress } from './demo-progress.ts';
+import type { Step } from './demo-step-types.ts';
 import type { DemoView } from './demo-view.ts';
-import { MemberWatch } from './member-watch.ts';
+import { entryOfEvent, entryOfLine, type TimelineEntry, type Tone } from './event-display-lines.ts';
 import { MembershipCallCount } from './membership-call-count.ts';
 import type { StepProgress } from './run-demo-steps.ts';
-import type { Step } from './step.ts';
 import type { StepDeadline } from './step-deadline.ts';
-import { entryOfEvent, entryOfLine, type TimelineEntry, type Tone } from './timeline.ts';
+import { MemberWatch } from './track-member-states.ts';
 
 /** Write gaps of at least this length appear in the timeline. */
 const GAP_MS_MIN = 250;

@@ -2,8 +2,8 @@
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pathsOf } from '../local/cluster-layout.ts';
-import { killOrphans } from '../local/orphans.ts';
+import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
+import { killOrphans } from '../local/orphaned-processes.ts';
 import { runningSupervisor } from '../local/supervisor-lock.ts';
 
 /** The prefix of directories that are removed when the demo ends. */

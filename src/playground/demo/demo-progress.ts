@@ -1,12 +1,12 @@
 /** The displayed state of a demo: the progress of its steps and its latest events. */
 
-import { memberNameOf } from '../../model/naming.ts';
+import { memberNameOf } from '../../model/member-names-and-urls.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import { type DashboardState, type DashboardStep, dashboardMemberOf } from './dashboard-state.ts';
+import type { Step } from './demo-step-types.ts';
+import type { TimelineEntry } from './event-display-lines.ts';
 import { type MemberStates, membersOf } from './member-states.ts';
 import type { StepProgress } from './run-demo-steps.ts';
-import type { Step } from './step.ts';
-import type { TimelineEntry } from './timeline.ts';
 
 /** More entries than the tallest terminal can show. */
 const TIMELINE_MAX = 200;

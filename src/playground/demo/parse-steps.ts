@@ -1,5 +1,5 @@
-import { ORDINAL_MAX } from '../../model/naming.ts';
-import type { MemberSelector, Step, StepAction } from './step.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import type { MemberSelector, Step, StepAction } from './demo-step-types.ts';
 
 /** The report and the dashboard list every step, so a longer demo must be split. */
 const STEPS_MAX = 200;

@@ -1,6 +1,6 @@
 import { quorumOf } from '../../model/member.ts';
-import { ORDINAL_MAX } from '../../model/naming.ts';
-import type { MemberStep, Step } from './step.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import type { MemberStep, Step } from './demo-step-types.ts';
 
 /** With fewer voters, losing one disk loses quorum, and with it the data. */
 const SIZE_MIN_TO_LOSE_A_DISK = 3;

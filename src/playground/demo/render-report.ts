@@ -1,5 +1,5 @@
 import Table from 'cli-table3';
-import type { Paint } from '../../runtime/terminal/paint.ts';
+import type { Paint } from '../../runtime/terminal/text-colors.ts';
 import type { DemoReport, StepReport } from './demo-report.ts';
 
 /** Renders the final report of a demo: a table of the steps, followed by the checks. Each line ends with a newline. */

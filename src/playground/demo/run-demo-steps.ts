@@ -1,18 +1,18 @@
 /** Runs the demo steps in order, and waits after each step until the cluster is fully healthy again. */
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
-import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/naming.ts';
-import { pause, signalWithTimeout } from '../../runtime/abort.ts';
+import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
+import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import type { BackupSteps } from './backup-steps.ts';
 import { type DesiredMember, findMemberProblems, verifyMemberLists } from './cluster-health.ts';
 import type { StepReport } from './demo-report.ts';
+import { isBackupStep, type Step } from './demo-step-types.ts';
 import { membersOf } from './member-states.ts';
 import { type MembershipCallCount, totalOf } from './membership-call-count.ts';
 import { runStep, type StepDeps } from './run-step.ts';
-import { isBackupStep, type Step } from './step.ts';
 import { StepDeadline } from './step-deadline.ts';
-import type { WriteLedger } from './write-ledger.ts';
+import type { WriteLedger } from './track-write-acknowledgments.ts';
 
 export type RunStepsDeps = Pick<StepDeps, 'cluster' | 'watch' | 'writer' | 'maintenance' | 'random'> & {
   readonly members: MemberApi;

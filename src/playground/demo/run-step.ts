@@ -1,15 +1,15 @@
 /** Applies one step to the cluster. The caller then checks whether the cluster has recovered. */
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import { clientUrlOf } from '../../model/naming.ts';
-import { pause } from '../../runtime/abort.ts';
+import { clientUrlOf } from '../../model/member-names-and-urls.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
+import { unlessAborted } from './abortable-promise.ts';
 import { chooseMember, findLeader, type MemberAddress } from './choose-member.ts';
+import type { Writer } from './continuous-write-client.ts';
+import type { BackupStep, MemberStep, Step } from './demo-step-types.ts';
 import { type DemoMemberState, membersOf } from './member-states.ts';
-import type { MemberWatch } from './member-watch.ts';
 import type { Random } from './random.ts';
-import type { BackupStep, MemberStep, Step } from './step.ts';
-import { unlessAborted } from './unless-aborted.ts';
-import type { Writer } from './writer.ts';
+import type { MemberWatch } from './track-member-states.ts';
 
 export type StepDeps = {
   readonly cluster: LocalCluster;

@@ -1,9 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runCommand } from '../../runtime/run-command.ts';
+import { runCommand } from '../../runtime/run-external-command.ts';
 import { publishToCache } from './binary-cache.ts';
-import { openDownloads } from './downloads.ts';
 import { ETCD_PROGRAMS, type EtcdSourceResult } from './etcd-binaries.ts';
+import { openDownloads } from './http-downloader.ts';
 import type { InstallDeps } from './install-deps.ts';
 import { makeStagingFolder } from './staging-folder.ts';
 

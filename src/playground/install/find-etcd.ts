@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { type EtcdVersion, formatEtcdVersion } from '../../model/etcd-version.ts';
 import { binariesFromEnvironment } from './binaries-from-environment.ts';
 import { binariesFromCache } from './binary-cache.ts';
-import { buildFromGo } from './build-from-go.ts';
+import { buildFromGo } from './build-etcd-from-source.ts';
 import { downloadRelease } from './download-release.ts';
 import {
   ETCD_SOURCES,

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { runCommand } from '../../runtime/run-command.ts';
+import { runCommand } from '../../runtime/run-external-command.ts';
 import {
   binariesIn,
   ETCD_PROGRAMS,

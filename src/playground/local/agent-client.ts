@@ -2,7 +2,7 @@
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
 import type { HttpClient, HttpClientResult } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { PORTS } from './cluster-layout.ts';
+import { PORTS } from './cluster-paths-and-addresses.ts';
 
 /** The result of a status request: the agent's status, or the reason why there is none. */
 export type AgentStatusResult =

@@ -1,8 +1,8 @@
 /** Finds a block of unused addresses, so that several clusters can run on one machine at the same time. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { ORDINAL_MAX } from '../../model/naming.ts';
-import { type AddressBlock, blockToTry, MEMBER_PORTS, podAddressOf } from './cluster-layout.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { type AddressBlock, blockToTry, MEMBER_PORTS, podAddressOf } from './cluster-paths-and-addresses.ts';
 import { listenOn } from './listen-on.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 

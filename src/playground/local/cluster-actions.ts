@@ -1,5 +1,6 @@
 /** The operations on a running local cluster. An operation that is rejected throws a LocalClusterError. */
-import { FORM_WITHOUT_KEY } from '../../model/formation-record.ts';
+import { FORM_WITHOUT_KEY } from '../../model/cluster-formation-record.ts';
+import { type ContainerName, formationNameOf } from './cluster-paths-and-addresses.ts';
 import {
   type ApiState,
   deleteStatefulSet,
@@ -9,12 +10,11 @@ import {
   removePod,
   scaleStatefulSet,
   setDesiredSize,
-} from './api-state.ts';
-import type { ApiStore } from './api-store.ts';
-import { type ContainerName, formationNameOf } from './cluster-layout.ts';
+} from './fake-api-state.ts';
+import type { ApiStore } from './fake-api-state-store.ts';
 import type { Kubelet } from './kubelet.ts';
+import { checkSize } from './load-or-initialize-cluster-state.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { checkSize } from './open-state.ts';
 
 export type ClusterActions = {
   /**

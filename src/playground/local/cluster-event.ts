@@ -1,7 +1,7 @@
 import type { HttpClientResult } from '../../runtime/http-client.ts';
-import type { ApiEvent } from './api-events.ts';
-import type { ContainerName } from './cluster-layout.ts';
-import type { Exit } from './container.ts';
+import type { ContainerName } from './cluster-paths-and-addresses.ts';
+import type { Exit } from './container-process.ts';
+import type { ApiEvent } from './fake-api-change-events.ts';
 
 /** An event about the containers of a Pod. */
 export type PodEvent = { readonly ordinal: number; readonly podUid: string } & (

@@ -1,14 +1,14 @@
 /** The services that Kubernetes provides to Pods, the API and DNS, served at the cluster's own address. */
-import type { ClusterNames } from '../../model/naming.ts';
+import type { ClusterNames } from '../../model/member-names-and-urls.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { checkMemberPorts } from './allocate-address-block.ts';
-import type { ApiFault } from './api-fault.ts';
-import type { ApiStore } from './api-store.ts';
-import { type AddressBlock, namesOf, PORTS, serviceAddressOf } from './cluster-layout.ts';
+import { type AddressBlock, namesOf, PORTS, serviceAddressOf } from './cluster-paths-and-addresses.ts';
 import type { DnsFault } from './dns-answer.ts';
 import { type DnsServer, startDnsServer } from './dns-server.ts';
 import type { PodRecord } from './dns-zone.ts';
+import type { ApiFault } from './fake-api-fault-injection.ts';
 import { type FakeApiServer, startFakeApiServer } from './fake-api-server.ts';
+import type { ApiStore } from './fake-api-state-store.ts';
 import { addressInUse } from './listen-on.ts';
 
 export type ClusterServices = {

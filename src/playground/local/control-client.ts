@@ -2,13 +2,13 @@
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import * as v from 'valibot';
-import { signalWithTimeout } from '../../runtime/abort.ts';
+import { signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import { pathsOf } from './cluster-layout.ts';
-import { type ClusterSnapshot, clusterSnapshotSchema } from './cluster-snapshot.ts';
+import { pathsOf } from './cluster-paths-and-addresses.ts';
+import { type ClusterSnapshot, clusterSnapshotSchema } from './cluster-status-types.ts';
 import { CONTROL_ANSWER_BYTES_MAX, type ControlRequest, controlErrorSchema } from './control-protocol.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { findOrphans } from './orphans.ts';
+import { findOrphans } from './orphaned-processes.ts';
 import { readBody } from './read-body.ts';
 
 /** Long enough to empty a large volume, or to stop nine etcd processes that use up a grace period. */

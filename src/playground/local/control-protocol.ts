@@ -1,6 +1,6 @@
 /** The protocol between commands and a running supervisor: one JSON request and one JSON response over a socket. */
 import * as v from 'valibot';
-import { CONTAINERS } from './cluster-layout.ts';
+import { CONTAINERS } from './cluster-paths-and-addresses.ts';
 import { LOCAL_CLUSTER_CODES } from './local-cluster-error.ts';
 
 /** The signals that can be sent to a member's process. */

@@ -2,8 +2,8 @@
 import { chmodSync, rmSync } from 'node:fs';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import * as v from 'valibot';
-import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/bounded-server.ts';
 import { errorText } from '../../runtime/error-text.ts';
+import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http-server-with-limits.ts';
 import { CONTROL_REQUEST_BYTES_MAX, type ControlRequest, controlRequestSchema } from './control-protocol.ts';
 import { listenOn } from './listen-on.ts';
 import { type LocalClusterCode, LocalClusterError } from './local-cluster-error.ts';

@@ -5,7 +5,7 @@
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, isIPv6, type Server, type Socket } from 'node:net';
-import { withLength } from '../../adapters/dns/exchange.ts';
+import { withLength } from '../../adapters/dns/udp-tcp-query.ts';
 import { answerQuery, type DnsFault, type DnsTransport, QUERY_BYTES_MAX } from './dns-answer.ts';
 import type { PodRecord, ServicePort } from './dns-zone.ts';
 

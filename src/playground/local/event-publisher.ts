@@ -1,7 +1,7 @@
 import { errorText } from '../../runtime/error-text.ts';
-import { apiEventsBetween } from './api-events.ts';
-import type { ApiStore } from './api-store.ts';
 import type { ClusterEvent, ClusterEventData } from './cluster-event.ts';
+import { apiEventsBetween } from './fake-api-change-events.ts';
+import type { ApiStore } from './fake-api-state-store.ts';
 
 type Listener = (event: ClusterEvent) => void;
 

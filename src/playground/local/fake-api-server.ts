@@ -1,16 +1,21 @@
 /**
  * A fake Kubernetes API server for the agents of one local cluster, served over plain HTTP on a loopback address. This
- * file handles sockets, limits and fault injection. The request handling is in api-requests.ts.
+ * file handles sockets, limits and fault injection. The request handling is in fake-api-request-handler.ts.
  */
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/bounded-server.ts';
+import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http-server-with-limits.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { type ApiFault, type ArmedFault, FAULT_DELAY_MS_MAX } from './api-fault.ts';
-import { type Json, statusJson } from './api-objects.ts';
-import { API_BODY_BYTES_MAX, type ApiAnswer, answerApiRequest, tooLargeJson } from './api-requests.ts';
-import type { ApiState } from './api-state.ts';
-import type { ApiStore } from './api-store.ts';
+import { type ApiFault, type ArmedFault, FAULT_DELAY_MS_MAX } from './fake-api-fault-injection.ts';
+import { type Json, statusJson } from './fake-api-object-json.ts';
+import {
+  API_BODY_BYTES_MAX,
+  type ApiAnswer,
+  answerApiRequest,
+  tooLargeJson,
+} from './fake-api-request-handler.ts';
+import type { ApiState } from './fake-api-state.ts';
+import type { ApiStore } from './fake-api-state-store.ts';
 import { listenOn } from './listen-on.ts';
 import { readBody } from './read-body.ts';
 

@@ -1,6 +1,6 @@
 import { assertNever } from '../../model/assert-never.ts';
 import type { ClusterActions } from './cluster-actions.ts';
-import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import type { ClusterSnapshot } from './cluster-status-types.ts';
 import type { ControlRequest } from './control-protocol.ts';
 
 /** The operations that are available to commands. */

@@ -4,13 +4,13 @@
  */
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { type ApiState, type Pod, removePod, reportEtcdEnd, reportPod } from './api-state.ts';
-import type { ApiStore } from './api-store.ts';
-import { type ContainerName, podAddressOf } from './cluster-layout.ts';
-import type { ContainerView } from './container.ts';
+import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
+import type { PodTemplate } from './container-command-lines.ts';
+import type { ContainerView } from './container-process.ts';
+import { type ApiState, type Pod, removePod, reportEtcdEnd, reportPod } from './fake-api-state.ts';
+import type { ApiStore } from './fake-api-state-store.ts';
 import { type LevelTriggered, levelTriggered } from './level-triggered-loop.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import type { PodTemplate } from './pod-commands.ts';
 import { type PodDeps, PodRunner } from './pod-runner.ts';
 
 type KubeletDeps = PodDeps & {

@@ -11,12 +11,12 @@ import type { ContainerTermination } from '../../model/container-termination.ts'
 import type { HttpClientResult } from '../../runtime/http-client.ts';
 import { type AgentLine, parseAgentLine } from './agent-log-line.ts';
 import type { PodEvent } from './cluster-event.ts';
-import { type ContainerName, podAddressOf } from './cluster-layout.ts';
-import { Container, type ContainerView, type Exit } from './container.ts';
+import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
+import { agentCommand, etcdCommand, type PodTemplate } from './container-command-lines.ts';
 import { openContainerLog } from './container-log.ts';
+import { Container, type ContainerView, type Exit } from './container-process.ts';
+import { makeGate } from './create-etcd-config-pipe.ts';
 import { splitLines } from './line-splitter.ts';
-import { makeGate } from './make-gate.ts';
-import { agentCommand, etcdCommand, type PodTemplate } from './pod-commands.ts';
 import type { BackOffRule } from './restart-backoff.ts';
 
 /** The dependencies of a Pod, in addition to its template. */

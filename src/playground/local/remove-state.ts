@@ -1,6 +1,6 @@
 import { rm, rmdir } from 'node:fs/promises';
 import { errorCode } from '../../runtime/error-text.ts';
-import type { ClusterPaths } from './cluster-layout.ts';
+import type { ClusterPaths } from './cluster-paths-and-addresses.ts';
 
 /**
  * Removes a cluster's state, including its volumes. The directory itself is removed only if it is then empty, because

@@ -1,17 +1,17 @@
 /** Scales the StatefulSet of a local cluster to the desired size in safe steps, as the operator does on Kubernetes. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readWal } from '../../adapters/etcd/wal.ts';
-import { parseFormationRecord } from '../../model/formation-record.ts';
-import { MARKER_FILE, parseMarker } from '../../model/marker.ts';
-import type { ClusterNames } from '../../model/naming.ts';
-import { ORDINAL_MAX } from '../../model/naming.ts';
-import { pause } from '../../runtime/abort.ts';
+import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
+import { parseFormationRecord } from '../../model/cluster-formation-record.ts';
+import type { ClusterNames } from '../../model/member-names-and-urls.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { MARKER_FILE, parseMarker } from '../../model/volume-identity-marker.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import type { AgentStatusResult } from './agent-client.ts';
-import { type ApiState, desiredSizeOf, setInitialReplicas, setReplicas } from './api-state.ts';
-import type { ApiStore } from './api-store.ts';
-import { type ClusterPaths, formationNameOf } from './cluster-layout.ts';
-import { initialReplicas, planSize } from './plan-size.ts';
+import { type ClusterPaths, formationNameOf } from './cluster-paths-and-addresses.ts';
+import { type ApiState, desiredSizeOf, setInitialReplicas, setReplicas } from './fake-api-state.ts';
+import type { ApiStore } from './fake-api-state-store.ts';
+import { initialReplicas, planSize } from './plan-replica-count.ts';
 
 type SizeReconcilerDeps = {
   readonly store: ApiStore;

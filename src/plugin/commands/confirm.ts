@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline/promises';
-import { CtlError } from '../ctl-error.ts';
+import { CtlError } from '../plugin-error.ts';
 
 /**
  * Asks the user to confirm by typing `word`. The prompt goes to stderr, so that stdout contains only results.

@@ -1,20 +1,20 @@
 /** Implements `kubectl etcd backup`. */
 import type { Command } from 'commander';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
-import { type CachedBackup, readBackup } from '../../resources/read/read-backup.ts';
+import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import type { Access } from '../access.ts';
-import { followObject } from '../act/follow-object.ts';
-import { buildManualBackup, chooseBackup } from '../act/plan-manual-backup.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
+import { buildManualBackup, chooseBackup } from '../operations/plan-manual-backup.ts';
+import { followObject } from '../operations/poll-object-until-done.ts';
 import { bytesText } from '../output/status-table.ts';
 import { requirePermission } from '../require-permission.ts';
-import { withAccess } from './with-access.ts';
+import { withAccess } from './run-with-kubernetes-connection.ts';
 
 export type BackupArguments = {
   readonly like?: string;

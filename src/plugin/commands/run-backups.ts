@@ -2,15 +2,15 @@
 
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { interruptible } from '../../runtime/terminal/interruptible.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { CtlError } from '../ctl-error.ts';
 import { findBackups } from '../inspect/find-backups.ts';
-import type { ListedStore } from '../output/catalog-text.ts';
-import { catalogText, storesOf } from '../output/catalog-text.ts';
-import { withAccess } from './with-access.ts';
+import type { ListedStore } from '../output/format-backup-list.ts';
+import { catalogText, storesOf } from '../output/format-backup-list.ts';
+import { CtlError } from '../plugin-error.ts';
+import { withAccess } from './run-with-kubernetes-connection.ts';
 
 export function runBackups(name: string, output: OutputFormat, command: Command): Promise<number> {
   const print = (stores: readonly ListedStore[]): number => {
@@ -41,10 +41,10 @@ export function runBackups(name: string, output: OutputFormat, command: Command)
 async function listStoreDirectly(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
   // The storage libraries are loaded only here, so that they do not slow down other commands.
   const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
-    import('../../adapters/storage/parse-store-url.ts'),
-    import('../../adapters/storage/open-store.ts'),
-    import('../../catalog/read-catalog.ts'),
-    import('../../catalog/summary.ts'),
+    import('../../adapters/backup-store/parse-store-url.ts'),
+    import('../../adapters/backup-store/open-store.ts'),
+    import('../../backup-catalog/list-stored-backups.ts'),
+    import('../../backup-catalog/summarize-stored-backups.ts'),
   ]);
   const settings = parseStoreUrl(url, process.env);
   if (settings === undefined) {

@@ -1,9 +1,9 @@
 /** Implements `complete`: prints a shell's completion script or, after `--`, the completions for the typed words. */
 import tab from '@bomb.sh/tab/commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { type ConnectOptions, connect } from '../access.ts';
+import { type ConnectOptions, connect } from '../connect-to-kubernetes.ts';
 import { findClusters } from '../inspect/find-clusters.ts';
-import { ctlCommand } from './ctl-command.ts';
+import { ctlCommand } from './root-command.ts';
 
 const PROGRAM = 'kubectl-etcd';
 const SHELLS: readonly string[] = ['bash', 'zsh', 'fish'];

@@ -5,11 +5,11 @@ import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
-import { defragment } from '../act/defragment.ts';
-import { openEtcdctl } from '../act/etcdctl.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
+import { defragment } from '../operations/defragment.ts';
+import { openEtcdctl } from '../operations/etcdctl.ts';
 import { bytesText } from '../output/status-table.ts';
-import { withAccess } from './with-access.ts';
+import { withAccess } from './run-with-kubernetes-connection.ts';
 
 export function runDefrag(
   name: string,

@@ -2,12 +2,12 @@
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
-import { type Paint, paintFor, type Style } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
+import { type Paint, paintFor, type Style } from '../../runtime/terminal/text-colors.ts';
 import { type Finding, runDoctorChecks } from '../diagnose/doctor-checks.ts';
-import { examineCluster } from '../inspect/examine-cluster.ts';
-import { commandPrefixesOf, withAccess } from './with-access.ts';
+import { examineCluster } from '../inspect/collect-doctor-data.ts';
+import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 export function runDoctor(
   name: string,

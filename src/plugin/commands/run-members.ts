@@ -2,13 +2,13 @@
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
-import { paintFor } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
+import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
-import { clusterReportOf } from '../output/cluster-report.ts';
+import { clusterReportOf } from '../output/status-output-data.ts';
 import { renderMembers } from '../output/status-table.ts';
-import { commandPrefixesOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 export function runMembers(
   name: string,

@@ -3,12 +3,12 @@ import type { Command } from 'commander';
 import type { DefragCandidate } from '../../model/plan-defrag.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import { queryVoterStatuses } from '../act/defragment.ts';
-import { openEtcdctl } from '../act/etcdctl.ts';
-import { CtlError } from '../ctl-error.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import { resolveMemberName } from '../inspect/resolve-member-name.ts';
-import { withAccess } from './with-access.ts';
+import { queryVoterStatuses } from '../operations/defragment.ts';
+import { openEtcdctl } from '../operations/etcdctl.ts';
+import { CtlError } from '../plugin-error.ts';
+import { withAccess } from './run-with-kubernetes-connection.ts';
 
 export function runMoveLeader(name: string, member: string | undefined, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {

@@ -5,16 +5,16 @@ import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../api/types/etcd-cluster.ts';
 import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import type { Access } from '../access.ts';
-import { followRestore } from '../act/follow-restore.ts';
-import { planRecovery, type RecoverySourceOptions } from '../act/recovery-plan.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
-import type { InspectedCluster } from '../inspect/observation.ts';
+import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
 import { resolveMemberName } from '../inspect/resolve-member-name.ts';
+import { planRecovery, type RecoverySourceOptions } from '../operations/recovery-plan.ts';
+import { followRestore } from '../operations/show-restore-progress.ts';
 import { requirePermission } from '../require-permission.ts';
 import { confirm } from './confirm.ts';
-import { withAccess } from './with-access.ts';
+import { withAccess } from './run-with-kubernetes-connection.ts';
 
 export type RecoverArguments = {
   readonly survivor?: string;

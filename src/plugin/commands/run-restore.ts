@@ -4,17 +4,17 @@ import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import type { Access } from '../access.ts';
-import { chooseSource } from '../act/choose-source.ts';
-import { followRestore } from '../act/follow-restore.ts';
-import { planNewCluster, planRestore, type RestorePlan } from '../act/restore-plan.ts';
-import { CtlError } from '../ctl-error.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName, findClusters } from '../inspect/find-clusters.ts';
+import { chooseSource } from '../operations/resolve-backup-option.ts';
+import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
+import { followRestore } from '../operations/show-restore-progress.ts';
+import { CtlError } from '../plugin-error.ts';
 import { requirePermission } from '../require-permission.ts';
 import { confirm } from './confirm.ts';
-import { commandPrefixesOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type RestoreArguments = {
   readonly backup?: string;

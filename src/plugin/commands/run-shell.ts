@@ -3,10 +3,10 @@ import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import { type Etcdctl, openEtcdctl } from '../act/etcdctl.ts';
-import { splitWords } from '../act/split-words.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
-import { withAccess } from './with-access.ts';
+import { type Etcdctl, openEtcdctl } from '../operations/etcdctl.ts';
+import { splitWords } from '../operations/split-words.ts';
+import { withAccess } from './run-with-kubernetes-connection.ts';
 
 export function runShell(name: string, words: readonly string[], command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {

@@ -1,21 +1,21 @@
 /** Implements `kubectl etcd status`. */
 
 import type { Command } from 'commander';
-import { pause } from '../../runtime/abort.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { LiveScreen } from '../../runtime/terminal/live-screen.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
-import { paintFor } from '../../runtime/terminal/paint.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
+import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { Access } from '../access.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
 import { clusterNotFoundError, findClusters } from '../inspect/find-clusters.ts';
 import { findOperators } from '../inspect/find-operators.ts';
-import { type ClusterReport, clusterReportOf } from '../output/cluster-report.ts';
+import { type ClusterReport, clusterReportOf } from '../output/status-output-data.ts';
 import { renderCluster, renderClusters, type StatusRenderContext } from '../output/status-table.ts';
-import { commandPrefixesOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type StatusArguments = {
   readonly allNamespaces: boolean;

@@ -5,10 +5,10 @@ import { VERSION } from '../../runtime/cli/command-line.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import { examineCluster } from '../inspect/examine-cluster.ts';
+import { examineCluster } from '../inspect/collect-doctor-data.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
 import { supportBundle } from '../output/support-bundle.ts';
-import { commandPrefixesOf, withAccess } from './with-access.ts';
+import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type SupportBundleArguments = { readonly file?: string };
 

@@ -5,11 +5,11 @@ import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/pa
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { planUpgrade, type UpgradePlan } from '../act/upgrade-plan.ts';
-import { CtlError } from '../ctl-error.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
-import { commandPrefixesOf, withAccess } from './with-access.ts';
+import { planUpgrade, type UpgradePlan } from '../operations/upgrade-plan.ts';
+import { CtlError } from '../plugin-error.ts';
+import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type UpgradeArguments = { readonly to?: EtcdVersion; readonly output: OutputFormat };
 

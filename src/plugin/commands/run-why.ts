@@ -2,14 +2,14 @@
 import type { Command } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
-import { paintFor } from '../../runtime/terminal/paint.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import { explain } from '../diagnose/explanation.ts';
+import { paintFor } from '../../runtime/terminal/text-colors.ts';
+import { explain } from '../diagnose/explain-cluster-problems.ts';
 import { observeCluster } from '../inspect/observe-cluster.ts';
 import { resolveMemberName } from '../inspect/resolve-member-name.ts';
-import { explanationText } from '../output/explanation-text.ts';
-import { commandPrefixesOf, withAccess } from './with-access.ts';
+import { explanationText } from '../output/format-problem-explanation.ts';
+import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 type WhyArguments = {
   readonly name: string;

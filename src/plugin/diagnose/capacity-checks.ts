@@ -1,11 +1,15 @@
 /** The checks of `kubectl etcd doctor` for database space, memory and storage. */
 import { storageClassOf } from '../../api/validation/storage-rules.ts';
-import { suggestCommand } from '../../resources/diagnosis/diagnosis-table.ts';
+import { suggestCommand } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
-import { memoryLimitOf, moreMemoryPatch, quotaBytesOf } from '../../resources/diagnosis/spec-patches.ts';
-import type { Examination } from '../inspect/examination.ts';
+import {
+  memoryLimitOf,
+  moreMemoryPatch,
+  quotaBytesOf,
+} from '../../resources/diagnosis/suggested-spec-patches.ts';
+import type { Examination } from '../inspect/doctor-data-types.ts';
 import { bytesText } from '../output/status-table.ts';
-import { good, type Verdict } from './check-verdict.ts';
+import { good, type Verdict } from './doctor-check-result.ts';
 
 /** The share of the quota at which agents warn about the database size. It also applies to the memory limit. */
 const FULL_SHARE = 0.8;

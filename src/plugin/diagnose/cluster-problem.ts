@@ -1,5 +1,5 @@
 import type { ExternalReason } from '../../api/condition-reasons.ts';
-import type { QuorateReason, Symptom } from '../../resources/diagnosis/diagnosis-row.ts';
+import type { QuorateReason, Symptom } from '../../resources/diagnosis/diagnosis-entry-types.ts';
 
 /** A problem of a cluster, before the diagnosis table has added a summary and a command. */
 export type ClusterProblem = Symptom & {

@@ -1,13 +1,13 @@
 /** The checks of `kubectl etcd doctor`, in order of importance. */
 import { quorumOf } from '../../model/member.ts';
-import { suggestCommand } from '../../resources/diagnosis/diagnosis-table.ts';
+import { suggestCommand } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
-import type { Examination } from '../inspect/examination.ts';
+import type { Examination } from '../inspect/doctor-data-types.ts';
 import { checkMemory, checkSpace, checkStorageClass } from './capacity-checks.ts';
-import { good, type Verdict } from './check-verdict.ts';
 import type { ClusterProblem } from './cluster-problem.ts';
+import { good, type Verdict } from './doctor-check-result.ts';
 import { findClusterProblems, trueCondition } from './find-problems.ts';
-import { isSetupInProgress } from './normal-steps.ts';
+import { isSetupInProgress } from './recognize-operations-in-progress.ts';
 
 export type Finding = { readonly about: string } & Verdict;
 

@@ -3,21 +3,21 @@
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import { worstCondition } from '../../api/worst-condition.ts';
-import { podNameOf } from '../../model/naming.ts';
-import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
-import { findCause } from '../../resources/diagnosis/diagnosis-table.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
+import { withRemedy } from '../../resources/diagnosis/append-advice-to-message.ts';
 import {
   isAgentWarningReason,
   needsManualIntervention,
-} from '../../resources/diagnosis/reason-categories.ts';
-import { withRemedy } from '../../resources/diagnosis/remedies.ts';
+} from '../../resources/diagnosis/classify-agent-reasons.ts';
+import { findCause } from '../../resources/diagnosis/look-up-problem-advice.ts';
+import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { Observation } from '../inspect/observation.ts';
+import type { Observation } from '../inspect/observed-cluster-state.ts';
+import { failingBackups, interruptedArchives, waitingRestores } from './backup-and-restore-problems.ts';
 import type { ClusterProblem } from './cluster-problem.ts';
-import { failingBackups, interruptedArchives, waitingRestores } from './job-problems.ts';
-import { isInTransition } from './normal-steps.ts';
+import { contradictionsOf } from './compare-status-with-probes.ts';
+import { isInTransition } from './recognize-operations-in-progress.ts';
 import { stalenessOf } from './stale-status.ts';
-import { contradictionsOf } from './status-contradictions.ts';
 
 /** A new Pod is briefly unschedulable while its volume is provisioned. */
 const PROVISIONING_MS_MAX = 60_000;

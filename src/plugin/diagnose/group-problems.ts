@@ -1,6 +1,6 @@
 /** Groups the members that have the same problem, so that `why` states each cause once. */
-import { summarizeSymptom } from '../../resources/diagnosis/diagnosis-table.ts';
-import type { ExplainedProblem } from './explanation.ts';
+import { summarizeSymptom } from '../../resources/diagnosis/look-up-problem-advice.ts';
+import type { ExplainedProblem } from './explain-cluster-problems.ts';
 
 export type ProblemGroup = {
   /** One sentence that names all affected members. */

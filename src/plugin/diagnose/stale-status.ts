@@ -2,8 +2,8 @@
  * Detects a status that no operator updates. Age proves nothing, because the status of an idle cluster is also old. The
  * evidence is a later change that the status does not reflect.
  */
-import { unavailableOperator } from '../../resources/diagnosis/command-builders.ts';
-import type { InspectedCluster, InspectedOperator } from '../inspect/observation.ts';
+import { unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
+import type { InspectedCluster, InspectedOperator } from '../inspect/observed-cluster-state.ts';
 
 /** An operator reacts within a second, and a new leader takes over within 30 seconds. */
 const RECONCILE_MS_MAX = 60_000;

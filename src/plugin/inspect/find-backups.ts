@@ -1,6 +1,6 @@
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
-import { type CachedBackup, readBackup } from '../../resources/read/read-backup.ts';
-import type { Access } from '../access.ts';
+import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { listAll } from './list-all.ts';
 

@@ -2,13 +2,13 @@ import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
-import type { Access } from '../access.ts';
-import { CtlError } from '../ctl-error.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
+import { CtlError } from '../plugin-error.ts';
 import { listAll } from './list-all.ts';
-import { nearestName } from './nearest-name.ts';
-import type { InspectedCluster } from './observation.ts';
-import { readInspectedCluster } from './read-inspected-cluster.ts';
+import type { InspectedCluster } from './observed-cluster-state.ts';
+import { readInspectedCluster } from './parse-cluster-and-pods.ts';
+import { nearestName } from './suggest-similar-name.ts';
 
 /**
  * Returns the clusters of one namespace, or of all namespaces.

@@ -1,9 +1,9 @@
 import * as v from 'valibot';
-import type { ObjectReader } from '../../adapters/kube/object-api.ts';
-import { DEPLOYMENT } from '../../resources/kinds.ts';
-import { maybe } from '../../resources/read/pod-problem.ts';
+import type { ObjectReader } from '../../adapters/kube/object-client-interface.ts';
+import { DEPLOYMENT } from '../../resources/kubernetes-resource-kinds.ts';
+import { maybe } from '../../resources/read/why-pod-is-not-running.ts';
 import { listAll } from './list-all.ts';
-import type { InspectedOperator } from './observation.ts';
+import type { InspectedOperator } from './observed-cluster-state.ts';
 import { checkLease } from './operator-lease.ts';
 
 /** The labels that the chart and install.yaml set on the operator. */

@@ -1,6 +1,6 @@
+import type { Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectReader, ObjectScope } from '../../adapters/kube/object-api.ts';
-import type { Outcome } from '../../adapters/kube/outcome.ts';
+import type { ObjectReader, ObjectScope } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 
 const PAGE_OBJECTS = 500;

@@ -1,27 +1,27 @@
 /** Reads one cluster and all related objects once. */
 
-import { EVENT } from '../../adapters/controller-runtime/events/event-record.ts';
+import { EVENT } from '../../adapters/controller-runtime/events/build-event-object.ts';
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import { failureText } from '../../adapters/kube/outcome.ts';
 import { readPodLog } from '../../adapters/kube/pod-log.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
-import { CLAIM, STATEFUL_SET } from '../../resources/kinds.ts';
+import { CLAIM, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
-import { claimNameOf, everyPodNameOf } from '../../resources/names.ts';
-import { readBackup } from '../../resources/read/read-backup.ts';
+import { claimNameOf, everyPodNameOf } from '../../resources/object-names.ts';
+import { readBackup } from '../../resources/read/parse-backup-resource.ts';
+import { readClaim, readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
+import { readRestore } from '../../resources/read/parse-restore-resource.ts';
 import { readEvent } from '../../resources/read/read-event.ts';
-import { readClaim, readStatefulSet } from '../../resources/read/read-observed.ts';
-import { readRestore } from '../../resources/read/read-restore.ts';
-import type { Access } from '../access.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
 import { findClusterByName } from './find-clusters.ts';
 import { findOperators } from './find-operators.ts';
 import { listAll } from './list-all.ts';
-import type { InspectedCluster, Observation, TimelineEntry } from './observation.ts';
+import type { InspectedCluster, Observation, TimelineEntry } from './observed-cluster-state.ts';
+import { readDecisions } from './parse-agent-log-decisions.ts';
 import { probeMembers } from './probe-members.ts';
-import { readDecisions } from './read-decisions.ts';
 
 /** An agent logs little except changes of its decision. */
 const LOG_LINES = 200;

@@ -1,8 +1,8 @@
 /** Checks whether an operator renews its Lease. A Deployment on a lost node stays available for almost a minute. */
 import * as v from 'valibot';
-import type { ObjectName, ObjectReader } from '../../adapters/kube/object-api.ts';
+import type { ObjectName, ObjectReader } from '../../adapters/kube/object-client-interface.ts';
 import { LEASE } from '../../adapters/kube/resource-type.ts';
-import { pause } from '../../runtime/abort.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 
 /** The operator renews its Lease every 5 s. */
 const RENEWAL_MS_MAX = 7_000;

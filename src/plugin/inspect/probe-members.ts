@@ -1,7 +1,7 @@
 /** Probes the readiness of each member through the API server's Pod proxy. This works without an operator. */
 import { PORTS } from '../../resources/ports.ts';
-import type { Access } from '../access.ts';
-import type { InspectedPod } from './observation.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
+import type { InspectedPod } from './observed-cluster-state.ts';
 
 /** An agent responds within two seconds, even without a quorum. */
 const PROBE_MS_MAX = 4_000;

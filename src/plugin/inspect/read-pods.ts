@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
-import { claimNameOf } from '../../resources/names.ts';
-import { maybe } from '../../resources/read/pod-problem.ts';
-import { readPod } from '../../resources/read/read-observed.ts';
-import type { ContainerFailure, InspectedPod } from './observation.ts';
+import { claimNameOf } from '../../resources/object-names.ts';
+import { readPod } from '../../resources/read/parse-kubernetes-objects.ts';
+import { maybe } from '../../resources/read/why-pod-is-not-running.ts';
+import type { ContainerFailure, InspectedPod } from './observed-cluster-state.ts';
 
 const text = maybe(v.string());
 const terminatedSchema = maybe(v.object({ reason: text, exitCode: maybe(v.number()), finishedAt: text }));

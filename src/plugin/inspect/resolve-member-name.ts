@@ -1,6 +1,6 @@
-import { podNameOf } from '../../model/naming.ts';
-import { CtlError } from '../ctl-error.ts';
-import type { InspectedCluster } from './observation.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
+import { CtlError } from '../plugin-error.ts';
+import type { InspectedCluster } from './observed-cluster-state.ts';
 
 /**
  * Resolves a member name or ordinal to the member's name.

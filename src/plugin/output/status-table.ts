@@ -1,8 +1,8 @@
 /** Formats the reports of `status` and `members` as text. Each text ends with a newline. */
 import type { ClusterPhase } from '../../api/types/cluster-status.ts';
-import type { Paint, Style } from '../../runtime/terminal/paint.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
-import type { ClusterReport, MemberReport } from './cluster-report.ts';
+import type { Paint, Style } from '../../runtime/terminal/text-colors.ts';
+import type { ClusterReport, MemberReport } from './status-output-data.ts';
 
 const STYLES: Readonly<Record<ClusterPhase, Style>> = {
   Running: 'good',

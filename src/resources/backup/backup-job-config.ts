@@ -2,8 +2,8 @@
 
 import * as v from 'valibot';
 import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
-import { SCHEMES } from '../../model/naming.ts';
-import { SECRET_FILES } from './secret-files.ts';
+import { SCHEMES } from '../../model/member-names-and-urls.ts';
+import { SECRET_FILES } from './credential-mount-paths.ts';
 
 const text = v.string();
 const optional = v.exactOptional(text);

@@ -1,12 +1,12 @@
+import { timeSpanMs } from '../../api/parse-duration.ts';
 import { parseQuantity } from '../../api/quantity.ts';
-import { timeSpanMs } from '../../api/time-span.ts';
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
-import type { AppliedObject } from '../applied-object.ts';
+import type { AppliedObject } from '../applied-object-types.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
-import { objectNamesOf } from '../names.ts';
+import { objectNamesOf } from '../object-names.ts';
 import { PORTS } from '../ports.ts';
 import {
   BACKUP_CONFIG_VARIABLE,
@@ -15,13 +15,13 @@ import {
   type StoreConfig,
 } from './backup-job-config.ts';
 import { serviceAccountOf } from './backup-rbac.ts';
+import { secretSourcesOf } from './credential-mount-paths.ts';
 import { type CronJobSpec, cronJobSpec } from './cron-job.ts';
 import { type JobPod, type JobSpec, jobSpecOf, jsonVariable } from './job-pod.ts';
 import type { JobTask } from './job-pod-settings.ts';
 import { storeVolumes, tlsVolumes } from './job-volumes.ts';
-import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup.ts';
-import { secretSourcesOf } from './secret-files.ts';
-import { identityTemplateOf, podSettingsOf, storeOf } from './store-identity.ts';
+import { identityTemplateOf, podSettingsOf, storeOf } from './pod-cloud-identity.ts';
+import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup-spec.ts';
 
 type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Job'; readonly spec: JobSpec };
 

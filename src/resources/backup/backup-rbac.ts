@@ -1,6 +1,6 @@
 /** The ServiceAccount and the minimal RBAC permissions of a backup Job. */
-import type { AppliedObject } from '../applied-object.ts';
-import { backupMetadata, jobNameOf, type ResolvedBackup } from './resolved-backup.ts';
+import type { AppliedObject } from '../applied-object-types.ts';
+import { backupMetadata, jobNameOf, type ResolvedBackup } from './resolved-backup-spec.ts';
 
 type RbacObject = AppliedObject & Readonly<Record<string, unknown>>;
 

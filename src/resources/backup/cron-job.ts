@@ -1,6 +1,6 @@
 import { parseCronLine } from '../../api/validation/cron-line.ts';
-import type { ResourceSettings } from '../resource-settings.ts';
-import { SUPPORTED_SINCE_MINOR } from '../resource-settings.ts';
+import type { ResourceSettings } from '../operator-wide-settings.ts';
+import { SUPPORTED_SINCE_MINOR } from '../operator-wide-settings.ts';
 import type { JobSpec } from './job-pod.ts';
 
 export type CronJobSpec = {

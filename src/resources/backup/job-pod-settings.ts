@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
-import { valueAt } from '../../api/validation/value-at.ts';
+import { valueAt } from '../../api/validation/value-at-field-path.ts';
 import { CLUSTER_LABEL, jobPodLabelsOf } from '../labels.ts';
 import { POD_MERGE_KEYS } from '../pod-merge-keys.ts';
 import { findPatchFault, strategicMerge } from '../strategic-merge.ts';

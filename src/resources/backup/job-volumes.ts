@@ -2,13 +2,13 @@
 
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
-import type { VolumeMount } from '../container.ts';
-import { objectNamesOf } from '../names.ts';
-import { API_ACCESS_PATH, TLS_PATH } from '../paths.ts';
+import { API_ACCESS_PATH, TLS_PATH } from '../container-paths.ts';
+import type { VolumeMount } from '../container-spec-types.ts';
+import { objectNamesOf } from '../object-names.ts';
+import { apiAccess } from '../pod-volumes.ts';
 import { WORK_PATH } from '../restore/restore-job-config.ts';
 import { mountedSecretOf, type TlsMode } from '../tls-mode.ts';
-import { apiAccess } from '../volumes.ts';
-import { BACKUPS_PATH, SECRETS_PATH, secretPathOf, secretSourcesOf } from './secret-files.ts';
+import { BACKUPS_PATH, SECRETS_PATH, secretPathOf, secretSourcesOf } from './credential-mount-paths.ts';
 
 /** A Pod volume and its mount path. */
 export type MountedVolume = {

@@ -1,9 +1,9 @@
 /** Builds one-time backups that use the settings of an existing EtcdBackup. */
 
 import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
-import type { CachedBackup } from '../read/read-backup.ts';
+import type { CachedBackup } from '../read/parse-backup-resource.ts';
+import { podSettingsOf, storeOf } from './pod-cloud-identity.ts';
 import { nameEndingWith } from './run-name.ts';
-import { podSettingsOf, storeOf } from './store-identity.ts';
 
 /** Returns the spec of a one-time backup with the store, encryption and Pod settings of `model`. */
 export function oneOffBackupSpec(

@@ -3,8 +3,8 @@ import type { CronJob } from './backup-job.ts';
 import { backupPod, cronJob } from './backup-job.ts';
 import { jobSpecOf } from './job-pod.ts';
 import { workVolume } from './job-volumes.ts';
-import type { ResolvedBackup } from './resolved-backup.ts';
-import { backupLabels } from './resolved-backup.ts';
+import type { ResolvedBackup } from './resolved-backup-spec.ts';
+import { backupLabels } from './resolved-backup-spec.ts';
 import { uniqueNameEndingWith } from './run-name.ts';
 
 /**

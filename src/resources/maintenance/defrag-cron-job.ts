@@ -1,4 +1,4 @@
-import type { AppliedObject } from '../applied-object.ts';
+import type { AppliedObject } from '../applied-object-types.ts';
 import { membersOf } from '../backup/backup-job.ts';
 import { type CronJobSpec, cronJobSpec } from '../backup/cron-job.ts';
 import { jobSpecOf } from '../backup/job-pod.ts';

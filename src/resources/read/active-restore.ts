@@ -1,5 +1,5 @@
 /** Queries about a cluster's restores, for the cluster reconciler. */
-import { isOutagePlanned, type Transaction } from '../../model/restore-record.ts';
+import { isOutagePlanned, type Transaction } from '../../model/restore-progress-record.ts';
 import { nameEndingWith } from '../backup/run-name.ts';
 import type { ObservedCluster } from './observed-cluster.ts';
 

@@ -4,15 +4,15 @@
 
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
-import type { SchemaFault } from '../../api/validation/object-schema.ts';
+import type { SchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { AppliedIndexRecord } from '../../model/applied-index-record.ts';
+import type { FormationRecord } from '../../model/cluster-formation-record.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import type { FenceRecord } from '../../model/fence-record.ts';
-import type { FormationRecord } from '../../model/formation-record.ts';
-import type { RestoreRecord } from '../../model/restore-record.ts';
-import type { RestoreSource } from '../../model/restore-source.ts';
-import type { RollbackRecord } from '../../model/rollback-record.ts';
+import type { FenceRecord } from '../../model/recovery-fencing-record.ts';
+import type { RestoreRecord } from '../../model/restore-progress-record.ts';
+import type { RollbackRecord } from '../../model/restore-rollback-record.ts';
+import type { RestoreSource } from '../../model/restored-data-location.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
 /** An EtcdCluster in which every field has the type that the schema specifies. */

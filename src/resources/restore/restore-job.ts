@@ -1,17 +1,17 @@
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
 import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
-import type { AppliedObject } from '../applied-object.ts';
+import type { AppliedObject } from '../applied-object-types.ts';
 import { membersOf } from '../backup/backup-job.ts';
 import type { StoreConfig } from '../backup/backup-job-config.ts';
+import { secretSourcesOf } from '../backup/credential-mount-paths.ts';
 import type { JobPod } from '../backup/job-pod.ts';
 import { type JobSpec, jobSpecOf, jsonVariable } from '../backup/job-pod.ts';
 import { API_VOLUME, storeVolumes, tlsVolumes, workVolume } from '../backup/job-volumes.ts';
-import { secretSourcesOf } from '../backup/secret-files.ts';
-import { identityTemplateOf, storeOf } from '../backup/store-identity.ts';
+import { identityTemplateOf, storeOf } from '../backup/pod-cloud-identity.ts';
 import { RESTORE_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf, MANAGED_BY, restoreLabelsOf } from '../labels.ts';
-import type { ResourceSettings } from '../resource-settings.ts';
+import type { ResourceSettings } from '../operator-wide-settings.ts';
 import type { TlsMode } from '../tls-mode.ts';
 import {
   POD_ADDRESS_VARIABLE,

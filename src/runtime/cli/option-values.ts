@@ -1,6 +1,6 @@
 /** Parsers for the values of command-line options. */
 import { InvalidArgumentError } from 'commander';
-import { ORDINAL_MAX } from '../../model/naming.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 
 /** Returns a parser for integers from `min` to `max`. */
 export function wholeNumber(min: number, max: number): (text: string) => number {

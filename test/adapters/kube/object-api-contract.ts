@@ -1,8 +1,8 @@
 /** What the operator's simulator assumes about the API server. The model and the real server must both pass. */
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import type { Outcome } from '../../../src/adapters/kube/outcome.ts';
-import { CLAIM, CONFIG_MAP } from '../../../src/resources/kinds.ts';
+import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
+import { CLAIM, CONFIG_MAP } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import type { ObjectApi } from '../../support/watched-object-api.ts';
 
 const FINALIZER = 'example.com/held';

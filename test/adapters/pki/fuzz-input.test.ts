@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { createPublicKey, X509Certificate } from 'node:crypto';
 import { before, describe, it } from 'node:test';
-import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import {
   certificatesIn,
   isKeyOf,
   isSignedBy,
   readCertificate,
 } from '../../../src/adapters/pki/read-certificate.ts';
-import { readTlsDirectory } from '../../../src/adapters/pki/tls-directory.ts';
+import { readTlsDirectory } from '../../../src/adapters/pki/read-mounted-tls-secret.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import fc from '../../support/fast-check.ts';
 import { aMountedSecret, tlsFilesOf } from '../../support/mounted-secret.ts';

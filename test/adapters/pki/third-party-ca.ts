@@ -12,7 +12,7 @@ import {
   X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509';
-import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 
 export type KeyKind = 'RSA' | 'P-256' | 'P-384' | 'P-521' | 'Ed25519';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { before, describe, it } from 'node:test';
-import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate-types.ts';
 import {
   certificatesIn,
   isKeyOf,

@@ -1,5 +1,5 @@
 /** Reads the volume at the path in its first argument, tries to write to it, and prints both results as JSON. */
-import { createFileVolumeStore } from '../../../src/adapters/volume/file-volume-store.ts';
+import { createFileVolumeStore } from '../../../src/adapters/volume/filesystem-member-volume.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 
 const [root] = process.argv.slice(2);

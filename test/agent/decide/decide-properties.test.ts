@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../src/agent/decide/decide.ts';
-import { updateHistory } from '../../../src/agent/decide/history.ts';
-import { type ObservationPlan, planObservation } from '../../../src/agent/decide/observation-plan.ts';
-import { type Decision, type DecisionKind, STAGES } from '../../../src/model/decision.ts';
-import type { MemberView } from '../../../src/model/member-view.ts';
-import { ordinalOfPeerUrl, peerUrlOf } from '../../../src/model/naming.ts';
-import { REASONS } from '../../../src/model/reason.ts';
+import { type ObservationPlan, planObservation } from '../../../src/agent/decide/plan-next-queries.ts';
+import { updateHistory } from '../../../src/agent/decide/update-decision-history.ts';
+import { type Decision, type DecisionKind, STAGES } from '../../../src/model/agent-decision.ts';
+import { REASONS } from '../../../src/model/agent-decision-reasons.ts';
+import type { MemberView } from '../../../src/model/agent-observed-state.ts';
+import { ordinalOfPeerUrl, peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
 import fc from '../../support/fast-check.ts';
 import { anyView } from './view-arbitrary.ts';
 

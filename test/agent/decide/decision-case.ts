@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../src/agent/decide/decide.ts';
-import type { Decision, DecisionKind } from '../../../src/model/decision.ts';
-import type { MemberView } from '../../../src/model/member-view.ts';
-import type { Reason } from '../../../src/model/reason.ts';
+import type { Decision, DecisionKind } from '../../../src/model/agent-decision.ts';
+import type { Reason } from '../../../src/model/agent-decision-reasons.ts';
+import type { MemberView } from '../../../src/model/agent-observed-state.ts';
 
 /** The kind and the reason of a decision. */
 export type ExpectedDecision = `${DecisionKind} ${Reason}`;

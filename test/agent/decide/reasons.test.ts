@@ -1,33 +1,33 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../src/agent/decide/decide.ts';
-import { decideLeave } from '../../../src/agent/decide/leave/decide-leave.ts';
-import { LEAVE_REASONS } from '../../../src/agent/decide/leave/leave-verdict.ts';
-import { REASONS, type Reason } from '../../../src/model/reason.ts';
-import { OLD_LOG_CASES } from './data/old-log-cases.ts';
-import { ROLLED_BACK_CASES } from './data/rolled-back-cases.ts';
+import { decideLeave } from '../../../src/agent/decide/leave/decide-prestop-action.ts';
+import { LEAVE_REASONS } from '../../../src/agent/decide/leave/prestop-decision-types.ts';
+import { REASONS, type Reason } from '../../../src/model/agent-decision-reasons.ts';
+import { ROLLED_BACK_CASES } from './data/detect-rolled-back-volume-cases.ts';
+import { OLD_LOG_CASES } from './data/wal-with-v2-entries-cases.ts';
 import type { DecisionCase } from './decision-case.ts';
+import { FREE_SPACE_CASES } from './disk-space/low-disk-space-protection-cases.ts';
+import { SPACE_CASES } from './disk-space/nospace-alarm-cases.ts';
 import { leaveCases } from './leave/leave-table.ts';
-import { PEER_URL_CASES } from './membership/peer-url-cases.ts';
+import { PEER_URL_CASES } from './membership/correct-peer-url-cases.ts';
 import { PROMOTION_CASES } from './membership/promotion-cases.ts';
 import { RESTORE_CASES } from './restore/restore-cases.ts';
 import { RESTORE_ROLLBACK_CASES } from './restore/restore-rollback-cases.ts';
 import { ROLLBACK_PEERS_CASES } from './restore/rollback-peers-cases.ts';
 import { CORRUPT_ALARM_CASES } from './running/corrupt-alarm-cases.ts';
+import { RUNNING_CASES } from './running/decide-while-etcd-runs-cases.ts';
 import { HASH_COMPARISON_CASES } from './running/hash-comparison-cases.ts';
-import { HOUSEKEEPING_CASES } from './running/housekeeping-cases.ts';
-import { LATE_HEARTBEATS_CASES } from './running/late-heartbeats-cases.ts';
-import { RUNNING_CASES } from './running/running-cases.ts';
-import { SLOW_DISK_CASES } from './running/slow-disk-cases.ts';
-import { FREE_SPACE_CASES } from './space/free-space-cases.ts';
-import { SPACE_CASES } from './space/nospace-alarm-cases.ts';
-import { FAILED_STARTS_CASES } from './startup/failed-starts-cases.ts';
-import { FIRST_START_CASES } from './startup/first-start-cases.ts';
+import { HOUSEKEEPING_CASES } from './running/leader-maintenance-tasks-cases.ts';
+import { LATE_HEARTBEATS_CASES } from './running/move-leader-on-late-heartbeats-cases.ts';
+import { SLOW_DISK_CASES } from './running/move-leader-on-slow-disk-cases.ts';
+import { FIRST_START_CASES } from './startup/first-start-as-learner-cases.ts';
 import { FORMING_CASES } from './startup/forming-cases.ts';
 import { GATE_CASES } from './startup/gate-cases.ts';
 import { gateCases } from './startup/gate-table.ts';
+import { FAILED_STARTS_CASES } from './startup/handle-failed-etcd-starts-cases.ts';
 import { LEARNER_LIMIT_CASES } from './startup/learner-limit-cases.ts';
-import { REGISTRATION_CASES } from './startup/registration-cases.ts';
+import { REGISTRATION_CASES } from './startup/register-as-learner-cases.ts';
 
 const CASES: readonly DecisionCase[] = [
   ...gateCases(),
@@ -55,7 +55,7 @@ const CASES: readonly DecisionCase[] = [
 ];
 
 /**
- * `decide` never returns these reasons. The loop reports them if an action keeps failing (test/agent/cycle.test.ts).
+ * `decide` never returns these reasons. The loop reports them if an action keeps failing (test/agent/control-loop.test.ts).
  */
 const FAILURE_REASONS: readonly Reason[] = ['VolumeUnwritable', 'FormationUnwritable'];
 

@@ -1,8 +1,8 @@
-import { STAGES } from '../../../src/model/decision.ts';
-import { known, unknown } from '../../../src/model/known.ts';
-import type { LogTail } from '../../../src/model/log-tail.ts';
-import type { MemberView } from '../../../src/model/member-view.ts';
-import type { ContactedMember, PeerContact } from '../../../src/model/voters-report.ts';
+import { STAGES } from '../../../src/model/agent-decision.ts';
+import type { MemberView } from '../../../src/model/agent-observed-state.ts';
+import { known, unknown } from '../../../src/model/known-or-unknown-value.ts';
+import type { ContactedMember, PeerContact } from '../../../src/model/member-list-query-result.ts';
+import type { LogTail } from '../../../src/model/wal-v2-entry-scan-result.ts';
 import fc from '../../support/fast-check.ts';
 import {
   AT_GATE,

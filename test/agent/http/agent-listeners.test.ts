@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { before, describe, it, type TestContext } from 'node:test';
-import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import { readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { AgentListeners } from '../../../src/agent/http/agent-listeners.ts';
-import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-long-poll-publisher.ts';
 import { createHttpClient, type HttpClientResult } from '../../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../../src/runtime/tls-material.ts';
 import { captureLog } from '../../support/captured-log.ts';

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
-import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-long-poll-publisher.ts';
 import { createStatusServer } from '../../../src/agent/http/status-server.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import fc from '../../support/fast-check.ts';

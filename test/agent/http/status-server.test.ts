@@ -5,7 +5,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
-import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-long-poll-publisher.ts';
 import { createStatusServer, type StatusServerDeps } from '../../../src/agent/http/status-server.ts';
 import { parseAgentStatus } from '../../../src/model/agent-status.ts';
 import { captureLog } from '../../support/captured-log.ts';

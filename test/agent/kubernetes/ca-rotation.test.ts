@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
 import { createAgentAdapters } from '../../../src/agent/create-adapters.ts';

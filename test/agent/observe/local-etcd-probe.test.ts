@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BootStatus } from '../../../src/adapters/etcd/boot-status.ts';
 import type { MaintenanceApi } from '../../../src/adapters/etcd/member-api.ts';
+import type { BootStatus } from '../../../src/adapters/etcd/startup-status-reader.ts';
 import { LocalEtcdProbe } from '../../../src/agent/observe/local-etcd-probe.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 import { aFakeGate } from '../../support/fake-gate.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { EtcdPerformanceCounters } from '../../../src/adapters/etcd/performance-api.ts';
+import type { EtcdPerformanceCounters } from '../../../src/adapters/etcd/read-performance-metrics.ts';
 import { EtcdPerformanceMonitor } from '../../../src/agent/observe/performance-monitor.ts';
 import { aManualClock } from '../../support/manual-clock.ts';
 import { aMemberView, running } from '../../support/member-view-fixture.ts';

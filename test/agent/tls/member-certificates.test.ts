@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { before, describe, it, type TestContext } from 'node:test';
-import type { KeyPair } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { MemberCertificates } from '../../../src/agent/tls/member-certificates.ts';
 import type { TlsSettings } from '../../../src/agent/tls/tls-settings.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { ETCD_OPTION_RULES } from '../../../src/api/validation/etcd-option-rules.ts';
-import { findViolatedRule } from '../../../src/api/validation/rule.ts';
+import { findViolatedRule } from '../../../src/api/validation/rule-definition.ts';
 import { EXTRA_ARGS, extraEntryOf } from '../../../src/model/etcd-extra-args.ts';
 
 const VALUES = [

@@ -63,6 +63,6 @@ test('cleans up, prints the error and exits with 1 if the benchmark throws', asy
 test('on SIGTERM, aborts the benchmark, cleans up and exits with 143 without a report', async () => {
   const body = `
     setImmediate(() => process.kill(process.pid, 'SIGTERM'));
-    await (${importOf('../../../src/runtime/abort.ts')}).pause(60_000, signal)`;
+    await (${importOf('../../../src/runtime/abort-signals.ts')}).pause(60_000, signal)`;
   assert.deepEqual(await run(body), { code: 143, stdout: '', stderr: 'cleaned up\n' });
 });

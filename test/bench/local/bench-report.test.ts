@@ -5,7 +5,7 @@ import { samplesOf } from '../../../bench/harness/sample.ts';
 import { medianAtMost } from '../../../bench/harness/target.ts';
 import { type BenchReport, renderBench } from '../../../bench/local/bench-report.ts';
 import type { JoinTimeline } from '../../../bench/local/join-timeline.ts';
-import { noPaint } from '../../../src/runtime/terminal/paint.ts';
+import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 
 const TARGET = medianAtMost(2, 's');
 const WITH_FAILURE = [...samplesOf([0.7, 0.9]), { kind: 'failed', why: 'no leader' } as const];

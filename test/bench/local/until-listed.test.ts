@@ -8,7 +8,7 @@ import {
 } from '../../../bench/local/member-list.ts';
 import type { Answer, MemberList } from '../../../src/adapters/etcd/member-api.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { peerUrlOf } from '../../../src/model/naming.ts';
+import { peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
 import { CLUSTER, memberId, NAMES } from '../../support/member-view-fixture.ts';
 
 function listOf(...members: readonly Member[]): MemberList {

@@ -1,7 +1,7 @@
 /** The incidents of the on-call test, each with its cause, alert, diagnosis and resolution. */
 
 import type { EtcdClusterSpec } from '../../../src/api/types/etcd-cluster.ts';
-import type { Cause } from '../../../src/resources/diagnosis/diagnosis-table.ts';
+import type { Cause } from '../../../src/resources/diagnosis/look-up-problem-advice.ts';
 import { applyBackup, KEY, put } from '../support/backup-steps.ts';
 import { CERTIFICATES_BINDING } from '../support/certificates-binding.ts';
 import { replacePods } from '../support/replace-pods.ts';

@@ -1,6 +1,6 @@
 /** Issues user-provided certificates and stores them in Secrets. */
 
-import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { SecuritySpec } from '../../../src/api/types/security-spec.ts';
 import type { TestNamespace } from './testbed.ts';

@@ -2,10 +2,10 @@
  * Access to the API server: reads and watches use quorate's own client, and requests to Pods use the API server proxy.
  */
 import type { ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
-import { createHttpObjectApi } from '../../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../../src/adapters/kube/kube-config-credentials.ts';
-import type { ObjectReader } from '../../../src/adapters/kube/object-api.ts';
+import type { ObjectReader } from '../../../src/adapters/kube/object-client-interface.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 
 export type PodPort = { readonly namespace: string; readonly pod: string; readonly port: number };

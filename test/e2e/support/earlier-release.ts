@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { loadingCommand } from '../../../scripts/e2e/load-images.ts';
 import { withImage } from '../../../scripts/e2e/operator-manifest.ts';
 import { ensureEarlierRelease } from '../../../scripts/tools/ensure-earlier-release.ts';
-import { runCommand } from '../../../src/runtime/run-command.ts';
+import { runCommand } from '../../../src/runtime/run-external-command.ts';
 import type { Testbed } from './testbed.ts';
 
 export type Release = {

@@ -1,7 +1,7 @@
 /** Saves the logs of all containers while they run, because the logs of a deleted Pod are unavailable. */
 import { createWriteStream, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { ClusterAccess } from './cluster-access.ts';
 import type { NamespaceView } from './namespace-view.ts';
 import type { ContainerView } from './pod-view.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
-import { signalWithTimeout } from '../../../src/runtime/abort.ts';
+import { signalWithTimeout } from '../../../src/runtime/abort-signals.ts';
 
 export type KubectlOutcome = { readonly code: number; readonly stdout: string; readonly stderr: string };
 

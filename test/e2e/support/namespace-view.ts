@@ -2,13 +2,13 @@
 
 import { createReflector, type Reflector } from '../../../src/adapters/controller-runtime/cache/reflector.ts';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import type { ObjectReader } from '../../../src/adapters/kube/object-api.ts';
+import type { ObjectReader } from '../../../src/adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../../src/api/custom-resource-kinds.ts';
 import type { EtcdCluster } from '../../../src/api/types/etcd-cluster.ts';
-import { type FormationRecord, parseFormationRecord } from '../../../src/model/formation-record.ts';
-import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../src/resources/kinds.ts';
-import { readCluster } from '../../../src/resources/read/read-cluster.ts';
+import { type FormationRecord, parseFormationRecord } from '../../../src/model/cluster-formation-record.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../src/resources/kubernetes-resource-kinds.ts';
+import { readCluster } from '../../../src/resources/read/parse-cluster-resource.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 import { seededRandom } from '../../support/test-seed.ts';
 import { describeView } from './describe-view.ts';

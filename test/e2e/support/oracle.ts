@@ -12,7 +12,7 @@
  * 10. No agent or operator logged an error or a denied request, and the operator has not crashed.
  */
 import assert from 'node:assert/strict';
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { EtcdHash } from './etcd-gateway.ts';
 import { gatewayOf } from './etcd-request.ts';
 import { eventLines } from './event-view.ts';

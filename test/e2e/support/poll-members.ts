@@ -1,4 +1,4 @@
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import { gatewayOf } from './etcd-request.ts';
 import type { TestCluster } from './test-cluster.ts';
 

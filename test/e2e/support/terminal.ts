@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Explanation } from '../../../src/plugin/diagnose/explanation.ts';
-import type { Cause } from '../../../src/resources/diagnosis/diagnosis-table.ts';
+import type { Explanation } from '../../../src/plugin/diagnose/explain-cluster-problems.ts';
+import type { Cause } from '../../../src/resources/diagnosis/look-up-problem-advice.ts';
 import { createKubectl } from './kubectl.ts';
 import type { Testbed } from './testbed.ts';
 

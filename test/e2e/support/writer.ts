@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
 import { PORTS } from '../../../src/resources/ports.ts';
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { Gap } from './ledger.ts';
 import { PROGRAM_PORT, startProgram } from './program-pod.ts';
 import type { ClusterRef } from './test-cluster.ts';

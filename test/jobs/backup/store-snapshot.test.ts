@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
-import { formatManifest, parseManifest } from '../../../src/catalog/manifest.ts';
+import { createFolderStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
+import { formatManifest, parseManifest } from '../../../src/backup-catalog/manifest.ts';
 import { type SnapshotOrigin, storeSnapshot } from '../../../src/jobs/backup/store-snapshot.ts';
-import { type BackupKey, parseBackupKey } from '../../../src/jobs/format/key.ts';
+import { type BackupKey, parseBackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
 import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
-import { aStoreDirectory } from '../../adapters/storage/store-directory-fixture.ts';
+import { aStoreDirectory } from '../../adapters/backup-store/store-directory-fixture.ts';
 import { seededBytes } from '../../support/test-seed.ts';
 import { allOf, aSnapshot, flipped, inChunks } from '../byte-fixtures.ts';
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { createFolderStore } from '../../../src/adapters/storage/folder-store.ts';
+import { createFolderStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
 import { resolveBackupPath } from '../../../src/jobs/restore/resolve-backup-path.ts';
 
 const STEM = 'shop/demo/c1/snapshots/0000000000000000007-20260301T120000Z';

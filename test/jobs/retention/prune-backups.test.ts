@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
-import type { StoreErrorCode } from '../../../src/adapters/storage/store-error.ts';
-import { StoreError } from '../../../src/adapters/storage/store-error.ts';
+import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { StoreErrorCode } from '../../../src/adapters/backup-store/store-error.ts';
+import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { inChunks } from '../byte-fixtures.ts';
 import { BackupWorld, FOLDER } from '../support/backup-world.ts';
 import { ModelEtcd } from '../support/model-etcd.ts';

@@ -5,19 +5,22 @@
 
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
-import type { History } from '../../../src/catalog/history.ts';
-import type { BackupManifest } from '../../../src/catalog/manifest.ts';
-import { readCatalog } from '../../../src/catalog/read-catalog.ts';
-import { archiveCluster } from '../../../src/jobs/archive/archive-cluster.ts';
-import { applyArchiveNotification, NO_ARCHIVE } from '../../../src/jobs/archive/archive-state.ts';
-import { readChanges } from '../../../src/jobs/archive/read-changes.ts';
-import type { ArchiveNotification } from '../../../src/jobs/archive/record-changes.ts';
-import { takeCatalogedBackup } from '../../../src/jobs/backup/take-cataloged-backup.ts';
-import type { BackupKey } from '../../../src/jobs/format/key.ts';
-import { parseBackupKey } from '../../../src/jobs/format/key.ts';
-import type { RestoreSourcePlan } from '../../../src/jobs/restore/plan-source.ts';
-import { planSource } from '../../../src/jobs/restore/plan-source.ts';
+import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import type { History } from '../../../src/backup-catalog/backup-revision-history.ts';
+import { readCatalog } from '../../../src/backup-catalog/list-stored-backups.ts';
+import type { BackupManifest } from '../../../src/backup-catalog/manifest.ts';
+import { takeCatalogedBackup } from '../../../src/jobs/backup/add-backup-to-history.ts';
+import type { BackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
+import { parseBackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
+import type { ArchiveNotification } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
+import {
+  applyArchiveNotification,
+  NO_ARCHIVE,
+} from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
+import { readChanges } from '../../../src/jobs/continuous-backup/read-stored-changes.ts';
+import { archiveCluster } from '../../../src/jobs/continuous-backup/start-continuous-backup.ts';
+import type { RestoreSourcePlan } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
+import { planSource } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
 import type { RetentionPolicy } from '../../../src/jobs/retention/expired-backups.ts';
 import type { PruneResult } from '../../../src/jobs/retention/prune-backups.ts';

@@ -1,5 +1,5 @@
-import type { BackupStore } from '../../../src/adapters/storage/backup-store.ts';
-import { StoreError } from '../../../src/adapters/storage/store-error.ts';
+import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { allOf, inChunks } from '../byte-fixtures.ts';
 
 export type MemoryStore = BackupStore & {

@@ -2,9 +2,13 @@
 
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import type { ChangesApi, WatchedChange, WatchedEvent } from '../../../src/adapters/etcd/changes-api.ts';
-import { CompactedError } from '../../../src/adapters/etcd/changes-api.ts';
 import type { Answer, HashKv, MemberList } from '../../../src/adapters/etcd/member-api.ts';
+import type {
+  ChangesApi,
+  WatchedChange,
+  WatchedEvent,
+} from '../../../src/adapters/etcd/watch-changes-api.ts';
+import { CompactedError } from '../../../src/adapters/etcd/watch-changes-api.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 
 import { inChunks } from '../byte-fixtures.ts';

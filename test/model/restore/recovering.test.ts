@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { membersToStop } from '../../../src/model/restore/members-to-stop.ts';
-import type { Survivor } from '../../../src/model/survivor.ts';
+import type { Survivor } from '../../../src/model/surviving-member.ts';
 import { formed } from '../../support/member-view-fixture.ts';
 import { aRequest, RestoreRun } from './restore-driver.ts';
 

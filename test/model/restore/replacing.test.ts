@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { formatFormationRecord } from '../../../src/model/formation-record.ts';
+import { formatFormationRecord } from '../../../src/model/cluster-formation-record.ts';
 import { howToStop, membersToStop } from '../../../src/model/restore/members-to-stop.ts';
 import { blocked, CLUSTER, formed, unformed } from '../../support/member-view-fixture.ts';
 import { aRequest, RESTORED, RestoreRun, SERVING_JOB, someMembers } from './restore-driver.ts';

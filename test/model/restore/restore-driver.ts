@@ -1,19 +1,19 @@
 /** Drives the state machine manually: a test changes the facts, and `settle` applies every resulting write. */
 import assert from 'node:assert/strict';
-import { formatFormationRecord } from '../../../src/model/formation-record.ts';
+import { formatFormationRecord } from '../../../src/model/cluster-formation-record.ts';
+import {
+  applyStateChange,
+  type ConfigMapData,
+  readStoredState,
+} from '../../../src/model/restore/config-map-state.ts';
+import { planRestores } from '../../../src/model/restore/restore-state-machine.ts';
 import type {
   ClusterFacts,
   JobFacts,
   MemberFacts,
   RestoreFacts,
   RestoreRequest,
-} from '../../../src/model/restore/facts.ts';
-import { planRestores } from '../../../src/model/restore/plan-restores.ts';
-import {
-  applyStateChange,
-  type ConfigMapData,
-  readStoredState,
-} from '../../../src/model/restore/stored-state.ts';
+} from '../../../src/model/restore/state-machine-types.ts';
 import { CLUSTER, formed, id } from '../../support/member-view-fixture.ts';
 
 export const RESTORED = id('c2');

@@ -6,7 +6,7 @@ import {
   type AuthReconcileResult,
   AuthReconciler,
 } from '../../../src/operator/auth/auth-reconciler.ts';
-import { objectNamesOf } from '../../../src/resources/names.ts';
+import { objectNamesOf } from '../../../src/resources/object-names.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 import { fakeAuthApi } from '../../support/fake-auth-api.ts';
 import { CLUSTER } from '../../support/member-view-fixture.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { removeOwnedObject } from '../../../src/operator/backup/remove-owned.ts';
-import { DEPLOYMENT } from '../../../src/resources/kinds.ts';
+import { DEPLOYMENT } from '../../../src/resources/kubernetes-resource-kinds.ts';
 
 const BACKUP = { namespace: 'team', uid: 'uid-b' };
 const NEVER = new AbortController().signal;

@@ -9,8 +9,8 @@ import {
   predecessorText,
   scheduleStatusOf,
 } from '../../../src/operator/backup/schedule-status.ts';
-import type { CachedBackup } from '../../../src/resources/read/read-backup.ts';
-import { readBackup } from '../../../src/resources/read/read-backup.ts';
+import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
+import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 import { aResolvedBackup } from '../../resources/backup/resolved-backup-fixture.ts';
 
 const NOW_MS = Date.parse('2026-03-02T12:00:00Z');

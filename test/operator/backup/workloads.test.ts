@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { planCleanup } from '../../../src/operator/backup/finish-jobs.ts';
-import type { CachedJobPod } from '../../../src/operator/backup/read-workloads.ts';
-import { readJob, readJobPod } from '../../../src/operator/backup/read-workloads.ts';
-import { jobProblem, stuckObjects } from '../../../src/operator/backup/workload-problems.ts';
+import { planCleanup } from '../../../src/operator/backup/clean-up-jobs.ts';
+import { jobProblem, stuckObjects } from '../../../src/operator/backup/diagnose-stuck-backup-pods.ts';
+import type { CachedJobPod } from '../../../src/operator/backup/parse-jobs-and-deployments.ts';
+import { readJob, readJobPod } from '../../../src/operator/backup/parse-jobs-and-deployments.ts';
 import { jobPodLabelsOf } from '../../../src/resources/labels.ts';
 import { timestampOf } from '../../../src/runtime/timestamp.ts';
 

@@ -1,10 +1,10 @@
 /** Tests certificates from cert-manager, against a fake that stores Certificates like an API server with its CRDs. */
 import assert from 'node:assert/strict';
 import { before, describe, it, type TestContext } from 'node:test';
+import type { Failure } from '../../../src/adapters/kube/api-call-outcome.ts';
 import type { KubeObject } from '../../../src/adapters/kube/kube-object.ts';
-import type { ObjectWriter } from '../../../src/adapters/kube/object-api.ts';
-import type { Failure } from '../../../src/adapters/kube/outcome.ts';
-import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
+import type { ObjectWriter } from '../../../src/adapters/kube/object-client-interface.ts';
+import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
 import type { CertificateOutcome } from '../../../src/operator/tls/certificate-reconciler.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, describe, it, type TestContext } from 'node:test';
-import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate.ts';
+import type { KeyPair, LeafRequest } from '../../../src/adapters/pki/certificate-types.ts';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';

@@ -3,19 +3,19 @@
 import { createHash } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import type { ObjectWriter } from '../../../src/adapters/kube/object-api.ts';
+import type { ObjectWriter } from '../../../src/adapters/kube/object-client-interface.ts';
 import { chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import type { TlsSpec } from '../../../src/api/types/security-spec.ts';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
-import type { EtcdSide, Side } from '../../../src/model/certificates.ts';
+import type { EtcdSide, Side } from '../../../src/model/mounted-certificate-state.ts';
 import {
   type CertificateOutcome,
   CertificateReconciler,
 } from '../../../src/operator/tls/certificate-reconciler.ts';
-import { dataIn } from '../../../src/operator/tls/secret-contents.ts';
-import { objectNamesOf } from '../../../src/resources/names.ts';
+import { dataIn } from '../../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { ownerReferenceOf } from '../../../src/resources/object-metadata.ts';
+import { objectNamesOf } from '../../../src/resources/object-names.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 import { seededRandom } from '../../support/test-seed.ts';

@@ -1,7 +1,7 @@
 /** Runs the cases of every validation rule as admission reviews, and tests invalid input. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { KIND_RULES, type KindName } from '../../../src/api/validation/kind-rules.ts';
+import { KIND_RULES, type KindName } from '../../../src/api/validation/rules-by-resource-kind.ts';
 import {
   buildReviewResponse,
   needsLimits,

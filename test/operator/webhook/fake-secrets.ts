@@ -1,6 +1,6 @@
 /** An in-memory Secret with a resourceVersion, as in the API server. */
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import type { RecordClient } from '../../../src/adapters/kube/object-api.ts';
+import type { RecordClient } from '../../../src/adapters/kube/object-client-interface.ts';
 
 export type FakeSecrets = RecordClient & {
   /** The stored Secret, if there is one. */

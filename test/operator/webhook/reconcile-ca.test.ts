@@ -4,7 +4,7 @@ import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certi
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { reconcileWebhookCa, type WebhookCaResult } from '../../../src/operator/webhook/reconcile-ca.ts';
 import { CA_LIFE_MS, type WebhookCa } from '../../../src/operator/webhook/webhook-ca.ts';
-import { SECRET } from '../../../src/resources/kinds.ts';
+import { SECRET } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import { anEmptySecret, type FakeSecrets, fakeSecrets } from './fake-secrets.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');

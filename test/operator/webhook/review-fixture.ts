@@ -1,6 +1,7 @@
 /** Builds admission reviews as the API server sends them. */
-import type { KindName } from '../../../src/api/validation/kind-rules.ts';
-import type { RuleSubject } from '../../../src/api/validation/rule.ts';
+
+import type { RuleSubject } from '../../../src/api/validation/rule-definition.ts';
+import type { KindName } from '../../../src/api/validation/rules-by-resource-kind.ts';
 
 export const PLURALS: Readonly<Record<KindName, string>> = {
   EtcdCluster: 'etcdclusters',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { describe, it } from 'node:test';
-import { parseStoreUrl } from '../../../src/adapters/storage/parse-store-url.ts';
+import { parseStoreUrl } from '../../../src/adapters/backup-store/parse-store-url.ts';
 import { parseBackupLocation } from '../../../src/playground/commands/backup-location.ts';
 
 const ENVIRONMENT = { AWS_REGION: 'eu-central-1', AWS_ENDPOINT_URL: 'https://minio:9000' };

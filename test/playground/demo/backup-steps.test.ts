@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BackupSteps } from '../../../src/playground/demo/backup-steps.ts';
-import type { BackupStep } from '../../../src/playground/demo/step.ts';
-import { keyOf, textOf } from '../../../src/playground/demo/write-keys.ts';
+import type { BackupStep } from '../../../src/playground/demo/demo-step-types.ts';
+import { keyOf, textOf } from '../../../src/playground/demo/test-key-format.ts';
 import {
   aDemoCluster,
   aHappyWriter,

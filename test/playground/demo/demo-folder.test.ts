@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { cleanUpKilledDemos, makeDemoFolder } from '../../../src/playground/demo/demo-folder.ts';
-import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
+import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { takeSupervisorLock } from '../../../src/playground/local/supervisor-lock.ts';
 import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 

@@ -9,11 +9,11 @@ import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-main
 import { DEFAULT_ETCD_VERSION } from '../../../src/model/etcd-version.ts';
 import { chooseMember, findLeader } from '../../../src/playground/demo/choose-member.ts';
 import { compareHashes } from '../../../src/playground/demo/compare-hashes.ts';
+import { Writer } from '../../../src/playground/demo/continuous-write-client.ts';
 import { createEtcd3KeyValueApi } from '../../../src/playground/demo/etcd3-key-value-api.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
-import { readBack } from '../../../src/playground/demo/read-back.ts';
-import { WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
-import { Writer } from '../../../src/playground/demo/writer.ts';
+import { WriteLedger } from '../../../src/playground/demo/track-write-acknowledgments.ts';
+import { readBack } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
 import { type EtcdProcess, startEtcd } from '../../support/etcd-process.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 

@@ -5,14 +5,14 @@ import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-
 import { startDemoBackup } from '../../../src/playground/commands/start-demo-backup.ts';
 import { renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
 import type { DashboardState } from '../../../src/playground/demo/dashboard-state.ts';
+import type { Step } from '../../../src/playground/demo/demo-step-types.ts';
 import { type DemoView, plainView } from '../../../src/playground/demo/demo-view.ts';
 import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
 import { type DemoOptions, runDemo } from '../../../src/playground/demo/run-demo.ts';
-import type { Step } from '../../../src/playground/demo/step.ts';
 import { type EtcdBinaries, isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../../src/playground/install/install-deps.ts';
-import { noPaint } from '../../../src/runtime/terminal/paint.ts';
+import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 import { AGENT_ENTRY } from '../../support/run-program.ts';
 

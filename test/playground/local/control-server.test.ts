@@ -5,7 +5,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
+import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { fetchSnapshot, sendCommand } from '../../../src/playground/local/control-client.ts';
 import { CONTROL_REQUEST_BYTES_MAX } from '../../../src/playground/local/control-protocol.ts';
 import { identityOf } from '../../../src/playground/local/process-identity.ts';

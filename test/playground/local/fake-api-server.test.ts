@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { request as httpRequest } from 'node:http';
 import { describe, it, type TestContext } from 'node:test';
-import { API_BODY_BYTES_MAX } from '../../../src/playground/local/api-requests.ts';
+import { API_BODY_BYTES_MAX } from '../../../src/playground/local/fake-api-request-handler.ts';
+import { type FakeApiServer, startFakeApiServer } from '../../../src/playground/local/fake-api-server.ts';
 import {
   type ApiState,
   addPod,
@@ -9,9 +10,8 @@ import {
   markPodDeleted,
   putConfigMap,
   reportPod,
-} from '../../../src/playground/local/api-state.ts';
-import { type ApiStore, createApiStore } from '../../../src/playground/local/api-store.ts';
-import { type FakeApiServer, startFakeApiServer } from '../../../src/playground/local/fake-api-server.ts';
+} from '../../../src/playground/local/fake-api-state.ts';
+import { type ApiStore, createApiStore } from '../../../src/playground/local/fake-api-state-store.ts';
 
 const NOW = Date.UTC(2026, 0, 2, 3, 4, 5, 678);
 const SET = '/apis/apps/v1/namespaces/default/statefulsets/demo';

@@ -7,17 +7,17 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, it, type TestContext } from 'node:test';
-import { dnsNameOf } from '../../../src/model/naming.ts';
+import { dnsNameOf } from '../../../src/model/member-names-and-urls.ts';
 import {
   blockToTry,
   PORTS,
   pathsOf,
   podAddressOf,
   serviceAddressOf,
-} from '../../../src/playground/local/cluster-layout.ts';
+} from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { listenOn } from '../../../src/playground/local/listen-on.ts';
 import { type LocalCluster, startLocalCluster } from '../../../src/playground/local/local-cluster.ts';
-import { findOrphans, killOrphans } from '../../../src/playground/local/orphans.ts';
+import { findOrphans, killOrphans } from '../../../src/playground/local/orphaned-processes.ts';
 import { identityOf, isAlive } from '../../../src/playground/local/process-identity.ts';
 import {
   aLocalCluster,

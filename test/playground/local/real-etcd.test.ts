@@ -4,7 +4,7 @@ import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-
 import { isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../../src/playground/install/install-deps.ts';
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import { aLocalCluster } from '../../support/local-cluster-fixture.ts';
 
 async function etcdPath(signal: AbortSignal): Promise<string> {

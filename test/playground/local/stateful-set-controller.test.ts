@@ -8,8 +8,8 @@ import {
   markPodDeleted,
   removePod,
   scaleStatefulSet,
-} from '../../../src/playground/local/api-state.ts';
-import { createApiStore } from '../../../src/playground/local/api-store.ts';
+} from '../../../src/playground/local/fake-api-state.ts';
+import { createApiStore } from '../../../src/playground/local/fake-api-state-store.ts';
 import {
   applyPodAction,
   planPods,

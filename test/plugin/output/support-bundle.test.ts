@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readEtcdLogWarnings } from '../../../src/plugin/inspect/examine-cluster.ts';
+import { readEtcdLogWarnings } from '../../../src/plugin/inspect/collect-doctor-data.ts';
 import { supportBundle } from '../../../src/plugin/output/support-bundle.ts';
 import { anExamination } from '../../support/examination-fixture.ts';
 

@@ -1,5 +1,5 @@
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import type { ResolvedBackup } from '../../../src/resources/backup/resolved-backup.ts';
+import type { ResolvedBackup } from '../../../src/resources/backup/resolved-backup-spec.ts';
 import { versionOf } from '../../support/render-input-fixture.ts';
 import { someSettings } from '../resolved-spec-fixture.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { readPod } from '../../../src/resources/read/read-observed.ts';
+import { readPod } from '../../../src/resources/read/parse-kubernetes-objects.ts';
 import { PLAIN } from '../../../src/resources/tls-mode.ts';
 import { version } from '../../support/observed-cluster-fixture.ts';
 

@@ -1,5 +1,5 @@
 import { LocalClusterError } from '../../../src/playground/local/local-cluster-error.ts';
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { Scenario } from '../support/cluster-fixture.ts';
 import type { FaultBurst, RandomFault } from './fault-burst.ts';
 import type { PartitionableNetwork } from './partitionable-network.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureOwnGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { LINEARIZABILITY } from '../../../scripts/tools/go-tools.ts';
-import { runCommand } from '../../../src/runtime/run-command.ts';
+import { runCommand } from '../../../src/runtime/run-external-command.ts';
 import type { Operation } from './operation.ts';
 
 /** Checking several minutes of a few clients takes less than a second. A longer check should be investigated. */

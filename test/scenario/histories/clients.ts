@@ -1,8 +1,8 @@
 /** Clients that send requests for the same few keys to random members, and record the responses. */
 
-import { clientUrlOf } from '../../../src/model/naming.ts';
+import { clientUrlOf } from '../../../src/model/member-names-and-urls.ts';
 import { createRandom, type Random } from '../../../src/playground/demo/random.ts';
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { Scenario } from '../support/cluster-fixture.ts';
 import type { Operation, Request } from './operation.ts';
 import { sendRequest } from './send-request.ts';

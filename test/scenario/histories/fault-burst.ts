@@ -1,6 +1,6 @@
 /** Generates random faults. The functions are pure, so a seed reproduces all faults. */
 import type { Random } from '../../../src/playground/demo/random.ts';
-import { CONTAINERS, type ContainerName } from '../../../src/playground/local/cluster-layout.ts';
+import { CONTAINERS, type ContainerName } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 
 export type RandomFault =
   | { readonly kind: 'kill'; readonly ordinal: number; readonly containers: readonly ContainerName[] }

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { PORTS, podAddressOf } from '../../../src/playground/local/cluster-layout.ts';
+import { PORTS, podAddressOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 import type { Scenario } from '../support/cluster-fixture.ts';
 

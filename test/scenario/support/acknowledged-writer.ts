@@ -1,4 +1,4 @@
-import { pause } from '../../../src/runtime/abort.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { Scenario } from './cluster-fixture.ts';
 import { WAIT_TIMEOUT_MS } from './journal.ts';
 

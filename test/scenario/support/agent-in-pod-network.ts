@@ -1,5 +1,5 @@
 /** Replaces this process with the agent, in the network namespace of its Pod and with all addresses of the Pod. */
-import { addressBlockOf, podAddressOf } from '../../../src/playground/local/cluster-layout.ts';
+import { addressBlockOf, podAddressOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { AGENT_ENTRY } from '../../support/run-program.ts';
 
 const { POD_NETWORK, POD_BLOCKS = '', QUORATE_POD_NAME = '' } = process.env;

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { createEtcd3Clients, type Etcd3Clients } from '../../../src/adapters/etcd/etcd3-clients.ts';
 import { DEFAULT_ETCD_VERSION } from '../../../src/model/etcd-version.ts';
-import { clientUrlOf } from '../../../src/model/naming.ts';
-import { type ContainerName, pathsOf } from '../../../src/playground/local/cluster-layout.ts';
+import { clientUrlOf } from '../../../src/model/member-names-and-urls.ts';
+import { type ContainerName, pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import {
   type LocalCluster,
   type LocalClusterOptions,

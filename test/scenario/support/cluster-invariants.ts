@@ -12,9 +12,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
-import { ORDINAL_MAX } from '../../../src/model/naming.ts';
+import { ORDINAL_MAX } from '../../../src/model/member-names-and-urls.ts';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
-import { CONTAINERS, pathsOf } from '../../../src/playground/local/cluster-layout.ts';
+import { CONTAINERS, pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { Writer } from './acknowledged-writer.ts';
 import type { Scenario } from './cluster-fixture.ts';
 import type { LoggedLine } from './journal.ts';

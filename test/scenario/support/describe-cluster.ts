@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { ORDINAL_MAX } from '../../../src/model/naming.ts';
-import { type ClusterPaths, CONTAINERS } from '../../../src/playground/local/cluster-layout.ts';
+import { ORDINAL_MAX } from '../../../src/model/member-names-and-urls.ts';
+import { type ClusterPaths, CONTAINERS } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { Journal } from './journal.ts';
 
 const AGENT_LINES = 14;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { formationNameOf } from '../../../src/playground/local/cluster-layout.ts';
+import { formationNameOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { Scenario } from './cluster-fixture.ts';
 
 /** Returns the text of the formation record from the API, or undefined if the ConfigMap has no record. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 import type { EtcdId, Member } from '../../../src/model/member.ts';
-import { memberNameOf } from '../../../src/model/naming.ts';
+import { memberNameOf } from '../../../src/model/member-names-and-urls.ts';
 import type { Scenario } from './cluster-fixture.ts';
 import { confirmedList } from './wait-until-healthy.ts';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import type { TestContext } from 'node:test';
 import { decode } from 'dns-packet';
-import { podAddressOf } from '../../../src/playground/local/cluster-layout.ts';
+import { podAddressOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { answerQuery, type DnsFault } from '../../../src/playground/local/dns-answer.ts';
 import type { PodRecord } from '../../../src/playground/local/dns-zone.ts';
 import { urlHostOf } from '../../../src/runtime/ip-address.ts';

@@ -2,7 +2,10 @@
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type AddressBlock, addressBlockOf } from '../../../src/playground/local/cluster-layout.ts';
+import {
+  type AddressBlock,
+  addressBlockOf,
+} from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { type ScenarioOptions, temporaryFolder } from './cluster-fixture.ts';
 import { writeResolvConf } from './dns-namespace.ts';
 import { runInNamespaces } from './linux-namespaces.ts';

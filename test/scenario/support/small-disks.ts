@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import type { TestContext } from 'node:test';
-import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
+import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { makeFolder } from './cluster-fixture.ts';
 
 /** The reason to skip tests that need small disks, or false if they can run. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RECORD_TYPE, readRecord } from '../../../src/adapters/etcd/wal-record.ts';
-import { pathsOf } from '../../../src/playground/local/cluster-layout.ts';
+import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { Scenario } from './cluster-fixture.ts';
 
 /** Deletes the Kubernetes objects of a stopped cluster, and keeps its volumes. */

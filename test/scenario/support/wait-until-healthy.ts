@@ -1,7 +1,7 @@
 import { createEtcd3MemberApi } from '../../../src/adapters/etcd/etcd3-member-api.ts';
 import type { EtcdId, Member } from '../../../src/model/member.ts';
 import { isStarted } from '../../../src/model/member.ts';
-import { memberNameOf } from '../../../src/model/naming.ts';
+import { memberNameOf } from '../../../src/model/member-names-and-urls.ts';
 import type { Scenario } from './cluster-fixture.ts';
 import { WAIT_TIMEOUT_MS } from './journal.ts';
 

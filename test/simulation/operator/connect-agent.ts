@@ -1,5 +1,5 @@
 /** Connects the production agents to the operator and to restore Jobs. */
-import { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
+import { StatusPublisher } from '../../../src/agent/http/status-long-poll-publisher.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import type { AgentPorts } from '../agent-process.ts';
 import type { Agent } from '../agent-state.ts';

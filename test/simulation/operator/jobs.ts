@@ -1,6 +1,6 @@
 /** The Job controller, the garbage collector, and the Jobs of restores and backups with their object store. */
-import { dataPathForRecovery } from '../../../src/agent/decide/restore/recovery-fence.ts';
-import { startRevisionOf } from '../../../src/model/revision-bump.ts';
+import { dataPathForRecovery } from '../../../src/agent/decide/restore/keep-etcd-stopped-for-recovery.ts';
+import { startRevisionOf } from '../../../src/model/restore-revision-bump.ts';
 import {
   parseRestoreJobConfig,
   RESTORE_CONFIG_VARIABLE,

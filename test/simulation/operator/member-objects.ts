@@ -1,7 +1,7 @@
 /** Keeps the objects in the API server and the simulated StatefulSet, Pods and volumes in agreement. */
 import { createHash } from 'node:crypto';
-import { formatFormationRecord } from '../../../src/model/formation-record.ts';
-import { readRecord } from '../../../src/resources/read/read-observed.ts';
+import { formatFormationRecord } from '../../../src/model/cluster-formation-record.ts';
+import { readRecord } from '../../../src/resources/read/parse-kubernetes-objects.ts';
 import { linearizableList } from '../etcd-calls.ts';
 import { changeApi } from '../kube-api.ts';
 import type { Pod } from '../kube-state.ts';

@@ -1,6 +1,7 @@
 /** The operator's API client over an `ObjectStore`. */
-import type { ObjectScope, WatchEvent } from '../../../src/adapters/kube/object-api.ts';
-import type { Outcome } from '../../../src/adapters/kube/outcome.ts';
+
+import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
+import type { ObjectScope, WatchEvent } from '../../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../../src/adapters/kube/resource-type.ts';
 import type { ObjectApi } from '../../support/watched-object-api.ts';
 import type { Change, Json, ObjectStore } from './object-store.ts';

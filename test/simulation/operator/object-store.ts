@@ -3,8 +3,8 @@
  * finalizers. `test/adapters/kube/object-api-contract.ts` checks it against the real server.
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { RemoveOptions } from '../../../src/adapters/kube/object-api.ts';
-import type { Failure, Outcome } from '../../../src/adapters/kube/outcome.ts';
+import type { Failure, Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
+import type { RemoveOptions } from '../../../src/adapters/kube/object-client-interface.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the model handles objects of every kind
 export type Json = any;

@@ -1,6 +1,6 @@
 /** One run: start a cluster, restore it under faults, heal, restore once more, and delete everything. */
 import { nextTick } from 'node:process';
-import { RULES } from '../../../src/agent/decide/rules.ts';
+import { RULES } from '../../../src/agent/decide/decision-functions.ts';
 import { step } from '../base-world.ts';
 import { createWorld } from '../create-world.ts';
 import { armTimers } from '../etcd-election.ts';

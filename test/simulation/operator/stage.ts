@@ -1,7 +1,7 @@
 /** The state of one run: the agents' simulated world, the API server, and the facts that only the checker knows. */
-import type { StatusPublisher } from '../../../src/agent/http/status-publisher.ts';
+import type { StatusPublisher } from '../../../src/agent/http/status-long-poll-publisher.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
-import { parseRestoreRecord, type RestoreRecord } from '../../../src/model/restore-record.ts';
+import { parseRestoreRecord, type RestoreRecord } from '../../../src/model/restore-progress-record.ts';
 import type { Agent } from '../agent-state.ts';
 import { schedule, writeTrace } from '../base-world.ts';
 import type { DataDir } from '../etcd-log.ts';

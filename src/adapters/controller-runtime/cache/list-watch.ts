@@ -1,7 +1,7 @@
 import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
+import { failureText } from '../../kube/api-call-outcome.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
-import type { ObjectReader, ObjectScope, WatchEnd } from '../../kube/object-api.ts';
-import { failureText } from '../../kube/outcome.ts';
+import type { ObjectReader, ObjectScope, WatchEnd } from '../../kube/object-client-interface.ts';
 import type { ResourceType } from '../../kube/resource-type.ts';
 import { type Change, keyOfObject, type ObjectStore } from './object-store.ts';
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../runtime/clock.ts';
+import { failureText, type Outcome } from '../../kube/api-call-outcome.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
-import type { RecordClient } from '../../kube/object-api.ts';
-import { failureText, type Outcome } from '../../kube/outcome.ts';
+import type { RecordClient } from '../../kube/object-client-interface.ts';
 import { LEASE } from '../../kube/resource-type.ts';
 import { type LeaseRecord, microTime, readLease, writeLease } from './lease-record.ts';
 

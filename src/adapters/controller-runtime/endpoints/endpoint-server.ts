@@ -1,6 +1,6 @@
 /** Serves simple HTTP endpoints, such as `/healthz`, `/readyz` and `/metrics`. */
 import type { RequestListener, Server } from 'node:http';
-import { createBoundedServer, type HttpServerTimeouts } from '../../../runtime/bounded-server.ts';
+import { createBoundedServer, type HttpServerTimeouts } from '../../../runtime/http-server-with-limits.ts';
 import { type ListenAddress, listenAt } from '../../../runtime/listen-address.ts';
 
 export type EndpointResponse = {

@@ -1,8 +1,8 @@
-import { pause } from '../../../runtime/abort.ts';
+import { pause } from '../../../runtime/abort-signals.ts';
 import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { RecordClient } from '../../kube/object-api.ts';
-import { failureText } from '../../kube/outcome.ts';
+import { failureText } from '../../kube/api-call-outcome.ts';
+import type { RecordClient } from '../../kube/object-client-interface.ts';
 import {
   EVENT,
   type EventDetails,
@@ -10,7 +10,7 @@ import {
   type EventSubject,
   eventName,
   writeEvent,
-} from './event-record.ts';
+} from './build-event-object.ts';
 import { type Bucket, type BucketRule, takeToken } from './token-bucket.ts';
 
 type EventRecorderOptions = {

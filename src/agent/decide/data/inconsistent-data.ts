@@ -3,15 +3,15 @@
  * each change of the voters, and when etcd raises CORRUPT. The data of a majority of all voters counts as correct. A
  * voter that differs quarantines its data and rejoins as a new member.
  */
-import type { Decision } from '../../../model/decision.ts';
-import type { EtcdStatus } from '../../../model/local-etcd.ts';
+import type { Decision } from '../../../model/agent-decision.ts';
+import type { HashCheck, MemberView } from '../../../model/agent-observed-state.ts';
+import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { type Member, votersOf } from '../../../model/member.ts';
-import type { HashCheck, MemberView } from '../../../model/member-view.ts';
-import type { Quorum } from '../membership/quorum.ts';
+import type { Quorum } from '../membership/find-quorum-and-leader.ts';
 import { removeMember } from '../membership/remove-member.ts';
 import { decideLeadershipTransfer } from '../membership/transfer-leadership.ts';
-import { wait } from '../no-action.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
+import { wait } from '../wait-decisions.ts';
 
 /** The name of the alarm in a member's `errors` (etcd 3.5–3.7). */
 const ALARM_CORRUPT = 'CORRUPT';

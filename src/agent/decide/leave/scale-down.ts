@@ -1,11 +1,12 @@
 /** Removes a member from the cluster during a scale-down, in order and without risking the quorum. */
+
+import type { Self } from '../../../model/agent-observed-state.ts';
 import { type EtcdId, quorumOf, votersOf } from '../../../model/member.ts';
-import type { Self } from '../../../model/member-view.ts';
-import { ordinalOfMember } from '../../../model/naming.ts';
-import type { ContactedMember } from '../../../model/voters-report.ts';
-import { chooseVoterForChange } from '../membership/choose-voter.ts';
-import { findQuorum, type Quorum } from '../membership/quorum.ts';
-import { type LeaveVerdict, type LeaveView, retryLeave } from './leave-verdict.ts';
+import type { ContactedMember } from '../../../model/member-list-query-result.ts';
+import { ordinalOfMember } from '../../../model/member-names-and-urls.ts';
+import { chooseVoterForChange } from '../membership/choose-voter-for-request.ts';
+import { findQuorum, type Quorum } from '../membership/find-quorum-and-leader.ts';
+import { type LeaveVerdict, type LeaveView, retryLeave } from './prestop-decision-types.ts';
 
 /**
  * How long a member waits for each higher ordinal that is also leaving, in ms. Of two concurrent removals, one can be

@@ -1,6 +1,6 @@
-import type { MemberView, Self } from '../../../model/member-view.ts';
-import { ORDINAL_MAX, ordinalOfMember } from '../../../model/naming.ts';
-import type { VotersReport } from '../../../model/voters-report.ts';
+import type { MemberView, Self } from '../../../model/agent-observed-state.ts';
+import type { VotersReport } from '../../../model/member-list-query-result.ts';
+import { ORDINAL_MAX, ordinalOfMember } from '../../../model/member-names-and-urls.ts';
 
 /** The size that is assumed if the desired size is unknown. Most clusters have this size. */
 const ASSUMED_SIZE = 3;

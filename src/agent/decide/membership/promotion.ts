@@ -1,13 +1,18 @@
-import type { Decision } from '../../../model/decision.ts';
-import type { EtcdStatus } from '../../../model/local-etcd.ts';
+import type { Decision } from '../../../model/agent-decision.ts';
+import { isOwnPodStaying, type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
+import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
-import { isOwnPodStaying, type MemberView, waitedMs } from '../../../model/member-view.ts';
-import { isListedAs, memberNameOf, ordinalOfMember, ordinalOfPeerUrl } from '../../../model/naming.ts';
-import { isMarkedAsRemoved, markRemoval } from '../data/removed-data.ts';
-import { stayOut, wait } from '../no-action.ts';
-import { markerOf, recordOf } from '../startup/ownership.ts';
+import {
+  isListedAs,
+  memberNameOf,
+  ordinalOfMember,
+  ordinalOfPeerUrl,
+} from '../../../model/member-names-and-urls.ts';
+import { isMarkedAsRemoved, markRemoval } from '../data/removed-member-data.ts';
+import { markerOf, recordOf } from '../startup/volume-data-ownership.ts';
 import { PROMOTION_LAG_MAX, TIMEOUTS_MS } from '../timeouts.ts';
-import { findQuorum, type Quorum } from './quorum.ts';
+import { stayOut, wait } from '../wait-decisions.ts';
+import { findQuorum, type Quorum } from './find-quorum-and-leader.ts';
 
 /**
  * Decides whether to promote this learner. Each agent promotes its own member, because only that agent can see that its

@@ -1,6 +1,6 @@
-import type { DecisionOf } from '../../../model/decision.ts';
+import type { DecisionOf } from '../../../model/agent-decision.ts';
 import type { EtcdId } from '../../../model/member.ts';
-import type { Quorum } from './quorum.ts';
+import type { Quorum } from './find-quorum-and-leader.ts';
 
 /** Returns the decision of the leader's agent to remove a member from the cluster. */
 export function removeMember(

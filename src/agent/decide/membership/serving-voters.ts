@@ -1,8 +1,8 @@
+import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { DiskLatency } from '../../../model/disk-latency.ts';
 import { type Member, votersOf } from '../../../model/member.ts';
-import type { MemberView } from '../../../model/member-view.ts';
-import { ordinalOfMember } from '../../../model/naming.ts';
-import type { Quorum } from './quorum.ts';
+import { ordinalOfMember } from '../../../model/member-names-and-urls.ts';
+import type { Quorum } from './find-quorum-and-leader.ts';
 
 type ServingVoter = { readonly voter: Member; readonly diskPace: DiskLatency | undefined };
 

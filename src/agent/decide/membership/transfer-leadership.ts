@@ -1,7 +1,7 @@
-import type { Decision } from '../../../model/decision.ts';
+import type { Decision } from '../../../model/agent-decision.ts';
+import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { EtcdId } from '../../../model/member.ts';
-import type { Reason } from '../../../model/reason.ts';
-import type { Quorum } from './quorum.ts';
+import type { Quorum } from './find-quorum-and-leader.ts';
 
 /** Returns the decision of the leader's agent to transfer leadership to `target`. */
 export function decideLeadershipTransfer(

@@ -3,18 +3,18 @@
  * `data/` if the member was not restarted, and becomes valid again. A rollback does not bring back a member that was
  * removed earlier, and does not delete the restored data.
  */
-import type { Decision } from '../../../model/decision.ts';
-import type { FormedRecord } from '../../../model/formation-record.ts';
-import type { Marker } from '../../../model/marker.ts';
+import type { Decision } from '../../../model/agent-decision.ts';
+import { type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
+import type { FormedRecord } from '../../../model/cluster-formation-record.ts';
 import type { EtcdId } from '../../../model/member.ts';
-import { type MemberView, waitedMs } from '../../../model/member-view.ts';
-import { memberNameOf } from '../../../model/naming.ts';
-import type { Sibling } from '../../../model/sibling.ts';
-import type { DiscardedCopy } from '../../../model/volume.ts';
-import { isMarkedAsRemoved, isStillListedLocally } from '../data/removed-data.ts';
-import { wait } from '../no-action.ts';
-import { markerOf, recordOf, restoreRollbackOf } from '../startup/ownership.ts';
+import { memberNameOf } from '../../../model/member-names-and-urls.ts';
+import type { DiscardedCopy } from '../../../model/member-volume-state.ts';
+import type { Sibling } from '../../../model/peer-pod-state.ts';
+import type { Marker } from '../../../model/volume-identity-marker.ts';
+import { isMarkedAsRemoved, isStillListedLocally } from '../data/removed-member-data.ts';
+import { markerOf, recordOf, restoreRollbackOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
+import { wait } from '../wait-decisions.ts';
 
 /**
  * Returns the next rollback step for an empty volume, or undefined if it has no valid quarantined copy and the member

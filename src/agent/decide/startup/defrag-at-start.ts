@@ -1,8 +1,8 @@
-import type { Decision, DecisionOf } from '../../../model/decision.ts';
-import type { EtcdStatus } from '../../../model/local-etcd.ts';
+import type { Decision, DecisionOf } from '../../../model/agent-decision.ts';
+import { type History, isLocalEtcdLeader, type MemberView } from '../../../model/agent-observed-state.ts';
+import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { quorumOf } from '../../../model/member.ts';
-import { type History, isLocalEtcdLeader, type MemberView } from '../../../model/member-view.ts';
-import { clientUrlOf } from '../../../model/naming.ts';
+import { clientUrlOf } from '../../../model/member-names-and-urls.ts';
 
 /** Lowers the threshold, because clients fill some of the free pages while a member restarts. */
 const SHARE_OF_RATIO = 0.9;

@@ -1,7 +1,7 @@
 import { quorumOf } from '../../../model/member.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { mayVote, membershipOf } from './last-known-member-list.ts';
 import { isHealthyVoter } from './member-health.ts';
-import { mayVote, membershipOf } from './membership.ts';
 
 /** Returns whether the healthy voters form a quorum now, so that the cluster does not depend on the other members. */
 export function hasQuorum(observed: ObservedCluster): boolean {

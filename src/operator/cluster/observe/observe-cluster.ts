@@ -2,24 +2,30 @@
 
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import type { PassThrough } from '../../../api/types/kubernetes.ts';
-import { ORDINAL_MAX, podNameOf } from '../../../model/naming.ts';
-import type { ObjectKey } from '../../../resources/kinds.ts';
-import { appliedKindOf, CLAIM, CONFIG_MAP, keyOfSet, STATEFUL_SET } from '../../../resources/kinds.ts';
-import { claimNameOf, objectNamesOf } from '../../../resources/names.ts';
+import { ORDINAL_MAX, podNameOf } from '../../../model/member-names-and-urls.ts';
+import type { ObjectKey } from '../../../resources/kubernetes-resource-kinds.ts';
+import {
+  appliedKindOf,
+  CLAIM,
+  CONFIG_MAP,
+  keyOfSet,
+  STATEFUL_SET,
+} from '../../../resources/kubernetes-resource-kinds.ts';
+import { claimNameOf, objectNamesOf } from '../../../resources/object-names.ts';
 import type {
   AgentReport,
   ObservedCluster,
   ObservedStatefulSet,
 } from '../../../resources/read/observed-cluster.ts';
 import type { Clock } from '../../../runtime/clock.ts';
+import type { VersionMark } from '../../objects/detect-external-changes.ts';
 import { isOwnedByOtherCluster } from '../../objects/ownership.ts';
-import type { VersionMark } from '../../objects/version-mark.ts';
-import type { AgentWatch } from './agent-watch.ts';
-import type { CachedPart } from './cached-parts.ts';
-import { type ClusterViews, splitKey } from './cluster-views.ts';
-import type { KnownSchedules } from './known-schedules.ts';
-import type { OwnWrites } from './own-writes.ts';
-import type { Warnings } from './warnings.ts';
+import type { AgentWatch } from './agent-status-poller.ts';
+import type { KnownSchedules } from './backup-schedule-cache.ts';
+import { type ClusterViews, splitKey } from './kubernetes-object-caches.ts';
+import type { Warnings } from './read-warning-events.ts';
+import type { OwnWrites } from './track-uncached-writes.ts';
+import type { CachedPart } from './trim-objects-for-cache.ts';
 
 /** An observed cluster, with the details that are needed to change its objects. */
 export type ClusterObservation = ObservedCluster & {

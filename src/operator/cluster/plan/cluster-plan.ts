@@ -1,13 +1,13 @@
 /** The plan for one reconcile: the desired state of a cluster's objects, and the Pod to replace. */
 
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
-import type { Problem } from '../../../model/problem.ts';
+import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { planSize, type SizePlan } from './plan-replica-count.ts';
 import { planRollout, type RolloutPlan } from './plan-rollout.ts';
-import { planSize, type SizePlan } from './plan-size.ts';
 import { isSameVersion, isVersionRolling, planVersion, type VersionPlan } from './plan-version.ts';
-import { whyBlocked } from './why-blocked.ts';
+import { whyBlocked } from './why-reconcile-is-blocked.ts';
 
 export type ClusterPlan = {
   /** Why no changes are applied. If set, the rest of the plan only repeats the current state. */

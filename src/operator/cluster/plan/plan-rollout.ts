@@ -1,15 +1,20 @@
-import type { Reason } from '../../../model/reason.ts';
-import { isDataMismatchReason } from '../../../resources/diagnosis/reason-categories.ts';
+import type { Reason } from '../../../model/agent-decision-reasons.ts';
+import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { formatHealthGaps, type HealthGap, healthGapsOf, serviceOf } from '../members/health-gaps.ts';
+import {
+  formatHealthGaps,
+  type HealthGap,
+  healthGapsOf,
+  serviceOf,
+} from '../members/find-unhealthy-members.ts';
+import { isListedVoter } from '../members/last-known-member-list.ts';
 import { freshStatus, isMember, lastStatus, leaderIdOf } from '../members/member-health.ts';
-import { isListedVoter } from '../members/membership.ts';
 import {
   FAULT_TOLERANT_VOTERS_MIN,
   findEarlyReplacement,
   isTooSmallToRoll,
   nextEarlyReplacementMs,
-} from './early-replacement.ts';
+} from './replace-pods-while-degraded.ts';
 
 /** The Pod to replace next so that it gets the current template. */
 export type RolloutPlan =

@@ -1,3 +1,4 @@
+import { versionStep } from '../../../model/allowed-version-changes.ts';
 import {
   DEFAULT_ETCD_VERSION,
   type EtcdVersion,
@@ -5,15 +6,14 @@ import {
   parseEtcdVersion,
   SUPPORTED_MINORS,
 } from '../../../model/etcd-version.ts';
-import type { Problem } from '../../../model/problem.ts';
-import { versionStep } from '../../../model/version-step.ts';
+import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../members/formation.ts';
-import { formatHealthGaps, type HealthGap, healthGapsOf } from '../members/health-gaps.ts';
+import { formationOf } from '../members/cluster-formation-state.ts';
+import { formatHealthGaps, type HealthGap, healthGapsOf } from '../members/find-unhealthy-members.ts';
+import { membershipOf } from '../members/last-known-member-list.ts';
 import { lastStatus } from '../members/member-health.ts';
-import { membershipOf } from '../members/membership.ts';
-import { findOldWalEntries } from './old-wal-entries.ts';
-import { desiredSizeOf } from './plan-size.ts';
+import { desiredSizeOf } from './plan-replica-count.ts';
+import { findOldWalEntries } from './wal-entries-blocking-upgrade.ts';
 
 /** The etcd version for the Pod template, and the reason if it differs from the spec. */
 export type VersionPlan = {

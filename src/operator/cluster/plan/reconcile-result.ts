@@ -1,5 +1,5 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
-import type { Problem } from '../../../model/problem.ts';
+import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { AuthOutcome } from '../../auth/auth-reconciler.ts';
 import type { Expiry } from '../../tls/expiry.ts';
 import type { ClusterPlan } from './cluster-plan.ts';

@@ -1,17 +1,23 @@
-import type { ObjectReader } from '../../../adapters/kube/object-api.ts';
+import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
-import type { AppliedObject } from '../../../resources/applied-object.ts';
+import type { AppliedObject } from '../../../resources/applied-object-types.ts';
 import { clusterObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
-import { appliedKindOf, CRON_JOB } from '../../../resources/kinds.ts';
+import { appliedKindOf, CRON_JOB } from '../../../resources/kubernetes-resource-kinds.ts';
 import { defragCronJob } from '../../../resources/maintenance/defrag-cron-job.ts';
 import { isDefragScheduled } from '../../../resources/maintenance/defrag-settings.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
 import { isManagedForCluster, ownerUidOf } from '../../objects/ownership.ts';
-import { volumesToDelete } from '../plan/scaled-volumes.ts';
-import { nameTaken } from './name-taken.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { blockedBy, CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './step.ts';
+import { volumesToDelete } from '../plan/volumes-to-delete-after-scale-down.ts';
+import { nameTaken } from './object-name-conflict.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import {
+  blockedBy,
+  CONTINUE,
+  failed,
+  type ReconcileStepResult,
+  unlessChanged,
+} from './run-reconcile-steps.ts';
 
 /** The cache shows the deletion within this time, which triggers a reconcile anyway. */
 const DELETION_SEEN_MS = 5_000;

@@ -1,25 +1,27 @@
 /** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
 
-import type { ObjectReader, ObjectWriter, RecordClient } from '../../../adapters/kube/object-api.ts';
+import type {
+  ObjectReader,
+  ObjectWriter,
+  RecordClient,
+} from '../../../adapters/kube/object-client-interface.ts';
+import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../../resources/resolve-spec.ts';
-import type { ResourceSettings } from '../../../resources/resource-settings.ts';
 import { specForVersion } from '../../../resources/spec-for-version.ts';
-import type { AppliedObjects } from '../../objects/applied-objects.ts';
+import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { OwnWrites } from '../observe/own-writes.ts';
+import type { OwnWrites } from '../observe/track-uncached-writes.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { bytesWhileGrowing } from '../plan/volume-growth.ts';
+import { confirmNewVolumes } from './allow-forming-without-late-members.ts';
 import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-objects.ts';
-import { applyOldDataDecision } from './apply-old-data-decision.ts';
+import { applyOldDataDecision } from './apply-preexisting-data-decision.ts';
 import { awaitRestore, freezeForRestore } from './await-restore.ts';
 import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
-import { beginRecovery } from './begin-recovery.ts';
-import { confirmNewVolumes } from './confirm-new-volumes.ts';
-import { correctStorage } from './correct-storage.ts';
 import { createMemberPvcs } from './create-pvcs.ts';
 import { deleteVolumes } from './delete-volumes.ts';
 import { ensureClusterFinalizer } from './ensure-finalizer.ts';
-import { ensureRecord } from './ensure-record.ts';
+import { ensureRecord } from './ensure-formation-config-map.ts';
 import { growVolumes } from './grow-volumes.ts';
 import { protectPvcsFromPruning } from './protect-pvcs.ts';
 import { type ClusterAuthOutcome, type ReconcileAuthDeps, reconcileClusterAuth } from './reconcile-auth.ts';
@@ -28,11 +30,13 @@ import {
   type ReconcileCertificatesDeps,
   reconcileClusterCertificates,
 } from './reconcile-certificates.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
 import { recordAppliedIndexes } from './record-applied-indexes.ts';
+import { correctStorage } from './recreate-storage-before-first-start.ts';
 import { replaceLostVolumes } from './replace-lost-volumes.ts';
 import { rollOut } from './rollout.ts';
-import { blockedBy, type ReconcileStepResult, runSteps } from './step.ts';
+import { blockedBy, type ReconcileStepResult, runSteps } from './run-reconcile-steps.ts';
+import { beginRecovery } from './start-quorum-loss-recovery.ts';
 
 export type ApplyClusterPlanDeps = {
   readonly settings: ResourceSettings;

@@ -1,8 +1,8 @@
 import { RESTORE_ANNOTATION } from '../../../api/annotations.ts';
 import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
 import { isFrozenForRestore, restoreInEffect } from '../../../resources/read/active-restore.ts';
-import type { ReconcileStep } from './reconcile-step.ts';
-import { blockedBy, CONTINUE, failed } from './step.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { blockedBy, CONTINUE, failed } from './run-reconcile-steps.ts';
 
 /** A change to the formation record triggers a reconcile. Polling is for a restore that is deleted before it starts. */
 const RESTORE_POLL_MS = 10_000;

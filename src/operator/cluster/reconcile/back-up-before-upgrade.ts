@@ -1,7 +1,7 @@
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
-import { formationOf } from '../members/formation.ts';
-import type { ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE } from './step.ts';
+import { formationOf } from '../members/cluster-formation-state.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE } from './run-reconcile-steps.ts';
 
 const POLL_MS = 2_000;
 

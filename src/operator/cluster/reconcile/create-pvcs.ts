@@ -1,8 +1,8 @@
 import { claimTemplateOf } from '../../../resources/claim-template.ts';
-import { CLAIM } from '../../../resources/kinds.ts';
-import { claimNameOf } from '../../../resources/names.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE } from './step.ts';
+import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
+import { claimNameOf } from '../../../resources/object-names.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE } from './run-reconcile-steps.ts';
 
 /**
  * Creates the PVCs of new Pods before the StatefulSet is scaled. The StatefulSet controller creates a PVC and its Pod

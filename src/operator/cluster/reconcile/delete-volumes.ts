@@ -1,10 +1,10 @@
-import { CLAIM, STATEFUL_SET } from '../../../resources/kinds.ts';
+import { CLAIM, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { readStatefulSet } from '../../../resources/read/read-observed.ts';
+import { readStatefulSet } from '../../../resources/read/parse-kubernetes-objects.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { claimsToDelete } from '../plan/scaled-volumes.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './step.ts';
+import { claimsToDelete } from '../plan/volumes-to-delete-after-scale-down.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './run-reconcile-steps.ts';
 
 /** Deletes the volumes of members that have left after a scale-down, if the spec requests it. */
 export const deleteVolumes: ReconcileStep = {

@@ -1,8 +1,8 @@
 /** Sets the finalizer and the learner limit annotation, which a cluster needs for its entire lifetime. */
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { type EtcdVersion, maxLearnersOf } from '../../../model/etcd-version.ts';
-import type { ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, failed } from './step.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE, failed } from './run-reconcile-steps.ts';
 
 export const FINALIZER = 'etcd.etcd.io/finalizer';
 /** etcd's `max-learners` must not change during a cluster's lifetime, even if the formation record is re-created. */

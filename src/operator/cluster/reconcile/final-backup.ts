@@ -2,12 +2,13 @@
  * Takes the final backup that `spec.backupBeforeDelete` requests, and deletes the volumes only after it has completed.
  */
 
-import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
-import { failureText } from '../../../adapters/kube/outcome.ts';
+import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
+import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../../api/custom-resource-kinds.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
-import { CLAIM } from '../../../resources/kinds.ts';
-import { readBackup } from '../../../resources/read/read-backup.ts';
+import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
+import { readBackup } from '../../../resources/read/parse-backup-resource.ts';
+import { sentenceOf } from '../../backup/diagnose-stuck-backup-pods.ts';
 import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import type { SafetyBackupStatus } from '../../backup/safety-backup-status.ts';
@@ -16,13 +17,12 @@ import {
   SAFETY_BACKUP_MS_MAX,
   safetyBackupStatusOf,
 } from '../../backup/safety-backup-status.ts';
-import { sentenceOf } from '../../backup/workload-problems.ts';
-import { formationOf } from '../members/formation.ts';
+import { formationOf } from '../members/cluster-formation-state.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { isEphemeral } from '../plan/early-replacement.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
-import type { Step } from './step.ts';
-import { CONTINUE, unlessChanged } from './step.ts';
+import { isEphemeral } from '../plan/replace-pods-while-degraded.ts';
+import type { Step } from './run-reconcile-steps.ts';
+import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
 type FinalBackupContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;

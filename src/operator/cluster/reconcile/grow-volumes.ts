@@ -1,8 +1,8 @@
-import { CLAIM } from '../../../resources/kinds.ts';
+import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { selectorLabelsOf } from '../../../resources/labels.ts';
 import { planVolumeGrowth } from '../plan/volume-growth.ts';
-import type { ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, unlessChanged } from './step.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
 /** Sets the desired size on the PVCs. The driver of their StorageClass performs the expansion. */
 export const growVolumes: ReconcileStep = {

@@ -1,7 +1,7 @@
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../../../resources/claim-template.ts';
-import { CLAIM } from '../../../resources/kinds.ts';
-import type { ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, unlessChanged } from './step.ts';
+import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
 /**
  * A separate field manager for these annotations. An apply as the operator's own field manager would remove the fields

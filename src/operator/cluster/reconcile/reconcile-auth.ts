@@ -2,8 +2,8 @@
 
 import type { AuthChange } from '../../../model/etcd-auth.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
-import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
+import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
 import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { urlHostOf } from '../../../runtime/ip-address.ts';
@@ -13,12 +13,12 @@ import type {
   AuthReconcileRequest,
   AuthReconciler,
 } from '../../auth/auth-reconciler.ts';
-import { clusterIdOf } from '../members/formation.ts';
+import { clusterIdOf } from '../members/cluster-formation-state.ts';
 import { isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../plan/auth-intent.ts';
+import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../plan/desired-auth-state.ts';
 import type { AuthResult } from '../plan/reconcile-result.ts';
-import { certificateProblem } from './certificate-problem.ts';
+import { certificateProblem } from './describe-tls-secret-failure.ts';
 import { isSettled, type ReconcileCertificatesDeps } from './reconcile-certificates.ts';
 
 export type ReconcileAuthDeps = {

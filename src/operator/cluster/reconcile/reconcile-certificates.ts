@@ -1,24 +1,27 @@
 /** Reconciles the certificates of a cluster, and plans the next step of a switch to or from TLS. */
 
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
-import { podNameOf } from '../../../model/naming.ts';
-import { memberHostOf, objectNamesOf } from '../../../resources/names.ts';
+import { podNameOf } from '../../../model/member-names-and-urls.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
+import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type ResolvedTls } from '../../../resources/tls-mode.ts';
-import type { ClusterCertificateOptions, ReconciledCertificates } from '../../tls/certificate-options.ts';
+import { CLIENT_RELOAD_MS, rotationText } from '../../tls/ca-rotation-steps.ts';
+import type {
+  ClusterCertificateOptions,
+  ReconciledCertificates,
+} from '../../tls/certificate-reconcile-types.ts';
 import type { CertificateReconciler } from '../../tls/certificate-reconciler.ts';
 import { certificateUsersOf } from '../../tls/desired-leaves.ts';
-import type { OperatorIdentities } from '../../tls/operator-identities.ts';
-import { CLIENT_RELOAD_MS, rotationText } from '../../tls/rotation.ts';
-import { healthGapsOf, ordinalsOf } from '../members/health-gaps.ts';
+import type { OperatorIdentities } from '../../tls/operator-client-certificates.ts';
+import { healthGapsOf, ordinalsOf } from '../members/find-unhealthy-members.ts';
 import { freshStatus } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { mayAuthBeOn } from '../plan/auth-intent.ts';
-import { desiredSizeOf } from '../plan/plan-size.ts';
+import { mayAuthBeOn } from '../plan/desired-auth-state.ts';
+import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
 import type { TlsResult } from '../plan/reconcile-result.ts';
-import { certificateProblem, type SecretsAccess } from './certificate-problem.ts';
+import { certificateProblem, type SecretsAccess } from './describe-tls-secret-failure.ts';
 
 export type ReconcileCertificatesDeps = {
   readonly certificates: CertificateReconciler;

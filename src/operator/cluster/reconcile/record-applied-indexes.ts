@@ -1,9 +1,9 @@
 import { APPLIED_KEY, formatAppliedIndexRecord } from '../../../model/applied-index-record.ts';
-import { CONFIG_MAP } from '../../../resources/kinds.ts';
-import { objectNamesOf } from '../../../resources/names.ts';
-import { planAppliedIndexes } from '../plan/applied-indexes.ts';
-import type { ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, unlessChanged } from './step.ts';
+import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
+import { objectNamesOf } from '../../../resources/object-names.ts';
+import { planAppliedIndexes } from '../plan/plan-applied-index-recording.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
 /** Records the voters' applied indexes in the formation ConfigMap, and leaves its other keys unchanged. */
 export const recordAppliedIndexes: ReconcileStep = {

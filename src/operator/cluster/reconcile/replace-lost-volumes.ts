@@ -1,12 +1,12 @@
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
-import { CLAIM, NODE, VOLUME } from '../../../resources/kinds.ts';
+import { CLAIM, NODE, VOLUME } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isOutOfService, nodeOfVolume } from '../observe/local-volume.ts';
+import { isOutOfService, nodeOfVolume } from '../observe/local-volume-node.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { type StrandedMember, strandedMembers } from '../plan/stranded-members.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, type ReconcileStepResult, unlessChanged } from './step.ts';
+import { type StrandedMember, strandedMembers } from '../plan/find-unschedulable-members.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE, type ReconcileStepResult, unlessChanged } from './run-reconcile-steps.ts';
 
 /** How long to wait for a deleted Node to return. A kubelet that registers its node again does so within seconds. */
 const NODE_MISSING_MS = 60_000;

@@ -1,7 +1,7 @@
 import { POD } from '../../../adapters/kube/resource-type.ts';
-import { keyOfSet } from '../../../resources/kinds.ts';
-import type { ReconcileStep } from './reconcile-step.ts';
-import { CONTINUE, unlessChanged } from './step.ts';
+import { keyOfSet } from '../../../resources/kubernetes-resource-kinds.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
 /** Replaces the next Pod of a rollout, if there is one. The Pod's preStop hook transfers leadership. */
 export const rollOut: ReconcileStep = {

@@ -3,16 +3,23 @@
  * deletion with `--cascade=orphan` retains all objects and removes only the finalizer.
  */
 
-import type { ObjectWriter } from '../../../adapters/kube/object-api.ts';
+import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
-import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kinds.ts';
+import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
 import { FINALIZER } from './ensure-finalizer.ts';
 import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
-import { CONTINUE, failed, type ReconcileStepResult, runSteps, type Step, unlessChanged } from './step.ts';
+import {
+  CONTINUE,
+  failed,
+  type ReconcileStepResult,
+  runSteps,
+  type Step,
+  unlessChanged,
+} from './run-reconcile-steps.ts';
 
 type TeardownContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;

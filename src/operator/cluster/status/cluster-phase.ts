@@ -1,16 +1,16 @@
 import type { ClusterPhase } from '../../../api/types/cluster-status.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { formationOf, generationOf } from '../members/formation.ts';
+import { formationOf, generationOf } from '../members/cluster-formation-state.ts';
+import { membershipOf, previousMemberStatuses } from '../members/last-known-member-list.ts';
 import { servesClients } from '../members/member-health.ts';
-import { membershipOf, previousMemberStatuses } from '../members/membership.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
-import { desiredSizeOf } from '../plan/plan-size.ts';
 import { isSameVersion, isVersionRolling } from '../plan/plan-version.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
-import type { Finding } from './conditions/conditions.ts';
-import { failureOf } from './conditions/failure.ts';
+import { failureOf } from './conditions/failed-phase-cause.ts';
+import type { Finding } from './conditions/format-status-conditions.ts';
 
 /**
  * Returns the phase of a cluster. Every reconcile derives the phase again, so `Failed` clears when its cause does. The

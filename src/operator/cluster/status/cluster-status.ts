@@ -4,21 +4,26 @@
 
 import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
 import { formatEtcdVersion } from '../../../model/etcd-version.ts';
-import { serviceHostOf } from '../../../model/naming.ts';
-import { isAgentWarningReason } from '../../../resources/diagnosis/reason-categories.ts';
-import { objectNamesOf } from '../../../resources/names.ts';
+import { serviceHostOf } from '../../../model/member-names-and-urls.ts';
+import { isAgentWarningReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
+import { objectNamesOf } from '../../../resources/object-names.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
-import { clusterIdOf, generationOf } from '../members/formation.ts';
+import { clusterIdOf, generationOf } from '../members/cluster-formation-state.ts';
+import { firstReport } from '../members/describe-pod-state.ts';
 import { freshStatus } from '../members/member-health.ts';
-import { firstReport } from '../members/pod-report.ts';
-import { desiredSizeOf } from '../plan/plan-size.ts';
+import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterPhase } from './cluster-phase.ts';
-import { conditionsOf, type Finding, shortened, worstMessage } from './conditions/conditions.ts';
-import { failureOf } from './conditions/failure.ts';
-import { servingPods } from './conditions/findings.ts';
+import { servingPods } from './conditions/evaluate-all-conditions.ts';
+import { failureOf } from './conditions/failed-phase-cause.ts';
+import {
+  conditionsOf,
+  type Finding,
+  shortened,
+  worstMessage,
+} from './conditions/format-status-conditions.ts';
 import { leaderOf, memberStatuses } from './member-statuses.ts';
 import { quorumLossOf } from './quorum-loss-status.ts';
 

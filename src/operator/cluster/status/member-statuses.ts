@@ -3,6 +3,11 @@ import type { MemberStatus } from '../../../api/types/cluster-status.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import {
+  type ListedMember,
+  membershipOf,
+  previousMemberStatuses,
+} from '../members/last-known-member-list.ts';
+import {
   freshStatus,
   isAgentUnresponsive,
   isMember,
@@ -11,8 +16,7 @@ import {
   raftNumber,
   servesClients,
 } from '../members/member-health.ts';
-import { type ListedMember, membershipOf, previousMemberStatuses } from '../members/membership.ts';
-import { shortened } from './conditions/conditions.ts';
+import { shortened } from './conditions/format-status-conditions.ts';
 
 /**
  * Two reports that are further apart than this cannot be compared to compute a member's lag. Agents report at least

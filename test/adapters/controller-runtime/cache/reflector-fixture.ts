@@ -9,7 +9,7 @@ import {
   createReflector,
   type Reflector,
 } from '../../../../src/adapters/controller-runtime/cache/reflector.ts';
-import { createHttpObjectApi } from '../../../../src/adapters/kube/http-object-api.ts';
+import { createHttpObjectApi } from '../../../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../../../src/adapters/kube/http-transport.ts';
 import type { KubeObject } from '../../../../src/adapters/kube/kube-object.ts';
 import { systemClock } from '../../../../src/runtime/clock.ts';

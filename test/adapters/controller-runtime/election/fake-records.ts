@@ -1,6 +1,6 @@
+import type { Failure, Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
 import { isLiveObject, type KubeObject, type LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
-import type { RecordClient } from '../../../../src/adapters/kube/object-api.ts';
-import type { Failure, Outcome } from '../../../../src/adapters/kube/outcome.ts';
+import type { RecordClient } from '../../../../src/adapters/kube/object-client-interface.ts';
 
 /** How the fake responds. */
 export type FakeMode =

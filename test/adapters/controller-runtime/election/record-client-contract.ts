@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import type { RecordClient } from '../../../../src/adapters/kube/object-api.ts';
+import type { RecordClient } from '../../../../src/adapters/kube/object-client-interface.ts';
 import { LEASE } from '../../../../src/adapters/kube/resource-type.ts';
 
 /** A client for Leases, and a namespace that contains no other Leases. */

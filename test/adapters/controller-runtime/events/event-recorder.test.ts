@@ -4,7 +4,7 @@ import { setImmediate as settled } from 'node:timers/promises';
 import type {
   EventDetails,
   EventSubject,
-} from '../../../../src/adapters/controller-runtime/events/event-record.ts';
+} from '../../../../src/adapters/controller-runtime/events/build-event-object.ts';
 import {
   createEventRecorder,
   type EventRecorder,

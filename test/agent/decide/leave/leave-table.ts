@@ -1,14 +1,14 @@
-import { LEAVE_UNSEEN_MAX_MS } from '../../../../src/agent/decide/leave/decide-leave.ts';
+import { LEAVE_UNSEEN_MAX_MS } from '../../../../src/agent/decide/leave/decide-prestop-action.ts';
 import type {
   LeaveReason,
   LeaveVerdict,
   LeaveView,
-} from '../../../../src/agent/decide/leave/leave-verdict.ts';
+} from '../../../../src/agent/decide/leave/prestop-decision-types.ts';
 import { LEAVE_TURN_MAX_MS } from '../../../../src/agent/decide/leave/scale-down.ts';
-import { type Known, unknown } from '../../../../src/model/known.ts';
-import type { LocalEtcd } from '../../../../src/model/local-etcd.ts';
-import type { Intent } from '../../../../src/model/member-view.ts';
-import type { PeerContact, VotersReport } from '../../../../src/model/voters-report.ts';
+import type { Intent } from '../../../../src/model/agent-observed-state.ts';
+import { type Known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
+import type { LocalEtcd } from '../../../../src/model/local-etcd-state.ts';
+import type { PeerContact, VotersReport } from '../../../../src/model/member-list-query-result.ts';
 import { keysOf } from '../../../support/keys-of.ts';
 import { aLeaveView, LEAVE_BUDGET_MS, ledBy } from '../../../support/leave-view-fixture.ts';
 import {

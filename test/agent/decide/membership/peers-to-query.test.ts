@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { peerOrdinalsToQuery } from '../../../../src/agent/decide/membership/peers-to-query.ts';
-import { unknown } from '../../../../src/model/known.ts';
+import { unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import { aMember, anIntent, aQuorum, aSelf } from '../../../support/member-view-fixture.ts';
 
 const alone = { self: aSelf({ ordinal: 0 }), intent: anIntent({ replicas: 1 }) };

@@ -1,9 +1,9 @@
 import { PROMOTION_LAG_MAX, TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
-import { known, unknown } from '../../../../src/model/known.ts';
-import type { MemberView } from '../../../../src/model/member-view.ts';
-import { peerUrlOf } from '../../../../src/model/naming.ts';
-import type { Sibling } from '../../../../src/model/sibling.ts';
-import type { ContactedMember } from '../../../../src/model/voters-report.ts';
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
+import type { ContactedMember } from '../../../../src/model/member-list-query-result.ts';
+import { peerUrlOf } from '../../../../src/model/member-names-and-urls.ts';
+import type { Sibling } from '../../../../src/model/peer-pod-state.ts';
 import {
   aHistory,
   aMember,

@@ -1,6 +1,7 @@
 /** An agent that must stop etcd for a restore, or whose volume is a copy. */
-import { known, unknown } from '../../../../src/model/known.ts';
-import type { MemberView } from '../../../../src/model/member-view.ts';
+
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import {
   aMemberView,
   aSelf,

@@ -1,8 +1,8 @@
-import type { FormationRecord } from '../../../../src/model/formation-record.ts';
-import { known } from '../../../../src/model/known.ts';
-import type { Marker } from '../../../../src/model/marker.ts';
-import type { MemberView } from '../../../../src/model/member-view.ts';
-import type { DiscardedCopy, Volume } from '../../../../src/model/volume.ts';
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import type { FormationRecord } from '../../../../src/model/cluster-formation-record.ts';
+import { known } from '../../../../src/model/known-or-unknown-value.ts';
+import type { DiscardedCopy, Volume } from '../../../../src/model/member-volume-state.ts';
+import type { Marker } from '../../../../src/model/volume-identity-marker.ts';
 import {
   aMarker,
   aMember,

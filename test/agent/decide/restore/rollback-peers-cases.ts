@@ -1,5 +1,5 @@
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
-import { known } from '../../../../src/model/known.ts';
+import { known } from '../../../../src/model/known-or-unknown-value.ts';
 import {
   aHistory,
   aMarker,

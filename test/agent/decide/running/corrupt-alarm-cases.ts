@@ -1,8 +1,8 @@
-import type { HashCheck, MemberView } from '../../../../src/model/member-view.ts';
-import { clientUrlOf } from '../../../../src/model/naming.ts';
+import type { HashCheck, MemberView } from '../../../../src/model/agent-observed-state.ts';
+import { clientUrlOf } from '../../../../src/model/member-names-and-urls.ts';
 import { aHistory, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
-import { aLeadingView, COMPARED } from './housekeeping-cases.ts';
+import { aLeadingView, COMPARED } from './leader-maintenance-tasks-cases.ts';
 
 /** Returns a view in which etcd raised CORRUPT a minute ago, and the hashes were compared since with this result. */
 function aCorruptView(hashCheck: Partial<HashCheck>): MemberView {

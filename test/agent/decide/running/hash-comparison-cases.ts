@@ -1,8 +1,8 @@
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
-import { clientUrlOf } from '../../../../src/model/naming.ts';
+import { clientUrlOf } from '../../../../src/model/member-names-and-urls.ts';
 import { aSelf, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
-import { aLeadingView } from './housekeeping-cases.ts';
+import { aLeadingView } from './leader-maintenance-tasks-cases.ts';
 
 export const HASH_COMPARISON_CASES: readonly DecisionCase[] = [
   {

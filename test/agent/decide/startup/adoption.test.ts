@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { planObservation } from '../../../../src/agent/decide/observation-plan.ts';
-import { unknown } from '../../../../src/model/known.ts';
-import type { MemberView } from '../../../../src/model/member-view.ts';
-import type { Volume } from '../../../../src/model/volume.ts';
+import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import { unknown } from '../../../../src/model/known-or-unknown-value.ts';
+import type { Volume } from '../../../../src/model/member-volume-state.ts';
 import {
   aMarker,
   aMember,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { unknown } from '../../../../src/model/known.ts';
-import type { MemberView } from '../../../../src/model/member-view.ts';
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import { unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import {
   aMemberView,
   anIntent,
@@ -16,10 +16,10 @@ import {
   UID,
   unformed,
 } from '../../../support/member-view-fixture.ts';
-import { ROLLED_BACK_CASES } from '../data/rolled-back-cases.ts';
+import { ROLLED_BACK_CASES } from '../data/detect-rolled-back-volume-cases.ts';
 import { describeCases } from '../decision-case.ts';
-import { FAILED_STARTS_CASES } from './failed-starts-cases.ts';
 import { aRestart, GATE_CASES } from './gate-cases.ts';
+import { FAILED_STARTS_CASES } from './handle-failed-etcd-starts-cases.ts';
 
 describeCases('at the gate', GATE_CASES);
 describeCases('at the gate with an etcd that may not start', FAILED_STARTS_CASES);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { emptyHistory, updateHistory } from '../../../../src/agent/decide/history.ts';
-import type { Decision } from '../../../../src/model/decision.ts';
-import type { History, MemberView } from '../../../../src/model/member-view.ts';
+import { emptyHistory, updateHistory } from '../../../../src/agent/decide/update-decision-history.ts';
+import type { Decision } from '../../../../src/model/agent-decision.ts';
+import type { History, MemberView } from '../../../../src/model/agent-observed-state.ts';
 import {
   aMember,
   anIntent,
@@ -12,7 +12,7 @@ import {
   memberId,
   NOW_MS,
 } from '../../../support/member-view-fixture.ts';
-import { aLeadingView } from '../running/housekeeping-cases.ts';
+import { aLeadingView } from '../running/leader-maintenance-tasks-cases.ts';
 import { aRestart } from './gate-cases.ts';
 
 function aStart(

@@ -1,8 +1,8 @@
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
-import type { FormationRecord } from '../../../../src/model/formation-record.ts';
-import { known, unknown } from '../../../../src/model/known.ts';
-import type { MemberView } from '../../../../src/model/member-view.ts';
-import type { Sibling } from '../../../../src/model/sibling.ts';
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import type { FormationRecord } from '../../../../src/model/cluster-formation-record.ts';
+import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
+import type { Sibling } from '../../../../src/model/peer-pod-state.ts';
 import {
   aHistory,
   aMemberView,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { decide } from '../../../../src/agent/decide/decide.ts';
-import { tokenOf } from '../../../../src/model/formation-record.ts';
+import { tokenOf } from '../../../../src/model/cluster-formation-record.ts';
 import {
   emptyVolume,
   formed,

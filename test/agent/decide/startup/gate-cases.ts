@@ -1,5 +1,5 @@
-import { known, unknown } from '../../../../src/model/known.ts';
-import type { MemberView } from '../../../../src/model/member-view.ts';
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import {
   aMember,
   aMemberView,

@@ -1,8 +1,8 @@
-import type { VersionedRecord } from '../../../../src/model/formation-record.ts';
-import { type Known, known, unknown } from '../../../../src/model/known.ts';
-import type { Marker } from '../../../../src/model/marker.ts';
-import type { Volume } from '../../../../src/model/volume.ts';
-import type { VotersReport } from '../../../../src/model/voters-report.ts';
+import type { VersionedRecord } from '../../../../src/model/cluster-formation-record.ts';
+import { type Known, known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
+import type { VotersReport } from '../../../../src/model/member-list-query-result.ts';
+import type { Volume } from '../../../../src/model/member-volume-state.ts';
+import type { Marker } from '../../../../src/model/volume-identity-marker.ts';
 import {
   aMarker,
   aMember,

@@ -1,5 +1,5 @@
-import type { MemberView } from '../../../../src/model/member-view.ts';
-import type { ContactedMember } from '../../../../src/model/voters-report.ts';
+import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import type { ContactedMember } from '../../../../src/model/member-list-query-result.ts';
 import {
   aMember,
   anAnsweringAgent,
@@ -10,7 +10,7 @@ import {
   recorded,
 } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
-import { aNewcomer } from './registration-cases.ts';
+import { aNewcomer } from './register-as-learner-cases.ts';
 
 /** Returns a cluster that already has one learner, and a voter with the fields in `member`. */
 function withLearner(member: Partial<ContactedMember>, agentVersion: string | undefined): MemberView {

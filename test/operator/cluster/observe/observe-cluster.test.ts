@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { observeCluster } from '../../../../src/operator/cluster/observe/observe-cluster.ts';
-import { OwnWrites } from '../../../../src/operator/cluster/observe/own-writes.ts';
-import { CONFIG_MAP } from '../../../../src/resources/kinds.ts';
+import { OwnWrites } from '../../../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { CONFIG_MAP } from '../../../../src/resources/kubernetes-resource-kinds.ts';
 import { ownerReferenceOf } from '../../../../src/resources/object-metadata.ts';
 import { aManualClock } from '../../../support/manual-clock.ts';
 import { aClusterObjectSet, type ClusterObjectSet, viewsOf } from '../../cluster-objects-fixture.ts';

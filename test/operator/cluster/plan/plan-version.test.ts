@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { versionStep } from '../../../../src/model/allowed-version-changes.ts';
 import { formatEtcdVersion } from '../../../../src/model/etcd-version.ts';
-import { versionStep } from '../../../../src/model/version-step.ts';
 import { isVersionRolling, planVersion } from '../../../../src/operator/cluster/plan/plan-version.ts';
 import fc from '../../../support/fast-check.ts';
 import { blocked, forming } from '../../../support/member-view-fixture.ts';

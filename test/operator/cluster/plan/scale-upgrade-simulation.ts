@@ -3,7 +3,7 @@ import type { EtcdClusterStatus } from '../../../../src/api/types/cluster-status
 import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
 import { quorumOf } from '../../../../src/model/member.ts';
 import { clusterEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
-import { statusChange } from '../../../../src/operator/cluster/status/status-change.ts';
+import { statusChange } from '../../../../src/operator/cluster/status/throttle-status-writes.ts';
 import type { ObservedPod } from '../../../../src/resources/read/observed-cluster.ts';
 import { anAgentStatus } from '../../../support/agent-status-fixture.ts';
 import { formed, unformed } from '../../../support/member-view-fixture.ts';

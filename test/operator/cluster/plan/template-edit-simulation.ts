@@ -1,5 +1,5 @@
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
+import { findingsOf } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { unformed } from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { deleteScaledVolumes } from '../../../../src/operator/cluster/reconcile/delete-volumes.ts';
-import type { ReconcileStepResult } from '../../../../src/operator/cluster/reconcile/step.ts';
-import { VOLUMES_TO_DELETE_ANNOTATION } from '../../../../src/resources/volumes-to-delete.ts';
+import type { ReconcileStepResult } from '../../../../src/operator/cluster/reconcile/run-reconcile-steps.ts';
+import { VOLUMES_TO_DELETE_ANNOTATION } from '../../../../src/resources/volumes-to-delete-annotation.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 /** Runs the step after member 2 has left and its volume is marked, while the live StatefulSet has `replicas` Pods. */

@@ -12,9 +12,9 @@ import {
   reconcileClusterAuth,
 } from '../../../../src/operator/cluster/reconcile/reconcile-auth.ts';
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
-import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
+import { findingsOf } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { authEvents } from '../../../../src/operator/cluster/status/events/auth-events.ts';
-import { OperatorIdentities } from '../../../../src/operator/tls/operator-identities.ts';
+import { OperatorIdentities } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
 import { fakeAuthApi } from '../../../support/fake-auth-api.ts';
 import {

@@ -8,9 +8,9 @@ import {
   reconcileClusterCertificates,
   renewCertificates,
 } from '../../../../src/operator/cluster/reconcile/reconcile-certificates.ts';
-import { findingsOf } from '../../../../src/operator/cluster/status/conditions/findings.ts';
+import { findingsOf } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { CertificateReconciler } from '../../../../src/operator/tls/certificate-reconciler.ts';
-import { OperatorIdentities } from '../../../../src/operator/tls/operator-identities.ts';
+import { OperatorIdentities } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
 import { anObservedCluster, version } from '../../../support/observed-cluster-fixture.ts';
 import { seededRandom } from '../../../support/test-seed.ts';

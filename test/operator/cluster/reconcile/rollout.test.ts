@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { OwnWrites } from '../../../../src/operator/cluster/observe/own-writes.ts';
+import { OwnWrites } from '../../../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { rollOut } from '../../../../src/operator/cluster/reconcile/rollout.ts';
 
 it('replaces no Pod if another Pod has left since the plan was made', async (t) => {

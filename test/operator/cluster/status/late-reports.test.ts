@@ -3,8 +3,8 @@
  */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
+import type { Stage } from '../../../../src/model/agent-decision.ts';
 import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
-import type { Stage } from '../../../../src/model/decision.ts';
 import { clusterEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
 import { formed } from '../../../support/member-view-fixture.ts';
 import {

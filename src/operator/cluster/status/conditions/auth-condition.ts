@@ -2,9 +2,9 @@
 
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
-import { isAuthDesired, lastAuthCondition, mayAuthBeOn } from '../../plan/auth-intent.ts';
+import { isAuthDesired, lastAuthCondition, mayAuthBeOn } from '../../plan/desired-auth-state.ts';
 import type { AuthResult } from '../../plan/reconcile-result.ts';
-import type { Verdict } from './conditions.ts';
+import type { Verdict } from './format-status-conditions.ts';
 
 type AuthVerdict = Verdict & {
   /** Whether authentication matches the spec. */

@@ -1,6 +1,6 @@
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
-import type { Verdict } from './conditions.ts';
+import type { Verdict } from './format-status-conditions.ts';
 
 /**
  * Returns the BackupReady verdict: whether the scheduled backups are on time. Returns undefined if there is no

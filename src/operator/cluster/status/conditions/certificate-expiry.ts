@@ -1,7 +1,7 @@
 import type { TlsSpec } from '../../../../api/types/security-spec.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import type { Expiry } from '../../../tls/expiry.ts';
-import type { Verdict } from './conditions.ts';
+import type { Verdict } from './format-status-conditions.ts';
 
 const DAY_MS = 86_400_000;
 /** An expiry is reported once at each of these thresholds. Certificates that are renewed on time never reach them. */

@@ -2,9 +2,12 @@ import { asExternalReason } from '../../../../api/condition-reasons.ts';
 import {
   isDataMismatchReason,
   needsManualIntervention,
-} from '../../../../resources/diagnosis/reason-categories.ts';
+} from '../../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../../members/formation.ts';
+import { formationOf } from '../../members/cluster-formation-state.ts';
+import { podReport } from '../../members/describe-pod-state.ts';
+import { whyPodsAreMissing } from '../../members/explain-missing-pods.ts';
+import { mayVote, membershipOf } from '../../members/last-known-member-list.ts';
 import {
   freshStatus,
   isAgentUnresponsive,
@@ -12,12 +15,9 @@ import {
   servesClients,
   whyUnhealthy,
 } from '../../members/member-health.ts';
-import { mayVote, membershipOf } from '../../members/membership.ts';
-import { whyPodsAreMissing } from '../../members/missing-pods.ts';
-import { podReport } from '../../members/pod-report.ts';
-import { desiredSizeOf } from '../../plan/plan-size.ts';
-import type { Finding } from './conditions.ts';
-import { recordRemedy } from './failure.ts';
+import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
+import { recordRemedy } from './failed-phase-cause.ts';
+import type { Finding } from './format-status-conditions.ts';
 
 type Part = Pick<Finding, 'reason' | 'message'>;
 

@@ -1,17 +1,17 @@
 import { asExternalReason } from '../../../../api/condition-reasons.ts';
 import { SETTLED } from '../../../../api/worst-condition.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../../members/formation.ts';
-import { formatHealthGaps, healthGapsOf } from '../../members/health-gaps.ts';
+import { formationOf } from '../../members/cluster-formation-state.ts';
+import { firstReport, isStuck } from '../../members/describe-pod-state.ts';
+import { whyPodsAreMissing } from '../../members/explain-missing-pods.ts';
+import { formatHealthGaps, healthGapsOf } from '../../members/find-unhealthy-members.ts';
 import { servesClients } from '../../members/member-health.ts';
-import { whyPodsAreMissing } from '../../members/missing-pods.ts';
-import { firstReport, isStuck } from '../../members/pod-report.ts';
 import type { ClusterPlan } from '../../plan/cluster-plan.ts';
-import { desiredSizeOf } from '../../plan/plan-size.ts';
+import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { volumesGrowing } from '../../plan/volume-growth.ts';
-import type { Finding } from './conditions.ts';
-import { failureOf } from './failure.ts';
+import { failureOf } from './failed-phase-cause.ts';
+import type { Finding } from './format-status-conditions.ts';
 
 /** Returns the Progressing condition: the change that is in progress, or what blocks it. */
 export function progressingCondition(observed: ObservedCluster, plan: Reconciled): Finding {

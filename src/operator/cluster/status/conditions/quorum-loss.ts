@@ -1,16 +1,16 @@
 import { asExternalReason } from '../../../../api/condition-reasons.ts';
 import { describeQuorumLoss } from '../../../../api/quorum-loss-text.ts';
 import type { QuorumLossStatus } from '../../../../api/types/cluster-status.ts';
-import { missingText } from '../../../../model/missing-voters.ts';
+import { missingText } from '../../../../model/voters-without-pods.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
-import { formationOf } from '../../members/formation.ts';
+import { formationOf } from '../../members/cluster-formation-state.ts';
+import { currentReports, findQuorumLossReport } from '../../members/detect-quorum-loss.ts';
 import { isAnyMemberServing, servesClients } from '../../members/member-health.ts';
-import { currentReports, findQuorumLossReport } from '../../members/quorum-state.ts';
-import { desiredSizeOf } from '../../plan/plan-size.ts';
+import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import { quorumLossOf, votersScaledDown } from '../quorum-loss-status.ts';
-import type { Finding } from './conditions.ts';
+import type { Finding } from './format-status-conditions.ts';
 
 /**
  * Returns the QuorumLost condition: whether a formed cluster has lost quorum. A short election or a startup is not a

@@ -1,12 +1,12 @@
 /** The TLSReady condition. */
 
-import { objectNamesOf } from '../../../../resources/names.ts';
+import { objectNamesOf } from '../../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type TlsMode, tlsModeText } from '../../../../resources/tls-mode.ts';
 import { tlsGoalOf } from '../../plan/plan-tls.ts';
 import type { Reconciled, TlsResult } from '../../plan/reconcile-result.ts';
 import { expiryVerdict } from './certificate-expiry.ts';
-import type { Verdict } from './conditions.ts';
+import type { Verdict } from './format-status-conditions.ts';
 
 /** Returns the TLSReady verdict. `tls` is undefined if the reconcile stopped before the certificates. */
 export function tlsVerdict(

@@ -8,7 +8,7 @@ import {
   isAgentWarningReason,
   isDestructiveReason,
   needsManualIntervention,
-} from '../../../../resources/diagnosis/reason-categories.ts';
+} from '../../../../resources/diagnosis/classify-agent-reasons.ts';
 import { EVENT_REASONS, type EventReason } from './event-reasons.ts';
 
 /** An Event to record about the cluster. */

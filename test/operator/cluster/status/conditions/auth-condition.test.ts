@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isAuthAnnounced } from '../../../../../src/operator/cluster/plan/auth-intent.ts';
+import { isAuthAnnounced } from '../../../../../src/operator/cluster/plan/desired-auth-state.ts';
 import type { AuthResult } from '../../../../../src/operator/cluster/plan/reconcile-result.ts';
 import { clusterPhase } from '../../../../../src/operator/cluster/status/cluster-phase.ts';
 import { authVerdict } from '../../../../../src/operator/cluster/status/conditions/auth-condition.ts';
-import { findingsOf } from '../../../../../src/operator/cluster/status/conditions/findings.ts';
+import { findingsOf } from '../../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
 
 const secure = anObservedCluster(3).set({ tls: { client: 'tls', peer: 'tls' } });

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { quorumStartupDeadlineMs } from '../../../../../src/operator/cluster/members/quorum-state.ts';
+import { quorumStartupDeadlineMs } from '../../../../../src/operator/cluster/members/detect-quorum-loss.ts';
 import { quorumLostCondition } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
-import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-facts.ts';
+import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-state-for-restore.ts';
 import { anObservedCluster, NOW_MS } from '../../../../support/observed-cluster-fixture.ts';
 
 it('reports the survivors of a lost quorum, the recovery command, and how to follow a recovery', () => {

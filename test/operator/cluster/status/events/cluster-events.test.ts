@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { REASONS } from '../../../../../src/model/reason.ts';
+import { REASONS } from '../../../../../src/model/agent-decision-reasons.ts';
 import { clusterEvents } from '../../../../../src/operator/cluster/status/events/cluster-events.ts';
 import { EVENT_REASONS } from '../../../../../src/operator/cluster/status/events/event-reasons.ts';
-import { statusChange } from '../../../../../src/operator/cluster/status/status-change.ts';
+import { statusChange } from '../../../../../src/operator/cluster/status/throttle-status-writes.ts';
 import fc from '../../../../support/fast-check.ts';
 import { unformed } from '../../../../support/member-view-fixture.ts';
 import {

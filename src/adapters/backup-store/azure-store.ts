@@ -1,0 +1,113 @@
+import { Readable } from 'node:stream';
+import { DefaultAzureCredential, WorkloadIdentityCredential } from '@azure/identity';
+import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
+import { azureErrorOf } from './azure-error.ts';
+import type { BackupStore, StoredObject } from './backup-store.ts';
+import { type PrefixedNames, prefixedNames } from './bucket-key-prefix.ts';
+import { mapErrors } from './map-errors.ts';
+import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
+import { stallGuardedStore, withStallTimeout } from './stalled-transfer-timeout.ts';
+import type { AzureSettings } from './store-settings.ts';
+
+/** Azure allows 50,000 blocks per blob, which is 195 GiB at this size. */
+const BLOCK_BYTES = 4 * 1_024 * 1_024;
+const CONCURRENT_BLOCKS = 2;
+const ATTEMPTS_MAX = 5;
+
+/** Creates a store that is backed by an Azure Blob Storage container. */
+export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX): BackupStore {
+  const container = createClient(settings);
+  const names = prefixedNames(settings.path);
+  const mapped = mapErrors((error, name) => azureErrorOf(error, settings, name));
+  const { encryptionScope } = settings;
+  const store: BackupStore = {
+    // The URL of the client may contain a SAS.
+    place: `${endpointOf(settings)}/${settings.container}/${names.keyOf('')}`,
+    write: async (name, bytes, abortSignal) => {
+      const blob = container.getBlockBlobClient(names.keyOf(name));
+      // Blocks are invisible until their list is committed, which fails if the blob exists.
+      const options = {
+        abortSignal,
+        conditions: { ifNoneMatch: '*' },
+        ...(encryptionScope === undefined ? {} : { encryptionScope }),
+      };
+      const body = Readable.from(bytes, { objectMode: false });
+      await mapped(name, () => blob.uploadStream(body, BLOCK_BYTES, CONCURRENT_BLOCKS, options));
+    },
+    read: async (name, signal) => {
+      const blob = container.getBlobClient(names.keyOf(name));
+      const get = (offset: number, ifMatch: string | undefined, abortSignal: AbortSignal) =>
+        mapped(name, () =>
+          blob.download(offset, undefined, {
+            abortSignal,
+            conditions: ifMatch === undefined ? {} : { ifMatch },
+          }),
+        );
+      const { readableStreamBody, contentLength, etag } = await get(0, undefined, signal);
+      const reopen = (offset: number): Promise<Readable> =>
+        withStallTimeout(
+          idleMs,
+          name,
+          async (guard) =>
+            (await get(offset, etag, AbortSignal.any([signal, guard.signal]))).readableStreamBody as Readable,
+        );
+      const errorOf = (error: unknown): unknown => azureErrorOf(error, settings, name);
+      return resumableRead(
+        { body: readableStreamBody as Readable, bytes: contentLength, reopen, errorOf, idleMs },
+        signal,
+      );
+    },
+    list: (prefix, signal) => listObjects(container, settings, prefix, names, signal),
+    remove: async (name, abortSignal) => {
+      await mapped(name, () => container.getBlobClient(names.keyOf(name)).deleteIfExists({ abortSignal }));
+    },
+    // Azure discards uncommitted blocks after a week.
+    removeIncompleteWrites: async () => {},
+    close: async () => {},
+  };
+  return stallGuardedStore(store, idleMs);
+}
+
+function endpointOf({ account, endpoint }: AzureSettings): string {
+  return endpoint?.replace(/\/+$/, '') ?? `https://${account}.blob.core.windows.net`;
+}
+
+function createClient(settings: AzureSettings): ContainerClient {
+  const { account, container, accountKey, sasToken } = settings;
+  const url = endpointOf(settings);
+  const options = { retryOptions: { maxTries: ATTEMPTS_MAX } };
+  if (accountKey === undefined && sasToken !== undefined) {
+    return new BlobServiceClient(
+      `${url}?${sasToken.replace(/^\?/, '')}`,
+      undefined,
+      options,
+    ).getContainerClient(container);
+  }
+  const identity =
+    accountKey === undefined ? podIdentity() : new StorageSharedKeyCredential(account, accountKey);
+  return new BlobServiceClient(url, identity, options).getContainerClient(container);
+}
+
+/** A Pod that has a workload identity never falls back to the identity of its node. */
+function podIdentity(): DefaultAzureCredential | WorkloadIdentityCredential {
+  return !process.env['AZURE_FEDERATED_TOKEN_FILE'] || !process.env['AZURE_CLIENT_ID']
+    ? new DefaultAzureCredential()
+    : new WorkloadIdentityCredential({ disableInstanceDiscovery: true });
+}
+
+async function* listObjects(
+  container: ContainerClient,
+  settings: AzureSettings,
+  prefix: string,
+  { keyOf, nameOf }: PrefixedNames,
+  signal: AbortSignal,
+): AsyncGenerator<StoredObject, void, undefined> {
+  try {
+    for await (const blob of container.listBlobsFlat({ prefix: keyOf(prefix), abortSignal: signal })) {
+      const { contentLength = 0, lastModified } = blob.properties;
+      yield { name: nameOf(blob.name), bytes: contentLength, modifiedAtMs: lastModified.getTime() };
+    }
+  } catch (error) {
+    throw azureErrorOf(error, settings, prefix);
+  }
+}

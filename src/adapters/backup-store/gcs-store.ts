@@ -1,0 +1,102 @@
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { type Bucket, IdempotencyStrategy, Storage } from '@google-cloud/storage';
+import { parseJson } from '../../runtime/parse-json.ts';
+import type { BackupStore, StoredObject } from './backup-store.ts';
+import { type PrefixedNames, prefixedNames } from './bucket-key-prefix.ts';
+import { gcsErrorOf } from './gcs-error.ts';
+import { mapErrors } from './map-errors.ts';
+import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
+import { stallGuardedStore } from './stalled-transfer-timeout.ts';
+import { StoreError } from './store-error.ts';
+import type { GcsSettings } from './store-settings.ts';
+
+/** The size of one upload request, which stays in memory until GCS confirms it. GCS requires a multiple of 256 KiB. */
+const CHUNK_BYTES = 8 * 1_024 * 1_024;
+const RETRY_SECONDS_MAX = 120;
+
+/** Creates a store that is backed by a Google Cloud Storage bucket. */
+export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): BackupStore {
+  const bucket = createClient(settings).bucket(settings.bucket);
+  const names = prefixedNames(settings.path);
+  const mapped = mapErrors((error, name) => gcsErrorOf(error, settings, name));
+  const mappedUpload = mapErrors((error, name) => gcsErrorOf(error, settings, name, true));
+  const store: BackupStore = {
+    place: `gs://${settings.bucket}/${names.keyOf('')}`,
+    write: (name, bytes, signal) =>
+      mappedUpload(name, () => {
+        const { kmsKeyName } = settings;
+        const target = bucket
+          .file(names.keyOf(name), kmsKeyName === undefined ? {} : { kmsKeyName })
+          .createWriteStream({
+            resumable: true,
+            chunkSize: CHUNK_BYTES,
+            // Generation 0 means that no object of this name exists.
+            preconditionOpts: { ifGenerationMatch: 0 },
+          });
+        return pipeline(Readable.from(bytes, { objectMode: false }), target, { signal });
+      }),
+    read: async (name, signal) => {
+      const key = names.keyOf(name);
+      // A stream would report a missing object only when it is read.
+      const [{ size, generation }] = await mapped(name, () => bucket.file(key).getMetadata());
+      const version = bucket.file(key, generation === undefined ? {} : { generation });
+      // Manifests and segments have their own checksums.
+      const reopen = async (start: number): Promise<Readable> =>
+        version.createReadStream({ validation: false, ...(start === 0 ? {} : { start }) });
+      const errorOf = (error: unknown): unknown => gcsErrorOf(error, settings, name);
+      return resumableRead(
+        { body: await reopen(0), bytes: Number(size ?? 0), reopen, errorOf, idleMs },
+        signal,
+      );
+    },
+    list: (prefix, signal) => listObjects(bucket, settings, prefix, names, signal),
+    remove: async (name) => {
+      await mapped(name, () => bucket.file(names.keyOf(name)).delete({ ignoreNotFound: true }));
+    },
+    // GCS discards unfinished uploads after a week, and does not charge for them.
+    removeIncompleteWrites: async () => {},
+    close: async () => {},
+  };
+  return stallGuardedStore(store, idleMs);
+}
+
+function createClient({ endpoint, serviceAccount }: GcsSettings): Storage {
+  return new Storage({
+    // Uploads ignore this option, and are authenticated only at hosts below googleapis.com.
+    ...(endpoint === undefined ? {} : { apiEndpoint: endpoint, useAuthWithCustomEndpoint: true }),
+    ...(serviceAccount === undefined ? {} : { credentials: parseCredentials(serviceAccount) }),
+    // Every call can be retried, because objects never change and uploads have a precondition.
+    retryOptions: { idempotencyStrategy: IdempotencyStrategy.RetryAlways, totalTimeout: RETRY_SECONDS_MAX },
+  });
+}
+
+/** Parses a service account key. The JSON parser's error is not passed on, because it would quote the Secret. */
+function parseCredentials(text: string): object {
+  const credentials = parseJson(text);
+  if (typeof credentials !== 'object' || credentials === null) {
+    throw new StoreError(
+      'STORE_FORBIDDEN',
+      'the service account key is not valid JSON; correct the Secret named in gcs.credentialsSecret',
+    );
+  }
+  return credentials;
+}
+
+async function* listObjects(
+  bucket: Bucket,
+  settings: GcsSettings,
+  prefix: string,
+  { keyOf, nameOf }: PrefixedNames,
+  signal: AbortSignal,
+): AsyncGenerator<StoredObject, void, undefined> {
+  try {
+    for await (const file of bucket.getFilesStream({ prefix: keyOf(prefix) })) {
+      signal.throwIfAborted();
+      const { size = 0, updated = '' } = file.metadata;
+      yield { name: nameOf(file.name), bytes: Number(size), modifiedAtMs: Date.parse(updated) || 0 };
+    }
+  } catch (error) {
+    throw gcsErrorOf(error, settings, prefix, true);
+  }
+}

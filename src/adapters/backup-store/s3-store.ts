@@ -1,0 +1,156 @@
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
+import type { Readable } from 'node:stream';
+import { rootCertificates } from 'node:tls';
+import {
+  AbortMultipartUploadCommand,
+  DeleteObjectCommand,
+  GetObjectCommand,
+  HeadObjectCommand,
+  paginateListObjectsV2,
+  S3Client,
+} from '@aws-sdk/client-s3';
+import type { BackupStore, StoredObject } from './backup-store.ts';
+import { type PrefixedNames, prefixedNames } from './bucket-key-prefix.ts';
+import { mapErrors } from './map-errors.ts';
+import { listMultipartUploads } from './multipart-uploads.ts';
+import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
+import { s3ErrorOf, statusOf } from './s3-error.ts';
+import type { S3ObjectLocation } from './s3-upload.ts';
+import { S3Uploader } from './s3-upload.ts';
+import { StoreError } from './store-error.ts';
+import type { S3Settings } from './store-settings.ts';
+
+const CONNECT_MS_MAX = 5_000;
+const ATTEMPTS_MAX = 5;
+
+/** Creates a store that is backed by a bucket in S3 or in an S3-compatible service. */
+export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): BackupStore {
+  const client = createClient(settings, idleMsMax);
+  const { bucket: Bucket } = settings;
+  const names = prefixedNames(settings.path);
+  const mapped = mapErrors((error, name) => s3ErrorOf(error, settings, name));
+  const uploader = new S3Uploader(client, settings.encryption);
+  return {
+    place: `s3://${Bucket}/${names.keyOf('')}`,
+    write: (name, bytes, signal) =>
+      mapped(name, () => uploader.upload({ Bucket, Key: names.keyOf(name) }, bytes, signal)),
+    read: async (name, signal) => {
+      const Key = names.keyOf(name);
+      const get = (options: { readonly IfMatch?: string | undefined; readonly Range?: string }) =>
+        mapped(name, () =>
+          client.send(new GetObjectCommand({ Bucket, Key, ...options }), { abortSignal: signal }),
+        );
+      const { Body, ETag, ContentLength } = await get({});
+      return resumableRead(
+        {
+          ...{ body: Body as Readable, bytes: ContentLength, idleMs: idleMsMax },
+          reopen: async (offset) =>
+            (await get({ IfMatch: ETag, Range: `bytes=${offset}-` })).Body as Readable,
+          errorOf: (error) => s3ErrorOf(error, settings, name),
+        },
+        signal,
+      );
+    },
+    list: (prefix, signal) => listObjects(client, { ...settings, prefix }, names, signal),
+    remove: (name, signal) =>
+      mapped(name, () => removeUnlessLocked(client, { Bucket, Key: names.keyOf(name) }, signal)),
+    removeIncompleteWrites: ({ prefix, isOwn, olderThanMs }, abortSignal) =>
+      mapped(prefix, async () => {
+        for await (const { Key, UploadId, startedAtMs } of listMultipartUploads(
+          client,
+          Bucket,
+          names.keyOf(prefix),
+          abortSignal,
+        )) {
+          if (isOwn(names.nameOf(Key)) && Date.now() - startedAtMs > olderThanMs) {
+            await client.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }), { abortSignal });
+          }
+        }
+      }),
+    close: async () => client.destroy(),
+  };
+}
+
+/**
+ * Deletes an object unless it is locked. S3 would accept the deletion of a locked object by adding a delete marker,
+ * which would hide the backup from restores.
+ */
+async function removeUnlessLocked(
+  client: S3Client,
+  place: S3ObjectLocation,
+  abortSignal: AbortSignal,
+): Promise<void> {
+  const head = await client.send(new HeadObjectCommand(place), { abortSignal }).catch((error: unknown) => {
+    if (statusOf(error) !== 404) {
+      throw error;
+    }
+  });
+  if (head === undefined) {
+    return;
+  }
+  const { ObjectLockRetainUntilDate: until, ObjectLockLegalHoldStatus: hold } = head;
+  if (hold === 'ON' || (until?.getTime() ?? 0) > Date.now()) {
+    const lock =
+      hold === 'ON'
+        ? 'a legal hold protects the object'
+        : `an object lock protects the object until ${until?.toISOString()}`;
+    throw new StoreError('STORE_OBJECT_LOCKED', `${lock} (s3://${place.Bucket}/${place.Key})`);
+  }
+  await client.send(new DeleteObjectCommand(place), { abortSignal });
+}
+
+function createClient(
+  { region, endpoint, forcePathStyle, credentials, ca }: S3Settings,
+  idleMsMax: number,
+): S3Client {
+  // Honor the standard proxy variables, including the list of hosts to reach without a proxy.
+  const agent = { keepAlive: true, proxyEnv: process.env };
+  return new S3Client({
+    region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
+    forcePathStyle,
+    maxAttempts: ATTEMPTS_MAX,
+    // S3-compatible services often lack the newer checksums. Every stored object is read back and verified anyway.
+    ...(endpoint === undefined
+      ? {}
+      : {
+          endpoint,
+          requestChecksumCalculation: 'WHEN_REQUIRED',
+          responseChecksumValidation: 'WHEN_REQUIRED',
+        }),
+    ...(credentials === undefined ? {} : { credentials }),
+    requestHandler: {
+      connectionTimeout: CONNECT_MS_MAX,
+      socketTimeout: idleMsMax,
+      httpAgent: new HttpAgent(agent),
+      httpsAgent: new HttpsAgent({
+        ...agent,
+        ...(ca === undefined ? {} : { ca: [...rootCertificates, ca] }),
+      }),
+    },
+  });
+}
+
+async function* listObjects(
+  client: S3Client,
+  settings: S3Settings & { readonly prefix: string },
+  { keyOf, nameOf }: PrefixedNames,
+  signal: AbortSignal,
+): AsyncGenerator<StoredObject, void, undefined> {
+  const { bucket: Bucket, prefix } = settings;
+  try {
+    for await (const { Contents = [] } of paginateListObjectsV2(
+      { client },
+      { Bucket, Prefix: keyOf(prefix) },
+      { abortSignal: signal },
+    )) {
+      for (const { Key, Size = 0, LastModified } of Contents) {
+        if (Key !== undefined) {
+          yield { name: nameOf(Key), bytes: Size, modifiedAtMs: LastModified?.getTime() ?? 0 };
+        }
+      }
+    }
+  } catch (error) {
+    throw s3ErrorOf(error, settings, prefix);
+  }
+}

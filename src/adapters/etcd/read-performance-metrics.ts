@@ -1,0 +1,43 @@
+/**
+ * Reads etcd's performance counters. etcd acknowledges a write only after syncing it to disk, and stays leader only
+ * while its heartbeats are on time.
+ */
+import type { HttpClient } from '../../runtime/http-client.ts';
+import { readMetrics } from './startup-status-reader.ts';
+
+/** Cumulative counters since this etcd started. */
+export type EtcdPerformanceCounters = {
+  /** The number of WAL fsync calls. */
+  readonly syncs: number;
+  readonly syncSeconds: number;
+  /** Heartbeats that a leader sent more than one interval late, counted per follower. */
+  readonly lateHeartbeats: number;
+};
+
+/** `read` returns undefined if etcd does not report the counters. */
+export type EtcdPerformanceApi = { read(signal: AbortSignal): Promise<EtcdPerformanceCounters | undefined> };
+
+/** The response is 160 KB, and is generated from memory. */
+const METRICS_TIMEOUT_MS = 500;
+
+/** Creates a reader for the etcd with this metrics listener. */
+export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): EtcdPerformanceApi {
+  return {
+    read: async (signal) => {
+      const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: METRICS_TIMEOUT_MS }, signal);
+      const metrics = readMetrics(answer.kind === 'answered' ? answer.body : '');
+      const [syncs, syncSeconds, lateHeartbeats] = [
+        'etcd_disk_wal_fsync_duration_seconds_count',
+        'etcd_disk_wal_fsync_duration_seconds_sum',
+        'etcd_server_heartbeat_send_failures_total',
+      ].map((name) => metrics.get(name));
+      return syncs === undefined || syncSeconds === undefined || lateHeartbeats === undefined
+        ? undefined
+        : {
+            syncs: Number(syncs),
+            syncSeconds: Number(syncSeconds),
+            lateHeartbeats: Number(lateHeartbeats),
+          };
+    },
+  };
+}

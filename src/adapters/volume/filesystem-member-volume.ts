@@ -1,0 +1,195 @@
+import { randomUUID } from 'node:crypto';
+import { constants } from 'node:fs';
+import { access, readFile, rename, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { EtcdId } from '../../model/member.ts';
+import type { Denial, MarkerFinding, Volume, VolumeSpace, Wal } from '../../model/member-volume-state.ts';
+import { formatMarker, MARKER_FILE, type Marker } from '../../model/volume-identity-marker.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { readLastEntry } from '../etcd/read-last-wal-entry.ts';
+import { readStoredPeers } from '../etcd/read-offline-cluster-metadata.ts';
+import { readWal } from '../etcd/read-wal-member-identity.ts';
+import { readLogTail } from '../etcd/read-wal-since-snapshot.ts';
+import { findUnmanagedData, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
+import { type CopyReader, createCopyReader } from './list-quarantined-data.ts';
+import { measureSpace } from './measure-disk-usage.ts';
+import { type VolumeStore, VolumeUnwritableError } from './member-volume-interface.ts';
+import {
+  dataDirectoryOf,
+  ensureQuarantineDirectory,
+  fileTime,
+  moveToDataDirectory,
+  QUARANTINE,
+  quarantineData,
+  restoreQuarantinedData,
+} from './move-data-directory.ts';
+import { findDiscardedCopies, findPrunableCopies, pruneOldCopies } from './prune-quarantined-data.ts';
+import { readMarker } from './read-volume-identity-marker.ts';
+import { writeFileDurably } from './write-file-durably.ts';
+
+/**
+ * Creates a store for the volume at `root`, which holds `quorate.json`, `data/` and `quarantine/`. `requestedBytes` is
+ * the requested size of the volume.
+ */
+export function createFileVolumeStore(root: string, clock: Clock, requestedBytes?: number): VolumeStore {
+  const markerPath = join(root, MARKER_FILE);
+  const databasePath = join(dataDirectoryOf(root), 'member/snap/db');
+  const measure = () => measureSpace(root, databasePath, requestedBytes);
+  const copies = createCopyReader(join(root, QUARANTINE));
+  return {
+    read: (signal) => readVolume(root, markerPath, copies, measure, signal),
+    measure: () => measure().catch(() => undefined),
+    readLog: (minor, signal) => readLogTail(dataDirectoryOf(root), minor, signal),
+    readLastEntry: (signal) => readLastEntry(dataDirectoryOf(root), signal),
+    writeMarker: (fields) => wrapWriteErrors(root, () => replaceMarker(root, markerPath, clock, fields)),
+    quarantineData: (reason, message, place, generation) =>
+      wrapWriteErrors(root, () =>
+        quarantineData(root, clock, place, {
+          reason,
+          message,
+          ...(generation === undefined ? {} : { generation }),
+        }),
+      ).finally(copies.clearCache),
+    adoptData: (place) => wrapWriteErrors(root, () => moveToDataDirectory(root, place)),
+    restoreDiscardedData: (place) =>
+      wrapWriteErrors(root, () => restoreQuarantinedData(root, clock, place)).finally(copies.clearCache),
+    pruneQuarantine: (keep) =>
+      wrapWriteErrors(root, () => prune(root, markerPath, copies, keep)).finally(copies.clearCache),
+  };
+}
+
+async function readVolume(
+  root: string,
+  markerPath: string,
+  copies: CopyReader,
+  measure: () => Promise<VolumeSpace>,
+  signal: AbortSignal,
+): Promise<Volume> {
+  try {
+    // A missing or inaccessible mount point must not look like an empty volume.
+    await access(root, constants.R_OK | constants.W_OK | constants.X_OK);
+    const marker = await readMarker(markerPath);
+    const wal = await findWal(root, marker, signal);
+    if (wal.kind === 'several') {
+      const why = `etcd data exists in several directories: ${wal.places.join(', ')}`;
+      return { kind: 'unreadable', why, holdsData: true };
+    }
+    const quarantined = await copies.list(signal);
+    const prunable = findPrunableCopies(quarantined, clusterIn(marker)).length;
+    const discarded = findDiscardedCopies(quarantined);
+    const discardedField = discarded.length === 0 ? {} : { discarded };
+    return {
+      kind: 'readable',
+      marker,
+      wal,
+      prunable,
+      ...discardedField,
+      ...(await peersOf(root, wal)),
+      space: await measure(),
+    };
+  } catch (error) {
+    const denial = await findOwner(root, error);
+    return { kind: 'unreadable', why: errorText(error), ...(denial === undefined ? {} : { denial }) };
+  }
+}
+
+/** Reads the stored peer URLs. Ignores errors, because etcd detects a corrupt database itself and reports it better. */
+async function peersOf(root: string, wal: Wal): Promise<{ readonly peers?: ReadonlyMap<EtcdId, string> }> {
+  if (wal.kind !== 'present') {
+    return {};
+  }
+  const directory = wal.place === undefined ? dataDirectoryOf(root) : join(root, wal.place);
+  return readStoredPeers(directory).then(
+    (peers) => ({ peers }),
+    () => ({}),
+  );
+}
+
+/**
+ * Finds the WAL. An agent only puts data in `data/`, so other directories are searched only if the volume has no
+ * marker.
+ */
+async function findWal(root: string, marker: MarkerFinding, signal: AbortSignal): Promise<UnmanagedData> {
+  const wal = await readWal(dataDirectoryOf(root), signal);
+  return wal.kind === 'none' && marker.kind === 'none' ? findUnmanagedData(root, signal) : wal;
+}
+
+async function replaceMarker(
+  root: string,
+  path: string,
+  clock: Clock,
+  fields: Omit<Marker, 'volumeId'>,
+): Promise<Marker> {
+  const found = await readMarker(path);
+  const volumeId = found.kind === 'present' ? found.marker.volumeId : randomUUID();
+  const marker: Marker = { volumeId, ...fields };
+  if (found.kind === 'invalid') {
+    await quarantineInvalidMarker(root, path, clock);
+  }
+  const before = found.kind === 'present' ? await readFile(path, 'utf8') : undefined;
+  await writeFileDurably(path, formatMarker(marker, before));
+  return marker;
+}
+
+async function quarantineInvalidMarker(root: string, markerPath: string, clock: Clock): Promise<void> {
+  const directory = await ensureQuarantineDirectory(root);
+  await rename(markerPath, join(directory, `${fileTime(clock)}-quorate.json`));
+}
+
+/** The time limit for identifying the quarantined copies, in ms. */
+const PRUNE_SCAN_MS_MAX = 10_000;
+
+async function prune(root: string, markerPath: string, copies: CopyReader, keep: number): Promise<number> {
+  const own = clusterIn(await readMarker(markerPath));
+  const quarantined = await copies.list(AbortSignal.timeout(PRUNE_SCAN_MS_MAX));
+  return pruneOldCopies(join(root, QUARANTINE), findPrunableCopies(quarantined, own), keep);
+}
+
+/** Returns the ID of the cluster that this volume is known to belong to. */
+function clusterIn(marker: MarkerFinding): EtcdId | null {
+  return marker.kind === 'present' ? marker.marker.clusterId : null;
+}
+
+async function wrapWriteErrors<T>(root: string, write: () => Promise<T>): Promise<T> {
+  try {
+    return await write();
+  } catch (error) {
+    const remedy =
+      errorCode(error) === 'ENOSPC'
+        ? 'free up space or expand the volume'
+        : 'check the mount and its permissions';
+    throw new VolumeUnwritableError(
+      `Failed to write to the volume at ${root} (${errorText(error)}); ${remedy}.`,
+      {
+        cause: error,
+      },
+    );
+  }
+}
+
+const DENIED: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM']);
+
+/** Returns the owner of the files if `error` is a permission error on the volume at `root`. */
+async function findOwner(root: string, error: unknown): Promise<Denial | undefined> {
+  const user = process.getuid?.();
+  if (user === undefined || !DENIED.has(errorCode(error))) {
+    return undefined;
+  }
+  // Files in an inaccessible directory cannot be inspected, but usually have the same owner as the directory.
+  for (let path = pathIn(error) ?? root; path.startsWith(root); path = dirname(path)) {
+    const found = await stat(path).catch(() => undefined);
+    if (found !== undefined) {
+      return found.uid === user ? undefined : { owner: found.uid, user };
+    }
+  }
+  return undefined;
+}
+
+/** Returns the path of the failed system call. */
+function pathIn(error: unknown): string | undefined {
+  if (!(error instanceof Error)) {
+    return undefined;
+  }
+  return 'path' in error && typeof error.path === 'string' ? error.path : pathIn(error.cause);
+}

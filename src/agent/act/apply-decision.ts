@@ -1,0 +1,286 @@
+import type { Answer, ChangeOutcome, MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
+import { type EtcdStart, renderConfig } from '../../adapters/etcd/render-config.ts';
+import type { EtcdGate } from '../../adapters/etcd/startup-gate-interface.ts';
+import { VolumeUnwritableError } from '../../adapters/volume/member-volume-interface.ts';
+import { dataDirectoryOf } from '../../adapters/volume/move-data-directory.ts';
+import type { Decision, DecisionOf } from '../../model/agent-decision.ts';
+import type { MemberView } from '../../model/agent-observed-state.ts';
+import { assertNever } from '../../model/assert-never.ts';
+import { fitOptionsToVolume } from '../../model/disk-space-budget.ts';
+import type { EtcdOptions } from '../../model/etcd-options.ts';
+import { clientUrlOf } from '../../model/member-names-and-urls.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import { abortOnEtcdRestart } from '../abort-on-etcd-restart.ts';
+import type { AgentConfig } from '../config.ts';
+import type { Rules } from '../decide/decision-functions.ts';
+import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
+import { markerOf } from '../decide/startup/volume-data-ownership.ts';
+import type { ClusterApi, SwapOutcome } from '../kubernetes/kubernetes-client-interface.ts';
+import type { HashComparison } from '../observe/hash-comparison.ts';
+import { etcdTlsOf } from '../tls/etcd-tls.ts';
+import type { MemberCertificates } from '../tls/member-certificates.ts';
+import type { ActionResult } from './action-result.ts';
+import { type ChangeVolumeDeps, changeVolume } from './apply-volume-decision.ts';
+import type { MembershipCalls } from './membership-calls.ts';
+
+export type PerformDeps = ChangeVolumeDeps & {
+  readonly rules: Pick<Rules, 'isOutdated'>;
+  readonly clock: Clock;
+  readonly config: AgentConfig;
+  readonly gate: EtcdGate;
+  readonly stopEtcd: () => Promise<void>;
+  readonly members: MemberApi;
+  readonly membershipCalls: MembershipCalls;
+  readonly maintenance: MaintenanceApi;
+  readonly hashes: Pick<HashComparison, 'start'>;
+  readonly api: ClusterApi;
+  readonly certificates: Pick<MemberCertificates, 'recordLoadedCas'>;
+};
+
+/**
+ * Applies one decision, with at most one mutating call. The agent does not rely on the outcome of a membership call;
+ * the next view shows what actually happened.
+ */
+export async function perform(
+  deps: PerformDeps,
+  view: MemberView,
+  decision: Decision,
+  signal: AbortSignal,
+): Promise<ActionResult> {
+  try {
+    return checkOutdated(deps, view) ?? (await applyDecision(deps, view, decision, signal));
+  } catch (error) {
+    const why = errorText(error);
+    return error instanceof VolumeUnwritableError
+      ? { kind: 'failed', reason: 'VolumeUnwritable', why }
+      : { kind: 'failed', why };
+  }
+}
+
+function checkOutdated({ rules, clock }: PerformDeps, { askedAtMs }: MemberView): ActionResult | undefined {
+  const nowMs = clock.nowMs();
+  return rules.isOutdated(askedAtMs, nowMs) ? { kind: 'outdated', ageMs: nowMs - askedAtMs } : undefined;
+}
+
+async function applyDecision(
+  deps: PerformDeps,
+  view: MemberView,
+  decision: Decision,
+  signal: AbortSignal,
+): Promise<ActionResult> {
+  const { config } = deps;
+  switch (decision.kind) {
+    case 'wait':
+    case 'stay-out':
+    case 'settled':
+      return { kind: 'done' };
+    case 'write-marker':
+    case 'set-data-aside':
+    case 'take-in-data':
+    case 'take-back-data':
+    case 'take-restored-data':
+    case 'prune-quarantine':
+      return changeVolume(deps, decision, signal);
+    case 'stop-etcd':
+      await deps.stopEtcd();
+      return { kind: 'done' };
+    case 'claim-seed':
+    case 'block-formation':
+    case 'seal':
+      return resultOfSwap(await deps.api.swapRecord(decision.record, decision.resourceVersion, signal));
+    case 'resume':
+    case 'seed':
+    case 'start-joined':
+      return answerGate(deps, view, decision);
+    case 'join-as-learner':
+    case 'remove-lost-identity':
+    case 'promote-self':
+    case 'remove-orphan':
+    case 'correct-peer-url':
+    case 'hand-over':
+      return changeMembership(deps, decision, signal);
+    case 'compare-hashes':
+      // The voters changed. The agent that changed them may have received no response, or crashed right afterwards.
+      await deps.members.flushChanges(clientUrlOf(config.names, config.ordinal), signal);
+      deps.hashes.start(decision.membershipKey, decision.clientUrls, signal);
+      return { kind: 'done' };
+    case 'defragment':
+      return resultOfAnswer(
+        await abortOnEtcdRestart(deps, signal, (scope) =>
+          deps.maintenance.defragment(decision.clientUrl, scope),
+        ),
+      );
+    case 'raise-space-alarm':
+      return resultOfAnswer(
+        await deps.maintenance.raiseSpaceAlarm(ownUrlOf(config), decision.memberId, signal),
+      );
+    case 'disarm-space-alarm':
+      return resultOfAnswer(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'NOSPACE', signal));
+    case 'disarm-corrupt-alarm':
+      return resultOfAnswer(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'CORRUPT', signal));
+    default:
+      return assertNever(decision);
+  }
+}
+
+function ownUrlOf({ names, ordinal }: AgentConfig): string {
+  return clientUrlOf(names, ordinal);
+}
+
+/**
+ * Reports an unsuccessful swap as a failure, so that it is not retried immediately: either the API has a problem, or
+ * another client wrote first.
+ */
+function resultOfSwap(outcome: SwapOutcome): ActionResult {
+  switch (outcome.kind) {
+    case 'written':
+      return { kind: 'done' };
+    case 'conflict':
+      return recordWriteFailure('another client changed it concurrently');
+    case 'unknown':
+      return recordWriteFailure(outcome.why);
+  }
+}
+
+function recordWriteFailure(why: string): ActionResult {
+  return {
+    kind: 'failed',
+    reason: 'FormationUnwritable',
+    why: `failed to write the formation record (ConfigMap): ${why}`,
+  };
+}
+
+type StartDecision = DecisionOf<'resume'> | DecisionOf<'seed'> | DecisionOf<'start-joined'>;
+
+/** Starts etcd by answering the gate. First marks the volume as used, because the member may vote from then on. */
+async function answerGate(
+  deps: PerformDeps,
+  view: MemberView,
+  decision: StartDecision,
+): Promise<ActionResult> {
+  const { config } = deps;
+  const marker = markerOf(view);
+  const options = optionsFor(view, config);
+  const quotaBytes =
+    options.quotaBackendBytes === config.etcdOptions.quotaBackendBytes
+      ? undefined
+      : options.quotaBackendBytes;
+  // An etcd older than `logCleanFor` may write the old WAL entries that this field rules out.
+  const isLogCleanInvalid = (marker?.logCleanFor ?? 0) > config.etcdVersion.minor;
+  if (marker !== undefined && (!marker.released || isLogCleanInvalid || marker.quotaBytes !== quotaBytes)) {
+    const { volumeId: _volumeId, logCleanFor, quotaBytes: _before, ...fields } = marker;
+    const logClean = logCleanFor === undefined || isLogCleanInvalid ? {} : { logCleanFor };
+    const quota = quotaBytes === undefined ? {} : { quotaBytes };
+    await deps.volume.writeMarker({ ...fields, ...logClean, ...quota, released: true });
+  }
+  const document = renderConfig({
+    names: config.names,
+    ordinal: config.ordinal,
+    etcdVersion: config.etcdVersion,
+    dataDirectory: dataDirectoryOf(config.volume),
+    listenAddress: config.listenAddress,
+    metricsPort: config.metricsPort,
+    start: startOf(decision),
+    options,
+    tls: etcdTlsOf(config.tls),
+  });
+  await deps.certificates.recordLoadedCas();
+  // A full or slow disk may have delayed the writes above for a long time.
+  const tooLate = checkOutdated(deps, view);
+  if (tooLate !== undefined) {
+    return tooLate;
+  }
+  const answer = await deps.gate.answer(document);
+  return answer.kind === 'answered' ? { kind: 'answered-gate' } : { kind: 'done' };
+}
+
+/** Returns the user's etcd options, limited to what the volume can hold. */
+function optionsFor(view: MemberView, { etcdOptions, etcdVersion }: AgentConfig): EtcdOptions {
+  const space = quotaInputsOf(view);
+  return space === undefined ? etcdOptions : fitOptionsToVolume(space, etcdOptions, etcdVersion.minor);
+}
+
+function startOf(decision: StartDecision): EtcdStart {
+  switch (decision.kind) {
+    case 'resume':
+      return {
+        kind: 'resume',
+        maxLearners: decision.maxLearners,
+        initialCorruptCheck: decision.initialCorruptCheck,
+        ...(decision.snapshotCount === undefined ? {} : { snapshotCount: decision.snapshotCount }),
+        ...(decision.defragFromBytes === undefined ? {} : { defragFromBytes: decision.defragFromBytes }),
+      };
+    case 'seed':
+      return { kind: 'seed', token: decision.token, maxLearners: decision.maxLearners };
+    case 'start-joined':
+      return {
+        kind: 'join',
+        token: decision.token,
+        maxLearners: decision.maxLearners,
+        initialCluster: decision.initialCluster,
+      };
+  }
+}
+
+type MembershipDecision =
+  | DecisionOf<'join-as-learner'>
+  | DecisionOf<'remove-lost-identity'>
+  | DecisionOf<'promote-self'>
+  | DecisionOf<'remove-orphan'>
+  | DecisionOf<'correct-peer-url'>
+  | DecisionOf<'hand-over'>;
+
+async function changeMembership(
+  deps: PerformDeps,
+  decision: MembershipDecision,
+  signal: AbortSignal,
+): Promise<ActionResult> {
+  const outcome = await sendMembershipCall(deps, decision, signal);
+  switch (outcome.kind) {
+    case 'done':
+      return { kind: 'done' };
+    case 'refused':
+      return { kind: 'refused', refusal: outcome.refusal };
+    case 'unknown':
+      return { kind: 'failed', why: outcome.why };
+  }
+}
+
+function sendMembershipCall(
+  deps: PerformDeps,
+  decision: MembershipDecision,
+  signal: AbortSignal,
+): Promise<ChangeOutcome> {
+  switch (decision.kind) {
+    case 'join-as-learner': {
+      const { peerUrl, voterUrl } = decision;
+      return deps.membershipCalls.count('MemberAdd', { peerUrl }, () =>
+        deps.members.addLearner(voterUrl, peerUrl, signal),
+      );
+    }
+    case 'hand-over':
+      return deps.membershipCalls.count('MoveLeader', { target: decision.target }, () =>
+        deps.members.moveLeader(decision.leaderUrl, decision.target, signal),
+      );
+    case 'promote-self':
+      return deps.membershipCalls.count('MemberPromote', { memberId: decision.memberId }, () =>
+        deps.members.promote(decision.leaderUrl, decision.memberId, signal),
+      );
+    case 'correct-peer-url': {
+      const { memberId, peerUrl, leaderUrl } = decision;
+      return deps.membershipCalls.count('MemberUpdate', { memberId, peerUrl }, () =>
+        deps.members.updatePeerUrl(leaderUrl, memberId, peerUrl, signal),
+      );
+    }
+    case 'remove-lost-identity':
+    case 'remove-orphan':
+      return deps.membershipCalls.count('MemberRemove', { memberId: decision.memberId }, () =>
+        deps.members.remove(decision.leaderUrl, decision.memberId, signal),
+      );
+  }
+}
+
+function resultOfAnswer(answer: Answer<void>): ActionResult {
+  return answer.kind === 'answered' ? { kind: 'done' } : { kind: 'failed', why: answer.why };
+}

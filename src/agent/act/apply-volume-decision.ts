@@ -1,0 +1,80 @@
+import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
+import type { DecisionOf } from '../../model/agent-decision.ts';
+import { assertNever } from '../../model/assert-never.ts';
+import type { RestoreSource } from '../../model/restored-data-location.ts';
+import type { Log } from '../../runtime/logger.ts';
+import type { ActionResult } from './action-result.ts';
+import type { FetchRestoredResult } from './download-restored-data.ts';
+
+export type ChangeVolumeDeps = {
+  readonly volume: VolumeStore;
+  /** Downloads the files of a restored cluster to the volume. The download succeeds only if it is complete. */
+  readonly fetchRestored: (source: RestoreSource, signal: AbortSignal) => Promise<FetchRestoredResult>;
+  readonly logger: Log;
+};
+
+type VolumeDecision = DecisionOf<
+  | 'write-marker'
+  | 'set-data-aside'
+  | 'take-in-data'
+  | 'take-back-data'
+  | 'take-restored-data'
+  | 'prune-quarantine'
+>;
+
+/**
+ * Applies a decision that changes the contents of the volume.
+ * @throws {VolumeUnwritableError}
+ */
+export async function changeVolume(
+  deps: ChangeVolumeDeps,
+  decision: VolumeDecision,
+  signal: AbortSignal,
+): Promise<ActionResult> {
+  const { volume, logger } = deps;
+  switch (decision.kind) {
+    case 'write-marker':
+      await volume.writeMarker(decision.marker);
+      return { kind: 'done' };
+    case 'set-data-aside': {
+      const { reason, message, place, generation } = decision;
+      logger.warn(
+        { place: await volume.quarantineData(reason, message, place, generation) },
+        'moved the data to quarantine',
+      );
+      return { kind: 'done' };
+    }
+    case 'take-in-data':
+      await volume.adoptData(decision.place);
+      logger.warn({ place: decision.place }, 'adopted the data of an unmanaged etcd by moving it to data/');
+      return { kind: 'done' };
+    case 'take-back-data':
+      await volume.restoreDiscardedData(decision.place);
+      logger.warn({ place: decision.place }, 'moved the pre-restore data back to data/');
+      return { kind: 'done' };
+    case 'take-restored-data':
+      return installRestoredData(deps, decision.source, signal);
+    case 'prune-quarantine':
+      logger.info(
+        { pruned: await volume.pruneQuarantine(decision.keep) },
+        'deleted old copies of etcd data from the quarantine directory',
+      );
+      return { kind: 'done' };
+    default:
+      return assertNever(decision);
+  }
+}
+
+async function installRestoredData(
+  { fetchRestored, volume, logger }: ChangeVolumeDeps,
+  source: RestoreSource,
+  signal: AbortSignal,
+): Promise<ActionResult> {
+  const fetched = await fetchRestored(source, signal);
+  if (fetched.kind === 'no-room') {
+    return { kind: 'failed', reason: 'RestoreLacksRoom', why: fetched.why };
+  }
+  await volume.adoptData(fetched.place);
+  logger.warn({ generation: source.generation }, 'installed the restored data');
+  return { kind: 'done' };
+}

@@ -1,0 +1,161 @@
+import { type Decision, isSameDecision } from '../model/agent-decision.ts';
+import type { History, MemberView } from '../model/agent-observed-state.ts';
+import type { Clock } from '../runtime/clock.ts';
+import { errorText } from '../runtime/error-text.ts';
+import type { Log } from '../runtime/logger.ts';
+import type { ActionResult } from './act/action-result.ts';
+import type { AgentMetrics } from './agent-metrics.ts';
+import type { Rules } from './decide/decision-functions.ts';
+import { shouldKeepComparing } from './decide/running/leader-maintenance-tasks.ts';
+import { emptyHistory } from './decide/update-decision-history.ts';
+import type { Observer } from './observe/collect-observations.ts';
+import type { HashComparison } from './observe/hash-comparison.ts';
+import { pauseAfterRejection, pollIntervalOf } from './poll-interval.ts';
+import {
+  type PersistentFailure,
+  trackPersistentFailure,
+  withPersistentFailure,
+} from './track-failing-action.ts';
+import type { Waker } from './waker.ts';
+
+type CycleDeps = {
+  readonly rules: Pick<Rules, 'decide' | 'remember' | 'handlingOf'>;
+  readonly clock: Clock;
+  readonly logger: Log;
+  readonly metrics: Pick<AgentMetrics, 'recordDecision'>;
+  readonly observer: Observer;
+  readonly waker: Waker;
+  readonly hashes: Pick<HashComparison, 'check' | 'abandon'>;
+  readonly perform: (view: MemberView, decision: Decision, signal: AbortSignal) => Promise<ActionResult>;
+  readonly onDecision: (view: MemberView, decision: Decision, sinceMs: number) => void;
+  readonly onGateAnswered: () => void;
+  /** True while the preStop hook runs. During that time the loop only observes, and lets etcd restart. */
+  readonly isLeaving: () => boolean;
+};
+
+/**
+ * The minimum time between the start of a failed action and its retry: a full disk does not clear instantly. A change
+ * that raft dropped has already taken this long, so the loop continues immediately.
+ */
+const FAILED_PAUSE_MS = 1_000;
+
+/**
+ * The agent's only control loop: observe, decide, perform at most one action, repeat. The rest of the process can only
+ * wake the loop.
+ */
+export class Cycle {
+  readonly #deps: CycleDeps;
+  #history: History;
+  #toConfirm: Decision | undefined;
+  #failing: PersistentFailure | undefined;
+  #current: { readonly decision: Decision; readonly sinceMs: number } | undefined;
+
+  constructor(deps: CycleDeps) {
+    this.#deps = deps;
+    this.#history = emptyHistory(deps.clock.nowMs());
+  }
+
+  /** Whether the defragmentation for this start is still pending. etcd may already be responding. */
+  get isDefragDue(): boolean {
+    return this.#history.startDefrag !== null;
+  }
+
+  /** Runs the loop until `signal` aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      const pauseMs = await this.#runIterationSafely(signal);
+      if (pauseMs > 0) {
+        await this.#deps.waker.sleep(pauseMs, signal);
+      }
+    }
+  }
+
+  /** Runs one iteration and catches its errors. A bug must not terminate the process that holds the gate. */
+  async #runIterationSafely(signal: AbortSignal): Promise<number> {
+    try {
+      return await this.#runIteration(signal);
+    } catch (error) {
+      if (!signal.aborted) {
+        this.#deps.logger.error({ err: error }, `control loop iteration failed: ${errorText(error)}`);
+      }
+      return FAILED_PAUSE_MS;
+    }
+  }
+
+  /** Runs one iteration, and returns how long to pause before the next. */
+  async #runIteration(signal: AbortSignal): Promise<number> {
+    const { rules, observer, hashes, isLeaving } = this.#deps;
+    const confirming = this.#toConfirm !== undefined;
+    // The hook may change state that was observed before the hook finished.
+    const wasLeaving = isLeaving();
+    const history = { ...this.#history, hashCheck: hashes.check };
+    const view = await observer.observe(history, confirming, signal);
+    if (signal.aborted) {
+      // Shutdown interrupted the observation, so logging a decision based on it would be misleading.
+      return 0;
+    }
+    const decision = rules.decide(view);
+    this.#history = rules.remember(view, decision);
+    const course = rules.handlingOf(decision, this.#toConfirm);
+    this.#toConfirm = course.kind === 'confirm' ? decision : undefined;
+    this.#publishDecision(view, withPersistentFailure(decision, this.#failing, view.nowMs));
+    if (isLeaving() || !shouldKeepComparing(view)) {
+      hashes.abandon();
+    }
+    if (course.kind === 'confirm') {
+      return 0;
+    }
+    // A leaving member needs a running etcd, and may have to wait for it to start.
+    const isPausedByHook = (wasLeaving || isLeaving()) && decision.kind !== 'resume';
+    if (course.kind === 'rest' || isPausedByHook) {
+      return pollIntervalOf(decision, view.nowMs - (this.#current?.sinceMs ?? view.nowMs));
+    }
+    return this.#act(view, decision, signal);
+  }
+
+  async #act(view: MemberView, decision: Decision, signal: AbortSignal): Promise<number> {
+    const { logger, observer, clock, perform } = this.#deps;
+    const startedMs = clock.nowMs();
+    const result = await perform(view, decision, signal);
+    observer.invalidateVolume();
+    this.#failing = trackPersistentFailure(this.#failing, decision, result, clock.nowMs());
+    switch (result.kind) {
+      case 'done':
+        return 0;
+      case 'answered-gate':
+        this.#deps.onGateAnswered();
+        return 0;
+      case 'refused':
+        return pauseAfterRejection(result.refusal);
+      case 'outdated':
+        logger.warn(
+          { decision: decision.kind, reason: decision.reason, ageMs: result.ageMs },
+          `skipped ${decision.kind}: the agent stalled for ${Math.round(result.ageMs / 1_000)} s after observing the cluster, so the decision may be outdated; observing again`,
+        );
+        return 0;
+      case 'failed':
+        logger.warn(
+          { decision: decision.kind, reason: decision.reason },
+          `${decision.kind} failed: ${result.why}`,
+        );
+        return Math.max(0, FAILED_PAUSE_MS - (clock.nowMs() - startedMs));
+    }
+  }
+
+  /**
+   * Publishes the decision. Logs and counts it only if it changed; a changing number in its message is not a change.
+   */
+  #publishDecision(view: MemberView, decision: Decision): void {
+    const { logger, metrics, onDecision } = this.#deps;
+    const before = this.#current?.decision;
+    if (before === undefined || !isSameDecision(before, decision)) {
+      this.#current = { decision, sinceMs: view.nowMs };
+      metrics.recordDecision(decision);
+      logger.info(
+        { decision: decision.kind, reason: decision.reason, stage: decision.stage },
+        decision.message,
+      );
+    }
+    onDecision(view, decision, this.#current?.sinceMs ?? view.nowMs);
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Handles own data that was rolled back, for example to a disk snapshot (F15). The member has forgotten entries that it
+ * acknowledged, so together with a lagging member it could elect a leader that lacks them. The data counts as lost and
+ * is never started.
+ */
+
+import type { Decision } from '../../../model/agent-decision.ts';
+import type { MemberView } from '../../../model/agent-observed-state.ts';
+import { appliedBy, rolledBackFrom } from '../../../model/applied-index-record.ts';
+import { wait } from '../wait-decisions.ts';
+
+/** Returns the decision for rolled-back data, or undefined if there is no evidence of a rollback. */
+export function decideRolledBack(view: MemberView): Decision | undefined {
+  const { volume, applied, logEnd } = view;
+  if (
+    volume.kind !== 'readable' ||
+    volume.wal.kind !== 'present' ||
+    logEnd === undefined ||
+    !('index' in logEnd)
+  ) {
+    return undefined;
+  }
+  const from = rolledBackFrom(applied, volume.wal, logEnd);
+  if (from === undefined) {
+    return undefined;
+  }
+  const seen = `The volume was rolled back to an earlier state: its WAL ends at entry ${logEnd.index}, but member ${volume.wal.memberId} had applied entry ${from}.`;
+  return view.voters.kind === 'linearizable'
+    ? {
+        kind: 'set-data-aside',
+        stage: 'gated',
+        reason: 'DataRolledBack',
+        message: `${seen} The other members have a quorum, so the data is quarantined and the member rejoins as a new member.`,
+      }
+    : wait(
+        'gated',
+        'QuorumLost',
+        `${seen} The member must not vote, and the other members have no quorum. etcd is not started, and the data is not changed.`,
+      );
+}
+
+/** Returns whether an applied index is recorded for this member, so that the end of the WAL could reveal a rollback. */
+export function mayBeRolledBack({ volume, applied }: MemberView): boolean {
+  return (
+    volume.kind === 'readable' &&
+    volume.wal.kind === 'present' &&
+    appliedBy(applied, volume.wal) !== undefined
+  );
+}

@@ -1,0 +1,59 @@
+/**
+ * A member's part in a recovery from quorum loss: it reports the end of its WAL, and keeps etcd stopped while it is
+ * fenced.
+ */
+
+import type { Decision } from '../../../model/agent-decision.ts';
+import type { MemberView } from '../../../model/agent-observed-state.ts';
+import { originOfCopy } from '../data/detect-copied-volume.ts';
+import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
+import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { wait } from '../wait-decisions.ts';
+
+/** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
+export function waitForRecovery(view: MemberView): Decision | undefined {
+  return isFencedForRecovery(view)
+    ? wait(
+        'gated',
+        'HeldForRecovery',
+        'The cluster is being recovered from a surviving member. etcd stays stopped during the recovery, and the data is not changed.',
+      )
+    : undefined;
+}
+
+/**
+ * Returns whether the end of the WAL must be read. Without a quorum, it shows which member has the newest data. Before
+ * a start, it shows whether the volume was rolled back.
+ */
+export function needsLogEnd(view: MemberView): boolean {
+  const { etcd } = view;
+  switch (etcd.kind) {
+    case 'at-gate':
+      return isFencedForRecovery(view) || mayBeRolledBack(view) || originOfCopy(view) !== undefined;
+    case 'starting':
+      return etcd.alive && !etcd.hasLeader;
+    case 'running':
+      return etcd.status.leaderId === null && !etcd.status.isLearner;
+    default:
+      return false;
+  }
+}
+
+/** Returns the data directory, relative to the volume, that the Job of a recovery may read now. */
+export function dataPathForRecovery(view: MemberView, { reason }: Decision): string | undefined {
+  if (reason === 'HeldForRecovery') {
+    return 'data';
+  }
+  // If the Job's Pod is lost after the cutover, its successor reads the survivor's quarantined copy.
+  const { record, restore } = versionedRecordOf(view) ?? {};
+  const isSurvivor = restore?.seed === view.self.ordinal && restore.generation === record?.generation;
+  const copies =
+    isSurvivor && record.phase !== 'Formed' && view.volume.kind === 'readable' ? view.volume.discarded : [];
+  const copy = copies?.findLast(({ generation }) => generation === record?.generation);
+  return copy === undefined ? undefined : `${copy.place}/data`;
+}
+
+export function isFencedForRecovery(view: Pick<MemberView, 'record'>): boolean {
+  const { record, hold } = versionedRecordOf(view) ?? {};
+  return record?.phase === 'Formed' && hold?.generation === record.generation;
+}

@@ -1,0 +1,42 @@
+import type { Decision } from '../../../model/agent-decision.ts';
+import type { MemberView } from '../../../model/agent-observed-state.ts';
+import type { LocalEtcd } from '../../../model/local-etcd-state.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
+import { wait } from '../wait-decisions.ts';
+import { markerOf } from './volume-data-ownership.ts';
+
+/** Returns the decision while etcd is starting. The agent always waits; only the reason differs. */
+export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind: 'starting' }>): Decision {
+  if (!etcd.alive) {
+    return wait('starting', 'EtcdStarting', 'etcd is starting. Waiting for it to respond.');
+  }
+  if (etcd.hasLeader) {
+    // A voter that receives a snapshot retries its lost registration only after 7 s (measured on 3.5 to 3.7).
+    return wait(
+      'starting',
+      'ClientPortShut',
+      'etcd has joined the cluster and follows the leader. It opens its client port when it has caught up.',
+    );
+  }
+  return view.history.isFirstStart && view.nowMs - etcd.sinceMs < TIMEOUTS_MS.firstLeader
+    ? wait('starting', 'EtcdStarting', 'etcd is starting for the first time. Waiting for a leader.')
+    : wait(
+        'starting',
+        'QuorumLost',
+        'etcd has started, but has no leader. Waiting for a quorum of the voters to be reachable.',
+      );
+}
+
+/**
+ * Returns the value of `History.isFirstStart` after `decision`. A new member has no leader for a short time in a healthy
+ * cluster, so that is not a loss of quorum.
+ */
+export function isFirstStartAfter(view: MemberView, { kind }: Decision): boolean {
+  if (view.etcd.kind !== 'at-gate') {
+    return view.etcd.kind === 'starting' && view.history.isFirstStart;
+  }
+  // The seed of a restore starts with `resume`. The marker gets its cluster ID only after etcd has run.
+  const marker = markerOf(view);
+  const isNewSeed = marker?.intent.kind === 'seed' && marker.clusterId === null;
+  return kind === 'seed' || kind === 'start-joined' || (kind === 'resume' && isNewSeed);
+}

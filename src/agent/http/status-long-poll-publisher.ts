@@ -1,0 +1,245 @@
+import { createHash } from 'node:crypto';
+import type { Decision } from '../../model/agent-decision.ts';
+import type { MemberView, Self } from '../../model/agent-observed-state.ts';
+import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
+import { formatEtcdVersion } from '../../model/etcd-version.ts';
+import { type EtcdId, isStarted, type Member } from '../../model/member.ts';
+import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
+import type { Volume } from '../../model/member-volume-state.ts';
+import { CONVERTS_MINOR } from '../../model/wal-v2-entry-scan-result.ts';
+import { withAbortScope } from '../../runtime/abort-signals.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import { originOfCopy } from '../decide/data/detect-copied-volume.ts';
+import { isLogMarkedClean } from '../decide/data/record-wal-free-of-v2-entries.ts';
+import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
+import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
+
+/** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
+const WAITERS_MAX = 32;
+
+/** Holds the agent's latest status, and the long polls that wait for the next one. */
+export class StatusPublisher {
+  readonly #clock: Clock;
+  #content: StatusContent;
+  /** Built on demand, and cached until the next update. */
+  #status: AgentStatus | undefined;
+  readonly #certificates: () => AgentStatus['certificates'];
+  readonly #waiters = new Set<() => void>();
+
+  /** `certificates` is called for each new status, and returns the certificates mounted in the Pod. */
+  constructor(self: Self, clock: Clock, certificates: () => AgentStatus['certificates'] = () => []) {
+    this.#clock = clock;
+    this.#certificates = certificates;
+    this.#content = initialStatus(self, clock);
+    this.#status = { ...this.#content, etag: '0' };
+  }
+
+  get status(): AgentStatus {
+    this.#status ??= { ...this.#content, etag: etagOf(this.#content) };
+    return this.#status;
+  }
+
+  /** Publishes the decision made for `view`. `sinceMs` is when the decision was first made. */
+  publish(view: MemberView, decision: Decision, sinceMs: number): void {
+    const etag = this.#waiters.size === 0 ? undefined : this.status.etag;
+    const before = { ...this.#content, certificates: this.#certificates() };
+    this.#content = statusOf(view, decision, sinceMs, before, this.#clock);
+    this.#status = undefined;
+    if (etag !== undefined && this.status.etag !== etag) {
+      for (const notify of this.#waiters) {
+        notify();
+      }
+      this.#waiters.clear();
+    }
+  }
+
+  /** Returns the status as soon as its ETag differs from `etag`, or the current status after `waitMs`. */
+  async waitForChange(etag: string, waitMs: number, signal: AbortSignal): Promise<AgentStatus> {
+    if (this.status.etag !== etag || this.#waiters.size >= WAITERS_MAX) {
+      return this.status;
+    }
+    await withAbortScope(signal, async (scope, stop) => {
+      const notify = (): void => stop();
+      this.#waiters.add(notify);
+      await this.#clock.pause(waitMs, scope);
+      this.#waiters.delete(notify);
+    });
+    return this.status;
+  }
+}
+
+/** A status without its ETag. */
+type StatusContent = Omit<AgentStatus, 'etag'>;
+
+function initialStatus(self: Self, clock: Clock): StatusContent {
+  const now = clock.timestamp();
+  return {
+    observedAt: now,
+    name: memberNameOf(self.names, self.ordinal),
+    ordinal: self.ordinal,
+    podUid: self.podUid,
+    peerUrl: peerUrlOf(self.names, self.ordinal),
+    clientUrl: clientUrlOf(self.names, self.ordinal),
+    decision: {
+      kind: 'wait',
+      reason: 'EtcdNotAsking',
+      message: 'The agent has just started.',
+      stage: 'gated',
+      since: now,
+    },
+    etcd: etcdStatusOf(undefined, self),
+    formation: null,
+    replicas: null,
+    volumeId: null,
+    hasData: false,
+    data: null,
+    generation: null,
+    canRestore: true,
+    ...(self.canStopEtcd ? { canStopEtcd: true } : {}),
+    certificates: [],
+    members: [],
+  };
+}
+
+function statusOf(
+  view: MemberView,
+  decision: Decision,
+  sinceMs: number,
+  before: StatusContent,
+  clock: Clock,
+): StatusContent {
+  const { kind, reason, message, stage } = decision;
+  const marker = markerOf(view);
+  const same =
+    before.decision.kind === kind && before.decision.reason === reason && before.decision.message === message;
+  const since = same ? before.decision.since : toTimestamp(sinceMs, clock);
+  const record = recordOf(view);
+  const {
+    log: _log,
+    room: _room,
+    diskPace: _diskPace,
+    lastEntry: _lastEntry,
+    isCopy: _isCopy,
+    ...earlier
+  } = before;
+  const room = reportedFreeSpace(view);
+  return {
+    ...earlier,
+    observedAt: clock.timestamp(),
+    decision: { kind, reason, message, stage, since },
+    etcd: etcdStatusOf(view, view.self),
+    formation: record?.phase ?? before.formation,
+    replicas: view.intent.known ? view.intent.value.replicas : before.replicas,
+    volumeId: marker?.volumeId ?? null,
+    hasData: holdsData(view.volume),
+    isEmpty: view.volume.kind === 'readable' && view.volume.wal.kind === 'none',
+    data: dataOf(view),
+    generation: record?.generation ?? marker?.generation ?? before.generation,
+    ...logOf(view),
+    ...lastEntryOf(view),
+    ...(originOfCopy(view) === undefined ? {} : { isCopy: true }),
+    ...(room === undefined ? {} : { room }),
+    ...(view.diskPace === undefined ? {} : { diskPace: view.diskPace }),
+    members: membersOf(view) ?? before.members,
+  };
+}
+
+/** Converts a monotonic time to a wall-clock timestamp. */
+function toTimestamp(atMs: number, clock: Clock): string {
+  return new Date(Date.parse(clock.timestamp()) - (clock.nowMs() - atMs)).toISOString();
+}
+
+/** Returns whether the volume has data. A volume with data in several directories is unreadable, but not empty. */
+function holdsData(volume: Volume): boolean {
+  return volume.kind === 'readable' ? volume.wal.kind !== 'none' : volume.holdsData === true;
+}
+
+function dataOf(view: MemberView): AgentStatus['data'] {
+  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+  if (wal?.kind !== 'present') {
+    return null;
+  }
+  const marker = markerOf(view);
+  return {
+    clusterId: wal.clusterId,
+    memberId: wal.memberId,
+    generation: marker?.generation ?? null,
+    maxLearners: marker?.maxLearners ?? null,
+  };
+}
+
+function logOf(view: MemberView): Pick<AgentStatus, 'log'> {
+  const { log, self } = view;
+  if (log.kind === 'read' && log.lastV2Index !== null) {
+    return { log: 'old' };
+  }
+  return self.etcdVersion.minor >= CONVERTS_MINOR && isLogMarkedClean(view, markerOf(view))
+    ? { log: 'clean' }
+    : {};
+}
+
+function lastEntryOf({ logEnd }: MemberView): Pick<AgentStatus, 'lastEntry'> {
+  if (logEnd === undefined) {
+    return {};
+  }
+  return {
+    lastEntry: 'unreadable' in logEnd ? logEnd : { term: String(logEnd.term), index: String(logEnd.index) },
+  };
+}
+
+function etcdStatusOf(view: MemberView | undefined, self: Self): AgentStatus['etcd'] {
+  const running = view?.etcd.kind === 'running' ? view.etcd.status : undefined;
+  return {
+    state: view?.etcd.kind ?? 'absent',
+    memberId: running?.memberId ?? null,
+    clusterId: running?.clusterId ?? null,
+    leaderId: running?.leaderId ?? null,
+    isLearner: running?.isLearner ?? false,
+    version: running?.version ?? formatEtcdVersion(self.etcdVersion),
+    raftTerm: String(running?.raftTerm ?? 0n),
+    raftIndex: String(running?.raftIndex ?? 0n),
+    raftAppliedIndex: String(running?.raftAppliedIndex ?? 0n),
+    ...(running?.revision === undefined ? {} : { revision: String(running.revision) }),
+    dbSizeBytes: running?.dbSizeBytes ?? 0,
+    dbSizeInUseBytes: running?.dbSizeInUseBytes ?? 0,
+    quotaBytes: (view && reportedFreeSpace(view)?.quotaBytes) ?? self.quotaBytes,
+    errors: [...(running?.errors ?? [])],
+  };
+}
+
+function membersOf(view: MemberView): AgentStatusMember[] | undefined {
+  if (!('members' in view.voters)) {
+    return undefined;
+  }
+  const leaderId = view.voters.kind === 'linearizable' ? view.voters.leader?.id : undefined;
+  return view.voters.members.map((member) => ({
+    id: member.id,
+    name: member.name,
+    peerUrl: member.peerUrls[0] ?? '',
+    clientUrl: member.clientUrls[0] ?? '',
+    role: roleOf(member, leaderId),
+  }));
+}
+
+function roleOf(member: Member, leaderId: EtcdId | undefined): AgentStatusMember['role'] {
+  if (!isStarted(member)) {
+    return 'Unstarted';
+  }
+  if (member.isLearner) {
+    return 'Learner';
+  }
+  return member.id === leaderId ? 'Leader' : 'Voter';
+}
+
+/**
+ * Computes the ETag. Raft indexes and sizes are excluded: they change constantly, and would end every long poll on each
+ * observation.
+ */
+function etagOf({ room: _room, diskPace: _diskPace, ...status }: StatusContent): string {
+  const { raftTerm, raftIndex, raftAppliedIndex, revision, dbSizeBytes, dbSizeInUseBytes, ...etcd } =
+    status.etcd;
+  const stable = JSON.stringify({ ...status, observedAt: '', etcd });
+  return createHash('sha256').update(stable).digest('hex').slice(0, ETAG_CHARACTERS);
+}
+
+const ETAG_CHARACTERS = 16;

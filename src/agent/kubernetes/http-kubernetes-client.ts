@@ -1,0 +1,280 @@
+import * as v from 'valibot';
+import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
+import {
+  FORM_WITHOUT_KEY,
+  formatFormationRecord,
+  parseFormationRecord,
+  parseFormWithout,
+  type VersionedRecord,
+} from '../../model/cluster-formation-record.ts';
+import { DEFRAG_ANNOTATION, freeRatioIn } from '../../model/defrag-at-startup.ts';
+import { type Known, known, unknown } from '../../model/known-or-unknown-value.ts';
+import type { SiblingPod } from '../../model/peer-pod-state.ts';
+import { HOLD_KEY, parseFenceRecord } from '../../model/recovery-fencing-record.ts';
+import { parseRollbackRecord, RETURN_KEY } from '../../model/restore-rollback-record.ts';
+import { parseRestoreSource, RESTORE_KEY } from '../../model/restored-data-location.ts';
+import type { HttpClientResult } from '../../runtime/http-client.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
+import { type ApiCallsDeps, createApiCaller } from './api-server-requests.ts';
+import type { ClusterApi, DesiredStatefulSet, SwapOutcome } from './kubernetes-client-interface.ts';
+
+type HttpClusterApiOptions = ApiCallsDeps & {
+  /** For example, `https://10.96.0.1:443`. */
+  readonly apiUrl: string;
+  readonly namespace: string;
+  readonly statefulSet: string;
+  readonly recordConfigMap: string;
+};
+
+const statefulSetSchema = v.object({
+  metadata: v.object({
+    uid: v.string(),
+    deletionTimestamp: v.optional(v.string()),
+    annotations: v.optional(v.record(v.string(), v.string()), {}),
+  }),
+  spec: v.object({ replicas: v.optional(v.pipe(v.number(), v.integer(), v.minValue(0)), 1) }),
+  status: v.optional(v.object({ readyReplicas: v.optional(v.number(), 0) }), {}),
+});
+const recordMapSchema = v.object({
+  metadata: v.object({ resourceVersion: v.string() }),
+  data: v.optional(
+    v.object({
+      record: v.optional(v.string()),
+      [FORM_WITHOUT_KEY]: v.optional(v.string(), ''),
+      [RESTORE_KEY]: v.optional(v.string()),
+      [RETURN_KEY]: v.optional(v.string()),
+      [HOLD_KEY]: v.optional(v.string()),
+      [APPLIED_KEY]: v.optional(v.string()),
+    }),
+    {},
+  ),
+});
+const anyMapSchema = v.looseObject({
+  metadata: v.looseObject({ resourceVersion: v.string() }),
+  data: v.optional(v.record(v.string(), v.string()), {}),
+});
+/** The name of the etcd container in all quorate manifests. */
+const ETCD_CONTAINER = 'etcd';
+const containerSchema = v.object({
+  name: v.string(),
+  lastState: v.optional(
+    v.object({
+      terminated: v.optional(
+        v.object({
+          exitCode: v.number(),
+          reason: v.optional(v.string(), ''),
+          message: v.optional(v.string(), ''),
+        }),
+      ),
+    }),
+    {},
+  ),
+});
+const podSchema = v.object({
+  metadata: v.object({ uid: v.string(), deletionTimestamp: v.optional(v.string()) }),
+  status: v.optional(
+    v.object({
+      phase: v.optional(v.string(), ''),
+      podIP: v.optional(v.string(), ''),
+      // Termination states are optional information. A parse failure here must not discard the rest of the Pod.
+      containerStatuses: v.optional(v.fallback(v.array(containerSchema), []), []),
+    }),
+  ),
+});
+
+/** The API server's response for an object that does not exist (meta/v1 Status). */
+const notFoundSchema = v.object({ kind: v.literal('Status'), reason: v.literal('NotFound') });
+
+/** The reason why the API server or an admission plugin rejected a request (meta/v1 Status). */
+const rejectionSchema = v.object({ kind: v.literal('Status'), message: v.pipe(v.string(), v.nonEmpty()) });
+/** Messages of admission webhooks can be of any length. */
+const REJECTION_CHARS_MAX = 300;
+
+/**
+ * Implements `ClusterApi` with direct HTTP requests, because importing a full Kubernetes client takes a second and 130
+ * MB.
+ */
+export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi {
+  const base = `${options.apiUrl}/api/v1/namespaces/${options.namespace}`;
+  const setUrl = `${options.apiUrl}/apis/apps/v1/namespaces/${options.namespace}/statefulsets/${options.statefulSet}`;
+  const recordUrl = `${base}/configmaps/${options.recordConfigMap}`;
+  const call = createApiCaller(options);
+  const now = (): number => options.clock.nowMs();
+  return {
+    readStatefulSet: async (signal) => parseStatefulSet(await call('GET', setUrl, signal), now()),
+    readRecord: async (signal) => parseRecord(await call('GET', recordUrl, signal), now()),
+    readPod: async (podName, signal) => parsePod(await call('GET', `${base}/pods/${podName}`, signal), now()),
+    swapRecord: async (record, resourceVersion, signal) => {
+      const current = parseAs(anyMapSchema, await call('GET', recordUrl, signal));
+      if (!current.known) {
+        return { kind: 'unknown', why: current.why };
+      }
+      if (current.value.metadata.resourceVersion !== resourceVersion) {
+        return { kind: 'conflict' };
+      }
+      // Send the entire object back, so that labels and owner references are preserved.
+      const { data } = current.value;
+      const next = {
+        ...current.value,
+        data: { ...data, record: formatFormationRecord(record, data['record']) },
+      };
+      return swapOutcomeOf(await call('PUT', recordUrl, signal, JSON.stringify(next)));
+    },
+  };
+}
+
+/**
+ * Parses the StatefulSet. A missing StatefulSet counts as unknown, not as size 0: its absence must never affect data or
+ * membership (F84).
+ */
+function parseStatefulSet(answer: HttpClientResult, nowMs: number): Known<DesiredStatefulSet> {
+  const parsed = parseAs(statefulSetSchema, answer);
+  if (!parsed.known) {
+    return parsed;
+  }
+  const { metadata, spec, status } = parsed.value;
+  const freeRatio = freeRatioIn(metadata.annotations[DEFRAG_ANNOTATION]);
+  const set: DesiredStatefulSet = {
+    uid: metadata.uid,
+    replicas: spec.replicas,
+    deleting: metadata.deletionTimestamp !== undefined,
+    ...(freeRatio === undefined ? {} : { defrag: { freeRatio, readyPods: status.readyReplicas } }),
+  };
+  return known(set, nowMs);
+}
+
+function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRecord | 'absent'> {
+  if (isNotFound(answer)) {
+    return known('absent', nowMs);
+  }
+  const parsed = parseAs(recordMapSchema, answer);
+  if (!parsed.known) {
+    return parsed;
+  }
+  const { data, metadata } = parsed.value;
+  const text = data.record;
+  if (text === undefined) {
+    return known('absent', nowMs);
+  }
+  const record = parseFormationRecord(text);
+  if ('invalid' in record) {
+    return unknown(`the formation record cannot be parsed (${record.invalid})`);
+  }
+  const restoreText = data[RESTORE_KEY];
+  const restore = restoreText === undefined ? undefined : parseRestoreSource(restoreText);
+  if (restore !== undefined && 'invalid' in restore) {
+    // Ignoring this entry would let the seed start empty instead of from the backup.
+    return unknown(
+      `the "${RESTORE_KEY}" entry in the formation ConfigMap cannot be parsed (${restore.invalid})`,
+    );
+  }
+  const returnText = data[RETURN_KEY];
+  const dataReturn = returnText === undefined ? undefined : parseRollbackRecord(returnText);
+  if (dataReturn !== undefined && 'invalid' in dataReturn) {
+    // Ignoring this entry would let the members quarantine the only valid data.
+    return unknown(
+      `the "${RETURN_KEY}" entry in the formation ConfigMap cannot be parsed (${dataReturn.invalid})`,
+    );
+  }
+  const holdText = data[HOLD_KEY];
+  const hold = holdText === undefined ? undefined : parseFenceRecord(holdText);
+  if (hold !== undefined && 'invalid' in hold) {
+    // Ignoring this entry would let etcd write to data that is being read.
+    return unknown(`the "${HOLD_KEY}" entry in the formation ConfigMap cannot be parsed (${hold.invalid})`);
+  }
+  const formWithout = parseFormWithout(data[FORM_WITHOUT_KEY] ?? '');
+  const { resourceVersion } = metadata;
+  return known(
+    {
+      record,
+      resourceVersion,
+      ...(formWithout.length === 0 ? {} : { formWithout }),
+      ...(restore === undefined ? {} : { restore }),
+      ...(dataReturn === undefined ? {} : { dataReturn }),
+      ...(hold === undefined ? {} : { hold }),
+      ...parseAppliedIndexRecord(data[APPLIED_KEY]),
+    },
+    nowMs,
+  );
+}
+
+function parsePod(answer: HttpClientResult, nowMs: number): Known<SiblingPod> {
+  if (isNotFound(answer)) {
+    return known({ kind: 'absent' }, nowMs);
+  }
+  const parsed = parseAs(podSchema, answer);
+  if (!parsed.known) {
+    return parsed;
+  }
+  const { metadata, status } = parsed.value;
+  const etcd = status?.containerStatuses.find(({ name }) => name === ETCD_CONTAINER)?.lastState.terminated;
+  const pod: SiblingPod = {
+    kind: 'present',
+    podUid: metadata.uid,
+    address: status?.podIP ?? '',
+    running: status?.phase === 'Running',
+    deleting: metadata.deletionTimestamp !== undefined,
+    ...(etcd === undefined
+      ? {}
+      : { etcdEnd: { exitCode: etcd.exitCode, reason: etcd.reason, words: etcd.message } }),
+  };
+  return known(pod, nowMs);
+}
+
+/** Returns whether the API server itself reported NotFound. A proxy or a wrong address can also return 404. */
+function isNotFound(answer: HttpClientResult): boolean {
+  return answer.kind === 'answered' && answer.status === 404 && parseBody(notFoundSchema, answer.body).known;
+}
+
+function swapOutcomeOf(answer: HttpClientResult): SwapOutcome {
+  if (answer.kind === 'answered' && answer.status === 200) {
+    return { kind: 'written' };
+  }
+  return answer.kind === 'answered' && answer.status === 409
+    ? { kind: 'conflict' }
+    : { kind: 'unknown', why: describeFailure(answer) };
+}
+
+/** Describes why a request failed. Quotes the API server's explanation, if there is one, because users need it. */
+function describeFailure(answer: HttpClientResult): string {
+  switch (answer.kind) {
+    case 'refused':
+      return 'the API server is refusing connections';
+    case 'answered': {
+      const rejection = parseBody(rejectionSchema, answer.body);
+      const detail = rejection.known ? `: ${rejection.value.message.slice(0, REJECTION_CHARS_MAX)}` : '';
+      return `the API server returned HTTP ${answer.status}${detail}`;
+    }
+    default:
+      return `the API server did not respond (${answer.why})`;
+  }
+}
+
+function parseAs<S extends v.GenericSchema>(schema: S, answer: HttpClientResult): Known<v.InferOutput<S>> {
+  return answer.kind === 'answered' && answer.status === 200
+    ? parseBody(schema, answer.body)
+    : unknown(describeFailure(answer));
+}
+
+function parseBody<S extends v.GenericSchema>(schema: S, body: string): Known<v.InferOutput<S>> {
+  const json = parseJson(body);
+  if (json === undefined) {
+    return unknown("the API server's response is not JSON");
+  }
+  const parsed = v.safeParse(schema, json);
+  return parsed.success
+    ? known(parsed.output, 0)
+    : unknown(`the API server's response has an unexpected format (${describeIssues(parsed.issues)})`);
+}
+
+/**
+ * Lists the invalid fields and their expected types. Omits values, because a bad response may echo the request's token.
+ */
+function describeIssues(issues: readonly v.BaseIssue<unknown>[]): string {
+  return issues
+    .map(
+      (issue) =>
+        `${v.getDotPath(issue) ?? 'the response'}: expected ${issue.expected ?? 'a different value'}`,
+    )
+    .join('; ');
+}

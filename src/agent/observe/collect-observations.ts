@@ -1,0 +1,268 @@
+import type { Resolver } from '../../adapters/dns/resolver.ts';
+import type { EtcdPerformanceApi } from '../../adapters/etcd/read-performance-metrics.ts';
+import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
+import type { History, MemberView, OwnName, Self } from '../../model/agent-observed-state.ts';
+import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
+import { type Known, known, unknown } from '../../model/known-or-unknown-value.ts';
+import type { LocalEtcd } from '../../model/local-etcd-state.ts';
+import type { EtcdId } from '../../model/member.ts';
+import type { VotersReport } from '../../model/member-list-query-result.ts';
+import { dnsNameOf } from '../../model/member-names-and-urls.ts';
+import type { Volume } from '../../model/member-volume-state.ts';
+import type { CertificatesFinding } from '../../model/mounted-certificate-state.ts';
+import type { Sibling } from '../../model/peer-pod-state.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import type { AgentConfig } from '../config.ts';
+import type { Rules } from '../decide/decision-functions.ts';
+import { listedOrdinals, peerOrdinalsToQuery } from '../decide/membership/peers-to-query.ts';
+import type { ObservationPlan } from '../decide/plan-next-queries.ts';
+import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
+import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
+import type { PodAddresses } from '../pod-addresses.ts';
+import type { MemberCertificates } from '../tls/member-certificates.ts';
+import { WalEndMonitor } from './last-wal-entry-monitor.ts';
+import type { LocalEtcdProbe } from './local-etcd-probe.ts';
+import { EtcdPerformanceMonitor } from './performance-monitor.ts';
+import { type SiblingSurveyDeps, surveySiblings } from './query-other-pods.ts';
+import { surveyVoters, type VotersSurveyDeps } from './query-voters-for-membership.ts';
+import { readIntent } from './read-desired-state.ts';
+import { statusesOfVoters } from './voter-statuses.ts';
+import { WalMonitor } from './wal-v2-entry-monitor.ts';
+
+export type ObserverDeps = VotersSurveyDeps &
+  SiblingSurveyDeps & {
+    readonly rules: Pick<Rules, 'planObservation'>;
+    readonly clock: Clock;
+    readonly self: Self;
+    readonly config: Pick<AgentConfig, 'clusterUid' | 'formCommand'>;
+    readonly podAddresses: PodAddresses;
+    readonly volume: VolumeStore;
+    readonly certificates: Pick<MemberCertificates, 'refresh'>;
+    readonly etcd: LocalEtcdProbe;
+    readonly api: ClusterApi;
+    readonly resolver: Resolver;
+    readonly etcdPace: EtcdPerformanceApi;
+  };
+
+/**
+ * The timeout for peers when a member restarts with its own data. Healthy peers respond within it, and unavailable
+ * peers must not delay the restart (F43, F84). Measured: 0.1 s for a cold start on a busy machine.
+ */
+const SHORT_TIMEOUT_MS = 300;
+/**
+ * The API gets a separate, longer timeout: it may report that a restore is replacing the data, in which case starting
+ * etcd is pointless. A refused connection fails immediately; an unresponsive API delays each start by this long.
+ */
+const SHORT_API_TIMEOUT_MS = 1_500;
+/** The overall limit for the remote queries of one view. Each individual query has a shorter timeout. */
+const VIEW_MS_MAX = 3_000;
+
+const NOT_QUERIED: Known<never> = unknown('the Kubernetes API was not queried');
+
+/** Builds the timestamped view that `decide` reads, and makes only the queries that the decision needs. */
+export class Observer {
+  readonly #deps: ObserverDeps;
+  readonly #self: Self;
+  readonly #logs: WalMonitor;
+  readonly #logEnds: WalEndMonitor;
+  readonly #pace: EtcdPerformanceMonitor;
+  /** The cached formation record. Only a formed record is cached, because it never changes within a generation. */
+  #formed: Known<VersionedRecord> = NOT_QUERIED;
+  #last: MemberView | undefined;
+  #isRecheckRequested = false;
+
+  constructor(deps: ObserverDeps) {
+    this.#deps = deps;
+    this.#logs = new WalMonitor(deps);
+    this.#logEnds = new WalEndMonitor(deps);
+    this.#pace = new EtcdPerformanceMonitor(deps);
+    const { clusterUid, formCommand } = deps.config;
+    this.#self = {
+      ...deps.self,
+      ...(clusterUid === undefined ? {} : { clusterUid }),
+      ...(formCommand === undefined ? {} : { formCommand }),
+    };
+  }
+
+  /** Observes everything that the next decision needs. If `confirming`, reuses nothing from earlier observations. */
+  async observe(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
+    const { rules, clock } = this.#deps;
+    const local = await this.#observeLocal(history, confirming, signal);
+    const { voters, logEnd } = this.#last ?? local;
+    const needed = rules.planObservation(
+      { ...local, voters, ...(logEnd === undefined ? {} : { logEnd }) },
+      confirming,
+    );
+    const queries = this.#isRecheckRequested ? { ...needed, api: true } : needed;
+    this.#isRecheckRequested = false;
+    const remote = await clock.bounded(VIEW_MS_MAX, signal, (viewSignal) =>
+      this.#observeRemote(local, queries, viewSignal),
+    );
+    // On a slow disk, this read can exceed the query timeout. The remote results are then outdated, and are queried
+    // again.
+    const view = { ...remote, ...(await this.#logEnds.observe(remote, signal)) };
+    this.#last = view;
+    return view;
+  }
+
+  /** Makes the next observation read the formation record, which a settled member otherwise never does. */
+  requestRecheck(): void {
+    this.#isRecheckRequested = true;
+  }
+
+  /** Observes the local state. While etcd waits at the gate, only this agent changes that state. */
+  async #observeLocal(history: History, confirming: boolean, signal: AbortSignal): Promise<MemberView> {
+    const etcd = await this.#deps.etcd.observe(signal);
+    const volume = await this.#readVolume(etcd, signal);
+    const certificates = await this.#deps.certificates.refresh(signal);
+    const bare = this.#localView(history, certificates, volume, etcd);
+    const log = await this.#logs.observe(bare, confirming, signal);
+    const pace = await this.#pace.observe(bare, signal);
+    return { ...bare, ...log, ...pace, askedAtMs: this.#deps.clock.nowMs() };
+  }
+
+  async #observeRemote(
+    local: MemberView,
+    queries: ObservationPlan,
+    viewSignal: AbortSignal,
+  ): Promise<MemberView> {
+    const { clock } = this.#deps;
+    const query = <T>(shortTimeoutMs: number, run: (scope: AbortSignal) => Promise<T>): Promise<T> =>
+      queries.brief ? clock.bounded(shortTimeoutMs, viewSignal, run) : run(viewSignal);
+    const [intent, record] = queries.api
+      ? await query(SHORT_API_TIMEOUT_MS, (scope) =>
+          Promise.all([readIntent(this.#deps, scope), this.#readRecord(scope)]),
+        )
+      : [NOT_QUERIED, this.#formed];
+    const known = { ...local, intent, record, applied: this.#applied() };
+    return query(SHORT_TIMEOUT_MS, (scope) => this.#queryOthers(known, queries, scope));
+  }
+
+  async #queryOthers(view: MemberView, queries: ObservationPlan, signal: AbortSignal): Promise<MemberView> {
+    const [voters, ownName] = await Promise.all([
+      this.#queryVoters(view, queries, signal),
+      queries.ownName ? this.#readOwnName(signal) : ('unasked' as const),
+    ]);
+    const siblings = await this.#querySiblings(view, voters, queries, signal);
+    const voterStatuses = queries.voterStatuses
+      ? await statusesOfVoters(this.#deps, voters, signal)
+      : view.voterStatuses;
+    return { ...view, voters, ownName, siblings, voterStatuses, nowMs: this.#deps.clock.nowMs() };
+  }
+
+  #localView(
+    history: History,
+    certificates: CertificatesFinding,
+    volume: Volume,
+    etcd: LocalEtcd,
+  ): MemberView {
+    const nowMs = this.#deps.clock.nowMs();
+    return {
+      nowMs,
+      askedAtMs: nowMs,
+      self: this.#self,
+      certificates,
+      volume,
+      etcd,
+      log: { kind: 'unread' },
+      clusterMinor: null,
+      intent: NOT_QUERIED,
+      record: this.#formed,
+      applied: this.#applied(),
+      voters: { kind: 'unasked' },
+      ownName: 'unasked',
+      siblings: [],
+      voterStatuses: new Map(),
+      history,
+    };
+  }
+
+  #applied(): MemberView['applied'] {
+    return this.#formed.known ? this.#formed.value.applied : undefined;
+  }
+
+  /**
+   * Reads the volume. While etcd runs, only this agent writes to the volume's root, so the previous result is reused.
+   * Free space is measured again, because etcd consumes it.
+   */
+  async #readVolume(etcd: LocalEtcd, signal: AbortSignal): Promise<Volume> {
+    const before = this.#last;
+    const unchanged = before?.etcd.kind === 'running' && etcd.kind === 'running' && !this.#volumeTouched;
+    if (unchanged && before.volume.kind === 'readable') {
+      const { space: _, ...known } = before.volume;
+      const space = await this.#deps.volume.measure();
+      return { ...known, ...(space === undefined ? {} : { space }) };
+    }
+    this.#volumeTouched = false;
+    return this.#deps.volume.read(signal);
+  }
+
+  #volumeTouched = false;
+
+  /** Must be called after every write to the volume. */
+  invalidateVolume(): void {
+    this.#volumeTouched = true;
+  }
+
+  async #readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>> {
+    const record = await this.#deps.api.readRecord(signal);
+    if (record.known && record.value !== 'absent' && record.value.record.phase === 'Formed') {
+      this.#formed = known(record.value, record.observedAtMs);
+    }
+    return record;
+  }
+
+  async #queryVoters(view: MemberView, queries: ObservationPlan, signal: AbortSignal): Promise<VotersReport> {
+    if (queries.voters === 'none') {
+      return { kind: 'unasked' };
+    }
+    const clusterId = this.#trustedClusterId(view);
+    if (clusterId === null && queries.voters === 'peers') {
+      return { kind: 'unasked' };
+    }
+    const ordinals =
+      queries.voters === 'own' ? [view.self.ordinal] : peerOrdinalsToQuery(view, this.#last?.voters);
+    return surveyVoters(this.#deps, { ordinals, clusterId, contacts: queries.contacts }, signal);
+  }
+
+  /**
+   * Returns the ID of the cluster whose responses are trusted: from the formation record, or else from the volume
+   * marker.
+   */
+  #trustedClusterId(view: MemberView): EtcdId | null {
+    const record = recordOf(view);
+    if (record?.phase === 'Formed') {
+      return record.clusterId;
+    }
+    const fromMarker = markerOf(view)?.clusterId ?? null;
+    return fromMarker ?? (view.etcd.kind === 'running' ? view.etcd.status.clusterId : null);
+  }
+
+  async #readOwnName(signal: AbortSignal): Promise<OwnName> {
+    const { resolver, self, podAddresses } = this.#deps;
+    const found = await resolver.addressesOf(dnsNameOf(self.names, self.ordinal), signal, 'fresh');
+    if (found.kind !== 'found') {
+      return 'unpublished';
+    }
+    return found.addresses.some((address) => podAddresses.includes(address)) ? 'published' : 'elsewhere';
+  }
+
+  async #querySiblings(
+    view: MemberView,
+    voters: VotersReport,
+    queries: ObservationPlan,
+    signal: AbortSignal,
+  ): Promise<readonly Sibling[]> {
+    if (!queries.siblings && !queries.siblingPods) {
+      return [];
+    }
+    const desired = view.intent.known ? view.intent.value.replicas : 0;
+    const ordinals = new Set(Array.from({ length: desired }, (_, ordinal) => ordinal));
+    for (const ordinal of listedOrdinals(voters, view.self)) {
+      ordinals.add(ordinal);
+    }
+    ordinals.delete(view.self.ordinal);
+    const { siblings: agents, siblingPods: pods, reach } = queries;
+    return surveySiblings(this.#deps, { ordinals: [...ordinals], pods, agents, reach }, signal);
+  }
+}

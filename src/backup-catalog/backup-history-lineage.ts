@@ -1,0 +1,84 @@
+/** Relates the histories in a store to each other. */
+import type { History } from './backup-revision-history.ts';
+import { endMsOf, isUsable, startMsOf } from './backup-revision-history.ts';
+
+/** The histories of one EtcdCluster, oldest first. Each restore in place and each rollback adds a history. */
+type Lineage = readonly History[];
+
+export function lineagesOf(histories: readonly History[]): readonly Lineage[] {
+  let lineages: History[][] = [];
+  for (const history of histories) {
+    const related = lineages.filter((lineage) => lineage.some((other) => isSameCluster(history, other)));
+    lineages = [...lineages.filter((lineage) => !related.includes(lineage)), [...related.flat(), history]];
+  }
+  return lineages.map(oldestFirst);
+}
+
+function isSameCluster(a: History, b: History): boolean {
+  return (
+    a.folder === b.folder &&
+    (a.clusterId === b.clusterId || a.clusterUids.some((uid) => b.clusterUids.includes(uid)))
+  );
+}
+
+/**
+ * Sorts by generation. Time only breaks ties between equal generations, which occur in local clusters and in stores of
+ * layout 1.
+ */
+function oldestFirst(lineage: Lineage): Lineage {
+  return [...Map.groupBy(lineage, ({ clusterId }) => clusterId).values()]
+    .map((timelines) => ({
+      timelines: timelines.toSorted((a, b) => a.timeline - b.timeline),
+      generation: Math.max(...timelines.map(({ generation }) => generation)),
+      endMs: Math.max(...timelines.map(endMsOf)),
+    }))
+    .toSorted((a, b) => a.generation - b.generation || a.endMs - b.endMs)
+    .flatMap(({ timelines }) => timelines);
+}
+
+/** Returns whether `later` has replaced `earlier` through a restore in place, a rollback or a disaster recovery. */
+export function supersedes(lineages: readonly Lineage[], later: History, earlier: History): boolean {
+  const own = lineages.find((lineage) => lineage.includes(later)) ?? [];
+  if (own.includes(earlier)) {
+    return own.indexOf(later) > own.indexOf(earlier);
+  }
+  const other = lineages.find((lineage) => lineage.includes(earlier)) ?? [];
+  // A cluster that kept writing after it was copied is not superseded by its copy.
+  return own
+    .slice(0, own.indexOf(later) + 1)
+    .some((each) => other.some(({ id }) => id === each.parent) && endMsOf(earlier) <= startMsOf(each));
+}
+
+/** What a Job knows about its cluster, whether or not that cluster has stored anything yet. */
+export type ClusterIdentity = {
+  readonly uid: string | null;
+  readonly clusterId?: string | undefined;
+  /** The history that its data was restored from. */
+  readonly parent?: string | undefined;
+};
+
+export function ownLineageOf(histories: readonly History[], { uid, clusterId }: ClusterIdentity): Lineage {
+  return lineagesOf(histories)
+    .filter((lineage) =>
+      lineage.some((each) => each.clusterUids.includes(uid) || each.clusterId === clusterId),
+    )
+    .flat();
+}
+
+/** Returns the newest history of another cluster of the same name, if this cluster was not restored from that cluster. */
+export function predecessorOf(histories: readonly History[], cluster: ClusterIdentity): History | undefined {
+  const lineages = lineagesOf(histories);
+  const own = ownLineageOf(histories, cluster);
+  const isRestoredFrom = (lineage: Lineage): boolean =>
+    lineage.some(
+      ({ id }) =>
+        id === cluster.parent || histories.some((each) => each.parent === id && !lineage.includes(each)),
+    );
+  return lineages
+    .filter((lineage) => lineage.every((each) => !own.includes(each)))
+    .filter((lineage) => !isRestoredFrom(lineage))
+    .flatMap((lineage) => lineage.slice(-1))
+    .filter(({ snapshots }) => snapshots.some(isUsable))
+    .toSorted((a, b) => endMsOf(a) - endMsOf(b))
+    .at(-1);
+}

@@ -1,0 +1,79 @@
+/**
+ * Finds the revision that a continuous history had at a given time. Fails if the stored data does not determine that
+ * revision.
+ */
+import type { History } from './backup-revision-history.ts';
+import { mayDecrypt } from './backup-revision-history.ts';
+import type { Point } from './restorable-ranges.ts';
+import { describePoint, outagesOf, pointOfSegment, pointOfSnapshot } from './restorable-ranges.ts';
+import type { Segment } from './segment-names.ts';
+import { PointMissingError } from './select-history-to-restore.ts';
+
+/** The revision is `floor`, unless `segment` has later changes from before that time. */
+type TimeLocation = { readonly floor: bigint; readonly segment: Segment | undefined };
+
+type Evidence = {
+  readonly keyIds: readonly string[];
+  /** A point at which the archive confirmed that it had stored everything. */
+  readonly confirmed: Point | undefined;
+};
+
+/** @throws PointMissingError */
+export function locateTime(history: History, timeMs: number, { keyIds, confirmed }: Evidence): TimeLocation {
+  const snapshots = history.snapshots.map(pointOfSnapshot);
+  const past = history.segments.filter(({ lastSeenAtMs }) => lastSeenAtMs <= timeMs).map(pointOfSegment);
+  const floor = highestOf([...snapshots.filter((each) => each.timeMs <= timeMs), ...past]);
+  const unknownStateError = (why: string): PointMissingError =>
+    new PointMissingError(
+      `the state of backup history ${history.id} at ${new Date(timeMs).toISOString()} is unknown: ${why}`,
+    );
+  if (floor === undefined) {
+    throw unknownStateError('the oldest backup of the history is newer than the requested time');
+  }
+  const later = history.segments.filter(({ lastSeenAtMs }) => lastSeenAtMs > timeMs);
+  const contradiction = later.find(
+    ({ last, isLate, lastSeenAtMs }) =>
+      last < floor.revision && !isLate && lastSeenAtMs > timeMs + SKEW_MS_MAX,
+  );
+  if (contradiction !== undefined) {
+    throw unknownStateError(
+      `a clock was wrong during the backup: the earlier ${describePoint(pointOfSegment(contradiction))} is dated after ${describePoint(floor)}; restore by revision instead`,
+    );
+  }
+  const confirmations = [...snapshots, ...(confirmed === undefined ? [] : [confirmed])];
+  if (confirmations.some((each) => each.revision === floor.revision && each.timeMs >= timeMs)) {
+    return { floor: floor.revision, segment: undefined };
+  }
+  const ahead = later.filter(({ last }) => last > floor.revision);
+  const next = ahead.filter(({ first, isLate }) => first <= floor.revision + 1n && !isLate);
+  const segment = next.find(({ keyId }) => mayDecrypt(keyIds, keyId)) ?? next[0];
+  if (segment === undefined) {
+    throw unknownStateError(outageText(history, floor, ahead[0]));
+  }
+  return { floor: floor.revision, segment };
+}
+
+/**
+ * The tolerated clock skew. Snapshots and changes are timestamped on different nodes, and snapshot times are rounded
+ * down to a second.
+ */
+const SKEW_MS_MAX = 5_000;
+
+function highestOf(points: readonly Point[]): Point | undefined {
+  return points.reduce<Point | undefined>(
+    (best, each) => (best === undefined || each.revision >= best.revision ? each : best),
+    undefined,
+  );
+}
+
+function outageText(history: History, floor: Point, next: Segment | undefined): string {
+  const outage =
+    next !== undefined && next.first <= floor.revision + 1n
+      ? outagesOf(history).find(({ before }) => before.revision >= next.last)?.before
+      : undefined;
+  const end =
+    outage ?? history.snapshots.map(pointOfSnapshot).find(({ revision }) => revision > floor.revision);
+  return end === undefined
+    ? `the continuous backup has no later changes: the archive ends at ${describePoint(floor)}; restore revision ${floor.revision}`
+    : `the continuous backup was not running between ${describePoint(floor)} and ${describePoint(end)}; restore one of these revisions`;
+}

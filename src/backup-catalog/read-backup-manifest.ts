@@ -1,0 +1,52 @@
+import { text as textOf } from 'node:stream/consumers';
+import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
+import { BACKUP_EXTENSIONS, MANIFEST_EXTENSION } from './backup-names.ts';
+import { BackupTooNewError } from './backup-too-new.ts';
+import type { BackupManifest } from './manifest.ts';
+import { parseManifest } from './manifest.ts';
+
+/** The store holds no backup that fits the request. */
+export class NoBackupError extends Error {
+  readonly code = 'BACKUP_MISSING';
+}
+
+/** The data that the store returns does not match the manifest. */
+export class BackupDamagedError extends Error {
+  readonly code = 'BACKUP_DAMAGED';
+}
+
+/** Reads the manifest called `name`. @throws NoBackupError, BackupDamagedError, BackupTooNewError, StoreError */
+export async function readManifest(
+  store: BackupStore,
+  name: string,
+  signal: AbortSignal,
+): Promise<BackupManifest> {
+  const manifest = parseManifest(await textOf(await store.read(name, signal)));
+  const location = `${store.place}${name}`;
+  if ('invalid' in manifest) {
+    throw errorOf(location, manifest);
+  }
+  const { stored } = manifest;
+  if (stored.name.replace(BACKUP_EXTENSIONS, MANIFEST_EXTENSION) !== name) {
+    throw new BackupDamagedError(
+      `${location} is the manifest (metadata file) of another backup; restore ${stored.name} instead`,
+    );
+  }
+  return manifest;
+}
+
+function errorOf(
+  location: string,
+  { why, invalid }: Extract<ReturnType<typeof parseManifest>, { invalid: string }>,
+): Error {
+  switch (why) {
+    case 'newer-format':
+      return new BackupTooNewError(`${location} cannot be read: ${invalid}`);
+    case 'damaged':
+      return new BackupDamagedError(
+        `${location} was damaged after it was stored: ${invalid}; restore another backup`,
+      );
+    case 'no-manifest':
+      return new NoBackupError(`${location} is not a backup manifest: ${invalid}; restore another backup`);
+  }
+}

@@ -1,0 +1,111 @@
+/** Derives what can be restored from a history, and what cannot. */
+
+import type { NamedBackup } from './backup-names.ts';
+import type { History, UsableSnapshot } from './backup-revision-history.ts';
+import { isUsable, keyIdOf, mayDecrypt } from './backup-revision-history.ts';
+import { chainOf } from './find-segments-between-revisions.ts';
+import type { Segment } from './segment-names.ts';
+
+export type Point = { readonly revision: bigint; readonly timeMs: number };
+
+/** Consecutive revisions that one key can restore. */
+export type Range = {
+  readonly first: Point;
+  readonly last: Point;
+  readonly keyId: string | null;
+  /** The newest snapshot from which the last revision can be reached. */
+  readonly base: UsableSnapshot;
+};
+
+/** An interval, without its bounds, in which the archive did not work. */
+export type Gap = {
+  readonly after: Point;
+  readonly before: Point;
+  /** `TimesUnknown` means that the changes were stored later, so they can be restored by revision but not by time. */
+  readonly cause: 'ChangesMissing' | 'TimesUnknown';
+};
+
+/** Returns the ranges of a history, ordered by their last revision. */
+export function rangesOf(history: History): readonly Range[] {
+  return [...Map.groupBy(history.snapshots.filter(isUsable), keyIdOf)]
+    .flatMap(([keyId, snapshots]) => {
+      const segments = history.segments.filter((each) =>
+        mayDecrypt(keyId === null ? [] : [keyId], each.keyId),
+      );
+      return rangesOfKey(keyId, snapshots, segments);
+    })
+    .toSorted((a, b) => Number(a.last.revision - b.last.revision) || a.base.storedAtMs - b.base.storedAtMs);
+}
+
+function rangesOfKey(
+  keyId: string | null,
+  snapshots: readonly UsableSnapshot[],
+  segments: readonly Segment[],
+): readonly Range[] {
+  const ranges: Range[] = [];
+  for (const base of snapshots) {
+    const first = pointOfSnapshot(base);
+    const open = ranges.at(-1);
+    if (open !== undefined && first.revision <= open.last.revision) {
+      ranges[ranges.length - 1] = {
+        ...open,
+        base,
+        last: first.revision === open.last.revision ? first : open.last,
+      };
+    } else {
+      const end = chainOf(segments, first.revision).segments.at(-1);
+      ranges.push({ first, last: end === undefined ? first : pointOfSegment(end), keyId, base });
+    }
+  }
+  return ranges;
+}
+
+/** Returns the gaps of a continuous history, oldest first. */
+export function gapsOf(history: History, ranges: readonly Range[]): readonly Gap[] {
+  if (!history.isContinuous) {
+    return [];
+  }
+  const gaps: Gap[] = [];
+  let after: Point | undefined;
+  for (const { first, last } of ranges.toSorted((a, b) => Number(a.first.revision - b.first.revision))) {
+    if (after !== undefined && first.revision > after.revision) {
+      gaps.push({ after, before: first, cause: 'ChangesMissing' });
+    }
+    after = after === undefined || last.revision > after.revision ? last : after;
+  }
+  return [...gaps, ...outagesOf(history)].toSorted((a, b) => Number(a.after.revision - b.after.revision));
+}
+
+/** Returns the intervals whose changes the archive received late. */
+export function outagesOf({ snapshots, segments }: History): readonly Gap[] {
+  const outages: Gap[] = [];
+  for (const [index, segment] of segments.entries()) {
+    const previous = segments[index - 1];
+    const open = outages.at(-1);
+    if (!segment.isLate) {
+      continue;
+    }
+    const before = pointOfSegment(segment);
+    const isAdjacent = previous !== undefined && previous.last + 1n >= segment.first;
+    if (isAdjacent && previous.isLate && open !== undefined) {
+      outages[outages.length - 1] = { ...open, before };
+      continue;
+    }
+    const base = snapshots.findLast(({ revision }) => revision < segment.first);
+    const after = isAdjacent ? pointOfSegment(previous) : base && pointOfSnapshot(base);
+    outages.push(...(after === undefined ? [] : [{ after, before, cause: 'TimesUnknown' as const }]));
+  }
+  return outages;
+}
+
+export function pointOfSnapshot({ revision, takenAtMs }: NamedBackup): Point {
+  return { revision: BigInt(revision), timeMs: takenAtMs };
+}
+
+export function pointOfSegment({ last, lastSeenAtMs }: Segment): Point {
+  return { revision: last, timeMs: lastSeenAtMs };
+}
+
+export function describePoint({ revision, timeMs }: Point): string {
+  return `revision ${revision} (${new Date(timeMs).toISOString()})`;
+}

@@ -1,0 +1,102 @@
+/** Selects the history to restore from. Fails instead of guessing if the request is ambiguous. */
+
+import { lineagesOf, ownLineageOf, supersedes } from './backup-history-lineage.ts';
+import type { History } from './backup-revision-history.ts';
+import { describeHistory, endMsOf, newestRevisionOf } from './backup-revision-history.ts';
+import { NoBackupError } from './read-backup-manifest.ts';
+
+/** Several histories match the request. The message lists them. */
+class HistoryAmbiguousError extends Error {
+  readonly code = 'HISTORY_AMBIGUOUS';
+}
+
+/** The requested state was not stored. The message describes what is stored. */
+export class PointMissingError extends Error {
+  readonly code = 'POINT_MISSING';
+}
+
+/** The state to restore. */
+export type RestoreTarget =
+  | { readonly kind: 'latest' }
+  | { readonly kind: 'revision'; readonly revision: bigint }
+  | { readonly kind: 'time'; readonly timeMs: number };
+
+type Selection = {
+  /** Where the histories were read, for messages. */
+  readonly place: string;
+  readonly target: RestoreTarget;
+  /** The ID of the history that the user selected. */
+  readonly history?: string | undefined;
+  /** If set, the histories of other clusters are ignored. */
+  readonly clusterUid?: string | undefined;
+};
+
+const LISTED_MAX = 8;
+
+/** @throws NoBackupError, PointMissingError, HistoryAmbiguousError */
+export function selectHistory(all: readonly History[], selection: Selection): History {
+  const { place, target } = selection;
+  const histories = candidateHistories(all, selection);
+  if (histories.length === 0) {
+    throw new NoBackupError(`${place} holds no complete backup`);
+  }
+  const started = histories.filter((history) => hasStarted(history, target));
+  if (started.length === 0) {
+    throw new PointMissingError(
+      `there is no backup from before ${describeTarget(target)}; the backup store holds ${listOf(histories)}`,
+    );
+  }
+  const lineages = lineagesOf(all);
+  const matching = started.filter(
+    (history) =>
+      (target.kind === 'revision' && target.revision <= newestRevisionOf(history)) ||
+      !started.some((other) => supersedes(lineages, other, history)),
+  );
+  const [only, second] = matching;
+  if (only === undefined || second !== undefined) {
+    throw new HistoryAmbiguousError(
+      `several backup histories in ${place} match ${describeTarget(target)}; select one of these: ${listOf(only === undefined ? started : matching)}`,
+    );
+  }
+  return only;
+}
+
+function candidateHistories(
+  all: readonly History[],
+  { place, history, clusterUid }: Selection,
+): readonly History[] {
+  const stored = all.filter(({ snapshots }) => snapshots.length > 0);
+  if (history === undefined) {
+    return clusterUid === undefined ? stored : ownLineageOf(stored, { uid: clusterUid });
+  }
+  const named = stored.filter(({ id }) => id === history.toLowerCase());
+  if (named.length === 0 && stored.length > 0) {
+    throw new NoBackupError(`${place} has no backup history ${history}; it holds ${listOf(stored)}`);
+  }
+  return named;
+}
+
+function hasStarted(history: History, target: RestoreTarget): boolean {
+  return history.snapshots.some(({ revision, takenAtMs }) =>
+    target.kind === 'revision'
+      ? revision <= target.revision
+      : target.kind === 'latest' || takenAtMs <= target.timeMs,
+  );
+}
+
+function listOf(histories: readonly History[]): string {
+  const newest = histories.toSorted((a, b) => endMsOf(b) - endMsOf(a));
+  const more = newest.length > LISTED_MAX ? [`and ${newest.length - LISTED_MAX} older ones`] : [];
+  return [...newest.slice(0, LISTED_MAX).map(describeHistory), ...more].join('; ');
+}
+
+export function describeTarget(target: RestoreTarget): string {
+  switch (target.kind) {
+    case 'latest':
+      return 'the latest state';
+    case 'revision':
+      return `revision ${target.revision}`;
+    case 'time':
+      return new Date(target.timeMs).toISOString();
+  }
+}

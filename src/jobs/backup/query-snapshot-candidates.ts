@@ -1,0 +1,65 @@
+import type { MaintenanceApi, MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
+import { type EtcdId, isStarted, votersOf } from '../../model/member.ts';
+import { type ChosenMember, chooseMember } from './choose-snapshot-member.ts';
+
+export type FindMemberDeps = {
+  readonly members: Pick<MemberApi, 'listMembers'>;
+  readonly maintenance: Pick<MaintenanceApi, 'status'>;
+};
+
+/** No member can be backed up now. */
+export class NoMemberError extends Error {
+  readonly code = 'BACKUP_NO_MEMBER';
+}
+
+/** The member to take a snapshot from. */
+export type SnapshotMember = ChosenMember & { readonly clusterId: EtcdId; readonly clientUrl: string };
+
+/** Finds the member to back up, using the first of `clientUrls` that responds. @throws NoMemberError */
+export async function findMember(
+  { members, maintenance }: FindMemberDeps,
+  clientUrls: readonly string[],
+  signal: AbortSignal,
+): Promise<SnapshotMember> {
+  const { clusterId, members: listed } = await listConfirmedMembers(members, clientUrls, signal);
+  const voters = votersOf(listed).filter(isStarted);
+  const candidates = await Promise.all(
+    voters.map(async (member) => {
+      const answer = await maintenance.status(urlOf(member), signal);
+      return { member, status: answer.kind === 'answered' ? answer.value : undefined };
+    }),
+  );
+  const chosen = chooseMember(candidates);
+  if ('problem' in chosen) {
+    throw new NoMemberError(`no member is available for a backup: ${chosen.problem}`);
+  }
+  return { ...chosen, clusterId, clientUrl: urlOf(chosen.member) };
+}
+
+/** Returns a member list that a quorum has confirmed. A partitioned member could otherwise return an outdated list. */
+export async function listConfirmedMembers(
+  members: FindMemberDeps['members'],
+  clientUrls: readonly string[],
+  signal: AbortSignal,
+): Promise<MemberList> {
+  const reasons: string[] = [];
+  const requests = clientUrls.map(async (url, ordinal) => {
+    const answer = await members.listMembers(url, true, signal);
+    if (answer.kind === 'answered') {
+      return answer.value;
+    }
+    reasons[ordinal] = `${url}: ${answer.why}`;
+    throw new Error(answer.why);
+  });
+  try {
+    return await Promise.any(requests);
+  } catch {
+    throw new NoMemberError(
+      `failed to get a member list confirmed by a quorum; the cluster is down or unreachable (${reasons[0] ?? 'no client URLs'})`,
+    );
+  }
+}
+
+function urlOf(member: { readonly clientUrls: readonly string[] }): string {
+  return member.clientUrls[0] ?? '';
+}

@@ -1,0 +1,81 @@
+/** Connects a Job to the members of its cluster. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { dnsPacketResolver } from '../../adapters/dns/dns-packet-resolver.ts';
+import { parseResolvConf } from '../../adapters/dns/resolv-conf.ts';
+import { resolveUrlHost } from '../../adapters/dns/resolve-url-host.ts';
+import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
+import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
+import type { ChangesApi } from '../../adapters/etcd/watch-changes-api.ts';
+import { TLS_FILES } from '../../adapters/pki/read-mounted-tls-secret.ts';
+import { type ClusterNames, clientUrlOf, ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
+import { TLS_PATH } from '../../resources/container-paths.ts';
+import { PORTS } from '../../resources/ports.ts';
+import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import type { TakeBackupDeps } from '../backup/take-backup.ts';
+
+export type ClusterAccess = Pick<TakeBackupDeps, 'snapshots'> & {
+  readonly members: MemberApi;
+  readonly maintenance: MaintenanceApi;
+  /** The client URLs of all possible members, whether or not they exist. */
+  readonly clientUrls: readonly string[];
+  readonly changes: ChangesApi;
+  /** Reloads the certificates if they were replaced. New connections use the new certificates. */
+  readonly reloadCertificates: () => Promise<void>;
+  readonly close: () => void;
+};
+
+/** Identifies a cluster, and describes how to reach its members. */
+export type ClusterAddress = {
+  readonly cluster: { readonly name: string };
+  readonly backup: { readonly namespace: string };
+  readonly members: BackupJobConfig['members'];
+};
+
+export async function openCluster(config: ClusterAddress): Promise<ClusterAccess> {
+  const names = namesOf(config);
+  const servers = parseResolvConf(await readFile('/etc/resolv.conf', 'utf8'));
+  const resolver = dnsPacketResolver({ servers, nowMs: () => performance.now() });
+  let material = names.clientScheme === 'https' ? await readTlsMaterial() : undefined;
+  const apis = openBackupApis(
+    (url, signal) => resolveUrlHost(resolver, url, signal),
+    () => material,
+  );
+  return {
+    ...apis,
+    clientUrls: Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => clientUrlOf(names, ordinal)),
+    reloadCertificates: async () => {
+      const current = material === undefined ? undefined : await readTlsMaterial();
+      material = isDeepStrictEqual(current, material) ? material : current;
+    },
+  };
+}
+
+function namesOf({ cluster, backup, members }: ClusterAddress): ClusterNames {
+  return {
+    ...members,
+    cluster: cluster.name,
+    namespace: backup.namespace,
+    hostTemplate: '{fqdn}',
+    // Jobs never connect to the peer port.
+    peerScheme: members.clientScheme,
+    peerPort: PORTS.peer,
+  };
+}
+
+/**
+ * Loads the agents' client certificate, which has full access to etcd, and the CA that signed etcd's server
+ * certificates.
+ */
+async function readTlsMaterial(): Promise<TlsMaterial> {
+  const [certificate = '', key = '', ca = ''] = await Promise.all(
+    [
+      join(TLS_PATH, 'agent', TLS_FILES.certificate),
+      join(TLS_PATH, 'agent', TLS_FILES.key),
+      join(TLS_PATH, 'client', TLS_FILES.ca),
+    ].map((path) => readFile(path, 'utf8')),
+  );
+  return { certificate, key, ca };
+}

@@ -1,0 +1,35 @@
+/** Connects a Job to the API server, so that the Job can write the status of its EtcdBackup. */
+
+import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
+import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
+import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
+import { API_ACCESS_PATH } from '../../resources/container-paths.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { StatusWriter } from './status-writer.ts';
+
+type JobStatus = AsyncDisposable & {
+  readonly api: ObjectWriter & RecordClient;
+  /** Returns a writer for the status fields of `backup` that the field manager `owner` owns. */
+  readonly writerOf: (backup: BackupJobConfig['backup'], owner: string) => StatusWriter<EtcdBackupStatus>;
+};
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export function openJobStatus(environment: Environment, logger: Logger): JobStatus {
+  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
+  const apiOf = (fieldManager: string) => createHttpObjectApi({ transport, fieldManager });
+  return {
+    api: apiOf(STATUS_OWNERS.backup),
+    writerOf: ({ name, namespace, uid }, owner) =>
+      new StatusWriter({
+        ...{ api: apiOf(owner), type: ETCD_BACKUP, object: { name, namespace, uid } },
+        ...{ logger, nowMs: () => performance.now() },
+      }),
+    [Symbol.asyncDispose]: () => transport.close(),
+  };
+}

@@ -1,0 +1,12 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { TLS_FILES } from '../../adapters/pki/read-mounted-tls-secret.ts';
+import type { TlsMaterial } from '../../runtime/tls-material.ts';
+
+/** Loads the agents' TLS certificate, which the restore Job also uses to serve data to them. */
+export async function readAgentTlsIdentity(folder: string): Promise<TlsMaterial> {
+  const [certificate = '', key = '', ca = ''] = await Promise.all(
+    [TLS_FILES.certificate, TLS_FILES.key, TLS_FILES.ca].map((file) => readFile(join(folder, file), 'utf8')),
+  );
+  return { certificate, key, ca };
+}

@@ -1,0 +1,65 @@
+/** Reports what the store holds in the status of an EtcdBackup, because `kubectl etcd` cannot reach the store itself. */
+
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
+import type { ClusterIdentity } from '../../backup-catalog/backup-history-lineage.ts';
+import { ownLineageOf, predecessorOf } from '../../backup-catalog/backup-history-lineage.ts';
+import { folderOf } from '../../backup-catalog/backup-names.ts';
+import type { History } from '../../backup-catalog/backup-revision-history.ts';
+import { isUsable } from '../../backup-catalog/backup-revision-history.ts';
+import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
+import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
+import { summaryOf } from '../../backup-catalog/summarize-stored-backups.ts';
+import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+
+/** These limits keep the status below 50 KB. */
+const HISTORIES_MAX = 8;
+const ENTRIES_MAX = 20;
+
+type Listing = {
+  readonly location: string;
+  readonly histories: readonly History[];
+  /** When the listing started. */
+  readonly atMs: number;
+  readonly retentionError?: string | undefined;
+};
+
+export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: Listing): BackupCatalog {
+  const { location, histories, atMs, retentionError } = listing;
+  const newest = ownLineageOf(histories, ownerOf({ cluster }))
+    .flatMap(({ snapshots }) => snapshots.filter(isUsable))
+    .findLast(({ schedule, manifest }) => schedule === backup.name && manifest.cluster.uid === cluster.uid);
+  const predecessor = predecessorOf(histories, ownerOf({ cluster }))?.id;
+  return {
+    ...{ time: timestampOf(atMs), location, observedGeneration: backup.generation, clusterUID: cluster.uid },
+    ...(newest === undefined
+      ? {}
+      : { lastBackupTime: timestampOf(newest.takenAtMs > atMs ? newest.storedAtMs : newest.takenAtMs) }),
+    ...(predecessor === undefined ? {} : { predecessor }),
+    ...(retentionError === undefined ? {} : { retentionError }),
+    histories: summaryOf(histories, ENTRIES_MAX).filter(
+      ({ id }, index) => index < HISTORIES_MAX || id === predecessor,
+    ),
+  };
+}
+
+export function ownerOf({ cluster }: Pick<BackupJobConfig, 'cluster'>): ClusterIdentity {
+  return { uid: cluster.uid, clusterId: cluster.id, parent: cluster.parent };
+}
+
+export function backupFolderOf({ backup, cluster }: BackupJobConfig): string {
+  return folderOf({ namespace: backup.namespace, name: cluster.name });
+}
+
+/** Lists the histories in the store's directory for the Job's cluster. */
+export async function listStore(
+  store: BackupStore,
+  config: BackupJobConfig,
+  signal: AbortSignal,
+  cache?: ManifestCache,
+): Promise<Listing> {
+  const atMs = Date.now();
+  const { histories } = await readCatalog(store, backupFolderOf(config), signal, cache);
+  return { location: store.place, histories, atMs };
+}

@@ -1,0 +1,73 @@
+/**
+ * Builds the data of a new cluster from the disk of a surviving member of a lost cluster. An entry might have been
+ * acknowledged even though no surviving member recorded its commit, so the entire WAL is applied. No data of the
+ * surviving member is lost.
+ */
+import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { restoreSnapshot, revisionIn, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
+import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
+import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
+import { systemClock } from '../../runtime/clock.ts';
+import type { HttpClient } from '../../runtime/http-client.ts';
+import { type PrivateEtcd, withPrivateEtcd } from './temporary-etcd.ts';
+
+type BuildFromSurvivorDeps = {
+  /** Both programs have the version that the member ran. */
+  readonly etcdutl: string;
+  /** Removes the other members from the membership in the data. */
+  readonly etcd: PrivateEtcd;
+};
+
+class SurvivorUnusableError extends Error {
+  readonly code = 'DATA_UNUSABLE';
+}
+
+type SurvivorOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'absentVoterUrl'>;
+
+/**
+ * Builds the data directory, and returns the revision that the member had. `copyData` copies the data directory of the
+ * stopped member. The caller must reserve `workFolder` for this call, on the same file system as the data. It
+ * temporarily holds two copies of the data.
+ */
+export async function buildFromSurvivor(
+  { etcdutl, etcd }: BuildFromSurvivorDeps,
+  copyData: (folder: string) => Promise<void>,
+  options: SurvivorOptions,
+  workFolder: string,
+  signal: AbortSignal,
+): Promise<bigint> {
+  // Remove the files of a killed process. Its child processes might still write there, so this run uses a new
+  // subdirectory.
+  await rm(workFolder, { recursive: true, force: true });
+  await mkdir(workFolder, { recursive: true });
+  const folder = await mkdtemp(join(workFolder, 'run-'));
+  try {
+    const copy = join(folder, 'survivor');
+    await copyData(copy);
+    await (await openWalAppender(copy)).finish();
+    await applyWal(etcd, copy, signal);
+    const file = join(copy, 'member', 'snap', 'db');
+    const restored = join(folder, 'data');
+    const revision = await revisionIn(etcdutl, file, signal);
+    await restoreSnapshot(
+      etcdutl,
+      { ...options, file, revision, dataDirectory: restored, skipsHashCheck: true },
+      signal,
+    );
+    await rename(restored, options.dataDirectory);
+    return revision;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** Runs etcd until it has applied its entire WAL to its database. */
+async function applyWal(etcd: PrivateEtcd, dataDirectory: string, signal: AbortSignal): Promise<void> {
+  const use = (http: HttpClient, metricsUrl: string, scope: AbortSignal): Promise<string | undefined> =>
+    waitUntilEtcdServes(http, systemClock, metricsUrl, scope);
+  const why = await withPrivateEtcd(etcd, dataDirectory, use, signal);
+  if (why !== undefined) {
+    throw new SurvivorUnusableError(`failed to start etcd on the data of the surviving member: ${why}`);
+  }
+}

@@ -1,0 +1,95 @@
+/** Builds the data directory that the restore Job serves, from a backup or from a surviving member. */
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { inspectData } from '../../adapters/etcd/check-restored-data-directory.ts';
+import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
+import { fetchData } from '../../adapters/transfer/download-data-directory.ts';
+import { parseEtcdVersion } from '../../model/etcd-version.ts';
+import type { EtcdId } from '../../model/member.ts';
+import { startRevisionOf } from '../../model/restore-revision-bump.ts';
+import {
+  type BackupPick,
+  type RestoreJobConfig,
+  WORK_PATH,
+} from '../../resources/restore/restore-job-config.ts';
+import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { openJobStore } from '../job-runtime/open-job-store.ts';
+import type { BuildDataOptions } from './build-data-directory.ts';
+import type { BuiltData } from './build-from-restore-point.ts';
+import { buildSelectedData } from './build-from-restore-point.ts';
+import { buildFromSurvivor } from './build-from-surviving-member.ts';
+import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
+import { createPrivateEtcd, createSurvivorEtcd } from './spawn-temporary-etcd.ts';
+
+export type PreparedCopy = {
+  /** Undefined if the source is a surviving member. */
+  readonly manifest: BuiltData['manifest'] | undefined;
+  /** The revision of the source. */
+  readonly revision: number;
+  /** The first revision that clients see. */
+  readonly startRevision: number;
+  readonly clusterId: EtcdId;
+  readonly dataDirectory: string;
+};
+
+export async function prepareCopy(
+  config: RestoreJobConfig,
+  token: string,
+  identity: TlsMaterial | undefined,
+  signal: AbortSignal,
+): Promise<PreparedCopy> {
+  const { version: text, ...target } = config.target;
+  const version = parseEtcdVersion(text);
+  if (version === undefined) {
+    throw new Error(`"${text}" is not an etcd version`);
+  }
+  const dataDirectory = join(WORK_PATH, 'data');
+  // A restarted container may have left files.
+  await rm(dataDirectory, { recursive: true, force: true });
+  const binaries = await findEtcdContainerBinaries(signal);
+  const data = { ...target, token, version, dataDirectory };
+  const built =
+    config.pick.kind === 'survivor'
+      ? {
+          manifest: undefined,
+          revision: await prepareFromSurvivor(binaries, config.pick, data, identity, signal),
+        }
+      : await prepareFromBackup(binaries, { ...config, pick: config.pick }, data, signal);
+  const revision = Number(built.revision);
+  const startRevision = target.bumpsRevision ? startRevisionOf(revision, target.revisionFloor) : revision;
+  const clusterId = await inspectData(dataDirectory, config.isSecure, signal);
+  return { manifest: built.manifest, revision, startRevision, clusterId, dataDirectory };
+}
+
+type Binaries = Awaited<ReturnType<typeof findEtcdContainerBinaries>>;
+type SurvivorPick = Exclude<RestoreJobConfig['pick'], BackupPick>;
+
+async function prepareFromBackup(
+  { etcd, etcdutl }: Binaries,
+  config: RestoreJobConfig & { readonly pick: BackupPick },
+  data: BuildDataOptions,
+  signal: AbortSignal,
+): Promise<BuiltData> {
+  if (config.store === null) {
+    throw new Error('the job config from the operator does not specify a backup store');
+  }
+  await using opened = await openJobStore({ ...config, store: config.store });
+  const deps = { ...opened, etcdutl, hasher: hasherOf(etcdutl, data.version), etcd: createPrivateEtcd(etcd) };
+  return await buildSelectedData(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
+}
+
+function prepareFromSurvivor(
+  { etcd, etcdutl }: Binaries,
+  { url, maxLearners }: SurvivorPick,
+  { version, ...data }: BuildDataOptions,
+  identity: TlsMaterial | undefined,
+  signal: AbortSignal,
+): Promise<bigint> {
+  const copyData = async (folder: string): Promise<void> => {
+    // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
+    await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
+  };
+  const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...version, maxLearners }) };
+  return buildFromSurvivor(deps, copyData, data, join(WORK_PATH, 'fetched'), signal);
+}

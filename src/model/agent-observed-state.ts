@@ -1,0 +1,165 @@
+import type { Stage } from './agent-decision.ts';
+import type { AppliedIndexRecord } from './applied-index-record.ts';
+import type { VersionedRecord } from './cluster-formation-record.ts';
+import type { ContainerTermination } from './container-termination.ts';
+import type { DefragAtStart } from './defrag-at-startup.ts';
+import type { DiskLatency } from './disk-latency.ts';
+import type { EtcdVersion } from './etcd-version.ts';
+import type { Known } from './known-or-unknown-value.ts';
+import type { LogEnd } from './last-wal-entry.ts';
+import type { EtcdStatus, LocalEtcd } from './local-etcd-state.ts';
+import type { EtcdId } from './member.ts';
+import type { VotersReport } from './member-list-query-result.ts';
+import type { ClusterNames } from './member-names-and-urls.ts';
+import type { Volume } from './member-volume-state.ts';
+import type { CertificatesFinding } from './mounted-certificate-state.ts';
+import type { Sibling } from './peer-pod-state.ts';
+import type { LogTail } from './wal-v2-entry-scan-result.ts';
+
+/** The agent's identity and settings, which are constant for the lifetime of its process. */
+export type Self = {
+  readonly names: ClusterNames;
+  readonly ordinal: number;
+  readonly podUid: string;
+  /**
+   * The metadata.uid of this Pod's cluster, if the Pod template provides it. It identifies data of an earlier cluster
+   * with the same name while the API is unavailable.
+   */
+  readonly clusterUid?: string;
+  /**
+   * The command, followed by member names, that forms the cluster without those members. If undefined, messages show a
+   * `kubectl` command.
+   */
+  readonly formCommand?: string;
+  /** Set if the agent shares its process namespace with etcd, and stops etcd for a restore. */
+  readonly canStopEtcd?: true;
+  /** The version of the etcd in this Pod. */
+  readonly etcdVersion: EtcdVersion;
+  /** The desired backend quota, in bytes. `quotaOn` returns the quota that etcd gets. */
+  readonly quotaBytes: number;
+  /** Whether the voters' hashes are compared even if etcd has not raised an alarm. */
+  readonly comparesHashes: boolean;
+};
+
+/** The desired state from the StatefulSet, and the Pod that the API has under this Pod's name. */
+export type Intent = {
+  readonly statefulSetUid: string;
+  readonly replicas: number;
+  readonly statefulSetDeleting: boolean;
+  /** Null if the API has no Pod with this Pod's name. */
+  readonly ownPod: {
+    readonly uid: string;
+    readonly deleting: boolean;
+    /** See `SiblingPod`. */
+    readonly etcdEnd?: ContainerTermination;
+  } | null;
+  /** The conditions for defragmentation at startup. If absent, etcd does not defragment at startup. */
+  readonly defrag?: DefragAtStart;
+};
+
+/** Returns whether the API has this exact Pod and is not deleting it. */
+export function isOwnPodStaying({ ownPod }: Intent, { podUid }: Pick<Self, 'podUid'>): boolean {
+  return ownPod !== null && ownPod.uid === podUid && !ownPod.deleting;
+}
+
+/** The result of resolving this Pod's DNS name. */
+export type OwnName = 'unasked' | 'published' | 'unpublished' | 'elsewhere';
+
+/**
+ * The result of the last comparison of the voters' hashes, or a comparison that has been running since `checkedAtMs`.
+ */
+export type HashCheck = {
+  /** The key of the compared voters, from `membershipKeyOf`. Empty before the first comparison. */
+  readonly membershipKey: string;
+  readonly verdict: 'equal' | 'unequal' | 'unknown' | 'under-way';
+  /**
+   * The client URL of a voter that differed from a majority of all voters in two comparisons. Absent if there is no
+   * clear outlier.
+   */
+  readonly odd?: string;
+  readonly checkedAtMs: number;
+};
+
+/** The state that the agent keeps from one view to the next. `updateHistory` computes it. */
+export type History = {
+  readonly stage: Stage;
+  /** When `stage` was entered, in milliseconds of the view's clock. */
+  readonly stageSinceMs: number;
+  /**
+   * Since when each member has been idle, by ID. A member is idle if it has never started, or is a learner that does
+   * not respond.
+   */
+  readonly idleSinceMs: ReadonlyMap<EtcdId, number>;
+  readonly hashCheck: HashCheck;
+  /** Whether etcd is starting as a new member (a seed or a new learner) and has not been seen running yet. */
+  readonly isFirstStart: boolean;
+  /**
+   * After a start without hash checks, the voters at that time, once they are known. They are not compared when this
+   * member becomes leader, which usually happens next. Null after any other start.
+   */
+  readonly unhashedStart: { readonly membershipKey: string | undefined } | null;
+  /**
+   * Set from a start that defragments (at `fromBytes` of free space) until defragmentation is complete. The Pod is not
+   * ready before then. `isRepeated` is set after the running etcd was asked to defragment again. Null at all other
+   * times.
+   */
+  readonly startDefrag: { readonly fromBytes: number; readonly isRepeated: boolean } | null;
+  /** Since when this member has been requesting its registration. Null if its last decision was anything else. */
+  readonly registeringSinceMs: number | null;
+  /** Since when the local etcd has been the leader. Null if it is not the leader. */
+  readonly leadingSinceMs: number | null;
+  /** Since when etcd has reported the CORRUPT alarm. Null if there is no alarm. */
+  readonly corruptSinceMs: number | null;
+};
+
+/** The input of `decide`: what one agent observed, and when. `decide` has no clock and makes no queries. */
+export type MemberView = {
+  /** Milliseconds on a monotonic clock. Only differences are meaningful. */
+  readonly nowMs: number;
+  /** When the remote queries started, on the same clock. No remote fact in this view is older. */
+  readonly askedAtMs: number;
+  readonly self: Self;
+  readonly volume: Volume;
+  readonly certificates: CertificatesFinding;
+  readonly etcd: LocalEtcd;
+  /** The entries that etcd replays at startup. Read only if a decision depends on them. */
+  readonly log: LogTail;
+  /**
+   * The minor of the cluster version that the local etcd has applied. No member runs, or can join with, an older
+   * version. Null if unknown.
+   */
+  readonly clusterMinor: number | null;
+  /** The end of the WAL. Read only if `needsLogEnd` is true. */
+  readonly logEnd?: LogEnd;
+  /** The voters' applied indexes, as last read with the record. They stay valid while the API is unavailable. */
+  readonly applied?: AppliedIndexRecord | undefined;
+  /** The disk latency. Absent until it has been measured, and if there are few writes. */
+  readonly diskPace?: DiskLatency;
+  /**
+   * The number of heartbeats that etcd sent late within 10 s, counted per follower. This is the lower value of the last
+   * two intervals.
+   */
+  readonly lateHeartbeats?: number;
+  readonly intent: Known<Intent>;
+  readonly record: Known<VersionedRecord | 'absent'>;
+  readonly voters: VotersReport;
+  readonly ownName: OwnName;
+  /** The other ordinals below the desired size, plus higher ordinals that are still in the member list. */
+  readonly siblings: readonly Sibling[];
+  /**
+   * The etcd status of each voter. Queried only while space is low, and before a join on a small volume. Otherwise
+   * empty.
+   */
+  readonly voterStatuses: ReadonlyMap<EtcdId, EtcdStatus>;
+  readonly history: History;
+};
+
+/** Returns whether the local etcd is the leader. */
+export function isLocalEtcdLeader({ etcd }: MemberView): boolean {
+  return etcd.kind === 'running' && etcd.status.leaderId === etcd.status.memberId;
+}
+
+/** Returns how long the agent has been in `stage`, or 0 if its last decision was in another stage. */
+export function waitedMs(view: MemberView, stage: Stage): number {
+  return view.history.stage === stage ? view.nowMs - view.history.stageSinceMs : 0;
+}

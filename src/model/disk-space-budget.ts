@@ -1,0 +1,115 @@
+/**
+ * The disk space that etcd uses on its volume. All code that sets or validates a volume size or a quota uses this
+ * formula:
+ *
+ *     7/8 of the volume = twice the database + the WAL
+ *
+ * One eighth is for the file system (ext4 uses 5% to 10% of volumes up to 1 GiB). The database counts twice, because
+ * defragmentation and receiving a snapshot both write a new copy next to the old one.
+ */
+import type { EtcdOptions } from './etcd-options.ts';
+import type { VolumeSpace } from './member-volume-state.ts';
+
+/** The minimum size of a member's volume. */
+export const VOLUME_BYTES_MIN = 512 * 1024 ** 2;
+
+/** The share of a volume that is available for files. */
+export const USABLE_SHARE = 7 / 8;
+
+/** etcd allocates its WAL in segments of this size, always one in advance (`SegmentSizeBytes`, 3.5 to 3.7). */
+export const LOG_SEGMENT_BYTES = 64_000_000;
+
+/**
+ * Three segments are always needed: the preallocated segment, the current one, and the previous one, which is purged
+ * within 30 s of the next snapshot. Two more are for a member that rejoins while its old data is in quarantine. At
+ * other times, they absorb writes that arrive faster than etcd purges old segments.
+ */
+const LOG_SEGMENTS = 5;
+
+/**
+ * The defaults of etcd's `--max-request-bytes`, `--quota-backend-bytes`, `--max-wals` and `--max-snapshots` (3.5 to
+ * 3.7).
+ */
+const REQUEST_BYTES_DEFAULT = 1.5 * 1024 ** 2;
+export const QUOTA_BYTES_DEFAULT = 2 * 1024 ** 3;
+const RETAINED_FILES_DEFAULT = 5;
+
+/**
+ * The minimum space for the WAL: the segments above, plus 50 maximum-size requests between two snapshots. At 600 disk
+ * writes per second, a snapshot every 50 entries costs etcd 3.5 up to a quarter of its throughput, and has no
+ * measurable cost on 3.6.
+ */
+export const LOG_BYTES_MIN = 400_000_000;
+
+/**
+ * The additional space that the WAL can use if clients write at full speed (30 s at 140 MB/s). etcd purges old segments
+ * every 30 s, and logs even the writes that it rejects during an alarm. On a full file system, etcd exits and restarts
+ * without data loss. An emptyDir that exceeds its limit is deleted with its Pod, so its limit is higher by this amount.
+ */
+export const LOG_AHEAD_BYTES = 4 * 1024 ** 3;
+
+/** The minimum quota, for small volumes that predate `VOLUME_BYTES_MIN`. */
+const QUOTA_BYTES_MIN = 16 * 1024 ** 2;
+
+/** Returns the largest quota that fits on a volume of this size. */
+export function quotaFitting(volumeBytes: number): number {
+  return Math.max(QUOTA_BYTES_MIN, Math.floor((volumeBytes * USABLE_SHARE - LOG_BYTES_MIN) / 2));
+}
+
+/**
+ * Returns the quota that etcd gets on this volume: the desired quota, limited to what fits. A database that is already
+ * larger keeps its previous quota. A lower quota would reject every write, and a quota based on the current size would
+ * grow with each restart.
+ */
+export function quotaOn({ sizeBytes, databaseBytes, quotaBytes }: QuotaInputs, desiredBytes: number): number {
+  const fitting = Math.min(desiredBytes, quotaFitting(sizeBytes));
+  return databaseBytes <= fitting
+    ? fitting
+    : Math.min(desiredBytes, Math.max(fitting, quotaBytes ?? desiredBytes));
+}
+
+/**
+ * A volume, the size of the database that it must hold, and that database's previous quota. An undefined quota means
+ * the desired quota.
+ */
+export type QuotaInputs = Pick<VolumeSpace, 'sizeBytes' | 'databaseBytes'> & {
+  readonly quotaBytes?: number | undefined;
+};
+
+/**
+ * Returns `options` adjusted so that etcd 3.`minor` fits on its volume. This limits the quota, the WAL between two
+ * snapshots, and the number of old files, whether they are set or default. Values that already fit do not change.
+ */
+export function fitOptionsToVolume(space: QuotaInputs, options: EtcdOptions, minor: number): EtcdOptions {
+  const desiredBytes = options.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
+  const quotaBytes = quotaOn(space, desiredBytes);
+  const spare = space.sizeBytes * USABLE_SHARE - LOG_SEGMENTS * LOG_SEGMENT_BYTES - 2 * quotaBytes;
+  const growthBytes = Math.max(spare, LOG_BYTES_MIN - LOG_SEGMENTS * LOG_SEGMENT_BYTES);
+  const requestBytes = Number(options.extraArgs['max-request-bytes'] ?? REQUEST_BYTES_DEFAULT);
+  const entries = Math.max(1, Math.floor(growthBytes / requestBytes));
+  const desiredEntries = options.snapshotCount ?? (minor === 5 ? 100_000 : 10_000);
+  const logFiles = Math.max(2, 1 + Math.floor(growthBytes / LOG_SEGMENT_BYTES));
+  return {
+    ...options,
+    ...(quotaBytes < desiredBytes ? { quotaBackendBytes: quotaBytes } : {}),
+    ...(entries < desiredEntries ? { snapshotCount: entries } : {}),
+    extraArgs: {
+      ...options.extraArgs,
+      ...limitRetainedFiles('max-wals', options, logFiles),
+      ...limitRetainedFiles('max-snapshots', options, RETAINED_FILES_DEFAULT),
+    },
+  };
+}
+
+/**
+ * Returns an option that limits the number of old files to `most`, if etcd would keep more. For etcd, 0 means
+ * unlimited.
+ */
+function limitRetainedFiles(
+  name: string,
+  { extraArgs }: EtcdOptions,
+  most: number,
+): EtcdOptions['extraArgs'] {
+  const configured = Number(extraArgs[name] ?? RETAINED_FILES_DEFAULT) || Number.POSITIVE_INFINITY;
+  return configured > most ? { [name]: String(most) } : {};
+}

@@ -1,0 +1,120 @@
+/**
+ * The restore record: the state of the running restore, and the history of finished ones. It is stored under the key
+ * `restores` of the ConfigMap that holds the formation record, so one compare-and-swap changes both.
+ */
+import * as v from 'valibot';
+import { etcdIdSchema } from './etcd-id-schema.ts';
+import { parseConfigMapEntry } from './parse-config-map-entry.ts';
+
+export const RESTORES_KEY = 'restores';
+
+/** Format 1 had no record of its own: it used the keys `restore`, `return` and `hold`, and the EtcdRestore's status. */
+const FORMAT = 2;
+
+/** `src/model/restore/restore-state-machine.ts` has the diagram. */
+const RESTORE_STATES = [
+  'Fencing',
+  'Preparing',
+  'BackingUp',
+  'Blocked',
+  'Seeding',
+  'Joining',
+  'RollingBack',
+] as const;
+
+export type RestoreState = (typeof RESTORE_STATES)[number];
+
+const count = v.pipe(v.number(), v.integer(), v.minValue(0));
+const timestamp = v.pipe(v.string(), v.isoTimestamp());
+
+/** Name and digest identify a request even if its object is re-created. The UID identifies one object. */
+const identity = { name: v.string(), uid: v.string(), specDigest: v.string() };
+
+const preparedSchema = v.object({
+  /** Absent if a Job of format 1 prepared the data. */
+  clusterId: v.exactOptional(etcdIdSchema),
+  /** The history in the store that the data was restored from. */
+  parent: v.exactOptional(v.string()),
+  /** The revision of the source. */
+  revision: count,
+  /** The first revision that clients see. */
+  startRevision: count,
+  bytes: count,
+});
+
+const transactionSchema = v.object({
+  ...identity,
+  kind: v.picklist(['New', 'Replace', 'Survivor']),
+  state: v.picklist(RESTORE_STATES),
+  startedAt: timestamp,
+  /** When the state was entered. Each state has a time limit. */
+  since: timestamp,
+  isDryRun: v.exactOptional(v.literal(true)),
+  /** The restored data must start above this revision. */
+  revisionFloor: count,
+  /** The cluster that is replaced, and that a rollback returns to. */
+  from: v.exactOptional(v.object({ clusterId: etcdIdSchema, generation: count })),
+  /** The members that must stop so that their WALs can be compared. */
+  fenced: v.exactOptional(v.array(v.string())),
+  /** The member whose data a recovery uses. */
+  survivor: v.exactOptional(v.object({ name: v.string(), ordinal: count })),
+  /** Set when the data is offered to the seed. */
+  cutover: v.exactOptional(
+    v.object({
+      generation: count,
+      hadQuorum: v.boolean(),
+      /** The Pods that existed then, and so may run the old data. */
+      podUids: v.array(v.string()),
+    }),
+  ),
+  /** Every copy that was offered. A Job that is restarted prepares a new copy with a new cluster ID. */
+  offered: v.array(preparedSchema),
+  /** The copy that the seed committed. */
+  committed: v.exactOptional(preparedSchema),
+  /** Why the restore is being rolled back. */
+  failure: v.exactOptional(v.object({ reason: v.string(), message: v.string() })),
+});
+
+const finishedSchema = v.object({
+  ...identity,
+  outcome: v.picklist(['Completed', 'DryRun', 'Failed']),
+  reason: v.string(),
+  /** Only the newest entries keep their message. */
+  message: v.exactOptional(v.string()),
+  at: timestamp,
+  data: v.exactOptional(preparedSchema),
+});
+
+const recordSchema = v.object({
+  format: v.literal(FORMAT, 'a newer release wrote it; run that release of quorate'),
+  active: v.exactOptional(transactionSchema),
+  /** Oldest first. */
+  history: v.array(finishedSchema),
+  /** Set if restores may have run that `history` does not list. */
+  isHistoryIncomplete: v.exactOptional(v.literal(true)),
+  /** The highest revision at which a generation of this cluster started. */
+  revisionFloor: count,
+});
+
+export type PreparedData = Readonly<v.InferOutput<typeof preparedSchema>>;
+export type Transaction = Readonly<v.InferOutput<typeof transactionSchema>>;
+export type FinishedRestore = Readonly<v.InferOutput<typeof finishedSchema>>;
+export type RestoreRecord = Readonly<Omit<v.InferOutput<typeof recordSchema>, 'format'>>;
+
+/** Returns the record in `text`, or a clause that says what is wrong with it. */
+export function parseRestoreRecord(text: string): RestoreRecord | { readonly invalid: string } {
+  return parseConfigMapEntry(recordSchema, text);
+}
+
+export function formatRestoreRecord(record: RestoreRecord): string {
+  return JSON.stringify({ format: FORMAT, ...record });
+}
+
+/** Returns whether a restore has stopped the members of an existing cluster, and has not ended that outage yet. */
+export function isOutagePlanned(active: Transaction | undefined): boolean {
+  return (
+    active?.from !== undefined &&
+    active.state !== 'Joining' &&
+    (active.cutover ?? active.fenced) !== undefined
+  );
+}

@@ -1,0 +1,83 @@
+/** The checks that run before a member is stopped. They run at the start and again before the cutover. */
+import { NEWEST } from '../surviving-member.ts';
+import type { ClusterFacts, Progress, RestoreRequest } from './state-machine-types.ts';
+
+/** A reason not to proceed. Unless it is final, the restore waits until it is resolved. */
+export type Objection = Progress & { readonly isFinal?: true };
+
+/** A recovery of a cluster that has a quorum, or can get one back, could only lose data. */
+export function checkQuorumLoss(request: RestoreRequest, cluster: ClusterFacts): Objection | undefined {
+  if (!request.requiresQuorumLoss) {
+    return undefined;
+  }
+  if (cluster.quorum === 'serving') {
+    const message = `${cluster.name} has a quorum, so it was not recovered. Nothing was changed.`;
+    return { reason: 'QuorumServes', message, isFinal: true };
+  }
+  if (cluster.quorum === 'unclear') {
+    const message = `Members of ${cluster.name} are starting or may still serve clients. The recovery waits until the quorum is known to be lost. If a node was lost, Kubernetes notices within a minute.`;
+    return { reason: 'MembersReady', message };
+  }
+  const usable = cluster.survivors
+    .filter(({ isFenced, rolledBackFrom, isCopy }) => isFenced && rolledBackFrom === undefined && !isCopy)
+    .map(({ name }) => name);
+  if (request.survivor === NEWEST && usable.length >= cluster.quorumSize) {
+    const message = `${usable.join(', ')} have their data and can form a quorum, so they resume without any loss. To recover anyway, name one of them as the survivor (the member whose data is used).`;
+    return { reason: 'QuorumLeft', message, isFinal: true };
+  }
+  return undefined;
+}
+
+export function checkSurvivors({ name, survivors }: ClusterFacts): Objection | undefined {
+  if (survivors.length === 0) {
+    const message = `No member of ${name} that has data responds. Start the Pod of such a member, or restore a backup.`;
+    return { reason: 'NobodyHeard', message };
+  }
+  return checkLogEnds(survivors.filter(({ last }) => last === undefined).map((survivor) => survivor.name));
+}
+
+export function checkLogEnds(unreported: readonly string[]): Objection | undefined {
+  return unreported.length === 0
+    ? undefined
+    : {
+        reason: 'AgentsNotReady',
+        message: `Waiting for ${unreported.join(', ')} to report the last entry of the raft log, which shows how recent the data is. This takes seconds, unless the agent is from an older release.`,
+      };
+}
+
+export function checkAgents({ kind }: RestoreRequest, cluster: ClusterFacts): Objection | undefined {
+  // A recovery cannot wait for lost members. Their agents read the record when they return.
+  const outdated = kind === 'Replace' ? cluster.members.filter(({ canRestore }) => !canRestore) : [];
+  if (outdated.length > 0) {
+    const message = `Waiting for the agents of ${namesOf(outdated)} to be upgraded. Older agents cannot quarantine their data for a restore.`;
+    return { reason: 'AgentsNotReady', message };
+  }
+  const unstoppable = cluster.members.filter(({ runs, canStopEtcd }) => runs !== 'nothing' && !canStopEtcd);
+  if (cluster.isEphemeral && unstoppable.length > 0) {
+    const message = `The agents of ${namesOf(unstoppable)} do not respond or are too old to stop etcd. Deleting these Pods would delete their ephemeral data, so the restore waits. If the agents cannot be upgraded, save the data with etcdctl and restore into a new cluster.`;
+    return { reason: 'AgentsNotReady', message };
+  }
+  return undefined;
+}
+
+/** The old data stays on each volume, so the restored data must fit in addition to it. */
+export function checkSpace({ members }: ClusterFacts, bytes: number): Objection | undefined {
+  // An operator that has just started has no reports yet. The Pods of lost nodes stop being ready within a minute.
+  const unreported = members.filter(({ runs }) => runs === 'unknown');
+  if (unreported.length > 0 && members.every(({ spareBytes }) => spareBytes === undefined)) {
+    const message = `Waiting for the agents of ${namesOf(unreported)} to report their free disk space.`;
+    return { reason: 'AgentsNotReady', message };
+  }
+  const short = members.filter(({ spareBytes }) => spareBytes !== undefined && spareBytes < bytes);
+  const missing = Math.max(...short.map(({ spareBytes = 0 }) => bytes - spareBytes));
+  return short.length === 0
+    ? undefined
+    : {
+        reason: 'RestoreLacksRoom',
+        message: `The restored data (${Math.ceil(bytes / 1e6)} MB) does not fit on the volumes of ${namesOf(short)} in addition to the current data. Increase spec.storage.size by at least ${Math.ceil(missing / 2 ** 30)}Gi.`,
+      };
+}
+
+function namesOf(members: readonly { readonly name: string }[]): string {
+  return members.map(({ name }) => name).join(', ');
+}

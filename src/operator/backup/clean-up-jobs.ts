@@ -1,0 +1,68 @@
+/** Terminates Jobs that Kubernetes cannot finish on its own, and frees the work volumes of failed attempts. */
+
+import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import { PERMANENT_EXIT_CODE } from '../../resources/backup/job-pod.ts';
+import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
+import { SUPPORTED_SINCE_MINOR } from '../../resources/operator-wide-settings.ts';
+import type { BackupDeps } from './controller-dependencies.ts';
+import { throwUnlessChanged } from './controller-dependencies.ts';
+import { nowMsOf } from './observe-schedule.ts';
+import type { CachedJobPod } from './parse-jobs-and-deployments.ts';
+
+type Cleanup =
+  | { readonly kind: 'none' }
+  | { readonly kind: 'wait'; readonly afterMs: number }
+  | { readonly kind: 'delete-pod' | 'delete-job' };
+
+/** Native sidecars stop within this time, and the operator has reported the cause of a failure by then. */
+const GRACE_MS = 15_000;
+
+export function planCleanup(pod: CachedJobPod, kubernetesMinor: number, nowMs: number): Cleanup {
+  const { job, exit, phase, isDeleted, hasWorkVolume } = pod;
+  // An ordinary sidecar keeps the Pod running after the main container has exited.
+  const isHeldBySidecar = exit !== undefined && phase === 'Running';
+  const isPermanent =
+    exit?.code === PERMANENT_EXIT_CODE &&
+    (isHeldBySidecar || kubernetesMinor < SUPPORTED_SINCE_MINOR.podFailurePolicy);
+  if (
+    job === undefined ||
+    isDeleted ||
+    !(isHeldBySidecar || isPermanent || (phase === 'Failed' && hasWorkVolume))
+  ) {
+    return { kind: 'none' };
+  }
+  const afterMs = (exit?.atMs ?? 0) + GRACE_MS - nowMs;
+  if (afterMs > 0) {
+    return { kind: 'wait', afterMs };
+  }
+  // A deleted Pod counts as a failed attempt, so the Job of a successful task is deleted instead.
+  return { kind: isPermanent || (isHeldBySidecar && exit.code === 0) ? 'delete-job' : 'delete-pod' };
+}
+
+export async function finishJob(
+  deps: BackupDeps,
+  pod: CachedJobPod,
+  signal: AbortSignal,
+): Promise<WorkResult> {
+  const { namespace, name, uid, job, exit } = pod;
+  const cleanup = planCleanup(pod, deps.settings.kubernetesMinor, nowMsOf(deps));
+  if (cleanup.kind === 'wait') {
+    return { kind: 'again', afterMs: cleanup.afterMs };
+  }
+  if (cleanup.kind !== 'none' && job !== undefined) {
+    const [type, target] = cleanup.kind === 'delete-job' ? [JOB, job] : [POD, { name, uid }];
+    const options = { uid: target.uid, propagation: 'Background' } as const;
+    throwUnlessChanged(
+      `${type.kind} ${target.name}`,
+      await deps.writer.remove(type, { namespace, name: target.name }, options, signal),
+    );
+    const facts = {
+      pod: `${namespace}/${name}`,
+      exitCode: exit?.code,
+      why: (exit?.problem ?? pod.obstacle)?.message,
+    };
+    deps.logger.info(facts, `deleted the ${type.kind} of a finished task`);
+  }
+  return { kind: 'done' };
+}

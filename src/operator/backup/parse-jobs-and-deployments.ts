@@ -1,0 +1,171 @@
+/** The parts of Jobs, their Pods and archive Deployments that the operator caches. */
+
+import * as v from 'valibot';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { BackupProblem } from '../../api/backup-reasons.ts';
+import { asExternalReason } from '../../api/condition-reasons.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { CHECKED_ANNOTATION } from '../../resources/backup/backup-store-check-job.ts';
+import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
+import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
+import { findPodProblem, maybe } from '../../resources/read/why-pod-is-not-running.ts';
+import type { VersionMark } from '../objects/detect-external-changes.ts';
+import { versionMarkOf } from '../objects/detect-external-changes.ts';
+import { failureOf, isComplete, statusOfPod, trueConditionOf } from './observe-job.ts';
+
+export type CachedJob = {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  /** The name of the cluster that the Job belongs to. */
+  readonly cluster: string;
+  /** Kind and name of its owner, such as `CronJob/nightly`. */
+  readonly owner: string;
+  readonly ownerUid: string | undefined;
+  readonly createdAtMs: number;
+  /** Set once Kubernetes has stopped retrying. */
+  readonly failure: string | undefined;
+  readonly isComplete: boolean;
+  /** The value of `CHECKED_ANNOTATION`. */
+  readonly checked: string | undefined;
+};
+
+/** How the main container of a Pod exited. `problem` is undefined for exit code 0. */
+type Exit = { readonly code: number; readonly atMs: number; readonly problem: BackupProblem | undefined };
+
+export type CachedJobPod = {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly cluster: string;
+  readonly instance: string;
+  readonly job: { readonly name: string; readonly uid: string } | undefined;
+  readonly createdAtMs: number;
+  readonly phase: string;
+  readonly isDeleted: boolean;
+  /** Why Kubernetes cannot run the Pod, according to its status. */
+  readonly obstacle: Problem | undefined;
+  readonly exit: Exit | undefined;
+  /** The exit before the container's current restart. */
+  readonly lastExit: Exit | undefined;
+  readonly hasWorkVolume: boolean;
+};
+
+export type CachedDeployment = VersionMark & {
+  readonly namespace: string;
+  readonly cluster: string;
+  readonly failure: string | undefined;
+};
+
+export function readJob(object: LiveObject): CachedJob {
+  const {
+    name,
+    namespace = '',
+    uid,
+    labels,
+    annotations,
+    ownerReferences: [owner] = [],
+    creationTimestamp,
+  } = object.metadata;
+  return {
+    ...{
+      name,
+      namespace,
+      uid,
+      cluster: labels?.[CLUSTER_LABEL] ?? '',
+      owner: `${owner?.kind}/${owner?.name}`,
+      ownerUid: owner?.uid,
+    },
+    ...{
+      failure: failureOf(object),
+      isComplete: isComplete(object),
+      checked: annotations?.[CHECKED_ANNOTATION],
+    },
+    createdAtMs: Date.parse(creationTimestamp ?? ''),
+  };
+}
+
+export function readDeployment(object: LiveObject): CachedDeployment {
+  const cluster = object.metadata.labels?.[CLUSTER_LABEL] ?? '';
+  return {
+    ...versionMarkOf(object),
+    namespace: object.metadata.namespace ?? '',
+    cluster,
+    failure: trueConditionOf(object, 'ReplicaFailure')?.message ?? undefined,
+  };
+}
+
+const text = maybe(v.string());
+const stateSchema = maybe(
+  v.object({
+    terminated: maybe(v.object({ exitCode: v.number(), reason: text, message: text, finishedAt: text })),
+  }),
+);
+const podSchema = v.object({
+  spec: maybe(v.object({ volumes: maybe(v.array(v.object({ ephemeral: v.optional(v.unknown()) }))) })),
+  status: maybe(
+    v.object({
+      containerStatuses: maybe(
+        v.array(v.object({ name: v.string(), state: stateSchema, lastState: stateSchema })),
+      ),
+    }),
+  ),
+});
+const reportSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({
+    reason: v.pipe(v.string(), v.regex(/^[A-Za-z0-9]+$/), v.transform(asExternalReason)),
+    message: v.string(),
+  }),
+);
+
+export function readJobPod(object: LiveObject): CachedJobPod {
+  const {
+    name,
+    namespace = '',
+    uid,
+    labels = {},
+    ownerReferences,
+    creationTimestamp,
+    deletionTimestamp,
+  } = object.metadata;
+  const { spec, status: containers } = v.parse(podSchema, { spec: object['spec'], status: object['status'] });
+  const main = containers?.containerStatuses?.find(
+    (each) => each.name === labels['app.kubernetes.io/component'],
+  );
+  const status = statusOfPod(object);
+  const job = ownerReferences?.find(({ kind }) => kind === JOB.kind);
+  return {
+    ...{ name, namespace, uid, job: job && { name: job.name, uid: job.uid } },
+    cluster: labels[TARGET_CLUSTER_LABEL] ?? '',
+    instance: labels['app.kubernetes.io/instance'] ?? '',
+    createdAtMs: Date.parse(creationTimestamp ?? ''),
+    phase: status?.phase ?? 'Pending',
+    isDeleted: deletionTimestamp !== undefined,
+    obstacle: status == null ? undefined : findPodProblem(status),
+    exit: exitOf(main?.state),
+    lastExit: exitOf(main?.lastState),
+    hasWorkVolume: spec?.volumes?.some(({ ephemeral }) => ephemeral !== undefined) === true,
+  };
+}
+
+function exitOf(state: v.InferOutput<typeof stateSchema>): Exit | undefined {
+  if (state?.terminated == null) {
+    return undefined;
+  }
+  const { exitCode: code, reason, message, finishedAt } = state.terminated;
+  const report = v.safeParse(reportSchema, message);
+  const otherwise: BackupProblem =
+    reason === 'OOMKilled'
+      ? { reason, message: 'its container ran out of memory; raise the memory limit in resources.' }
+      : {
+          reason: 'PodFailed',
+          message: `its container exited with code ${code}: ${message?.trim().slice(-300) || 'see its log'}`,
+        };
+  return {
+    code,
+    atMs: Date.parse(finishedAt ?? '') || 0,
+    problem: code === 0 ? undefined : report.success ? report.output : otherwise,
+  };
+}

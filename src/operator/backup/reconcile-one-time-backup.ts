@@ -1,0 +1,74 @@
+import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import { backupJob } from '../../resources/backup/backup-job.ts';
+import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { applyOwned } from './apply-owned.ts';
+import type { BackupDeps, Workloads } from './controller-dependencies.ts';
+import { POLL, throwUnlessChanged, writeStatus } from './controller-dependencies.ts';
+import { jobProblem, stuckObjects } from './diagnose-stuck-backup-pods.ts';
+import { failedAttemptOf } from './last-backup-failure-cause.ts';
+import { nowMsOf } from './observe-schedule.ts';
+import { planBackup, planReport } from './plan-one-time-backup.ts';
+
+/** Starts the Job of an EtcdBackup without a schedule, and reports what that Job cannot report itself. */
+export async function reconcileSingle(
+  deps: BackupDeps,
+  backup: CachedBackup,
+  workloads: Workloads,
+  signal: AbortSignal,
+): Promise<WorkResult> {
+  const { name, namespace, uid, spec, status } = backup;
+  const nowMs = nowMsOf(deps);
+  const job = workloads.jobs.find(
+    (each) => each.name === backup.jobName && (backup.isCarriedOut || each.ownerUid === uid),
+  );
+  const pods = workloads.pods.filter((pod) => job !== undefined && pod.job?.uid === job.uid);
+  await deps.warnings.lookUp(
+    uid,
+    namespace,
+    stuckObjects(job === undefined ? [] : [job], pods, nowMs),
+    signal,
+  );
+  const reported = status.phase === 'Running' ? failedAttemptOf(status) : undefined;
+  const problem =
+    job &&
+    jobProblem('The backup Job', job, reported, {
+      pods,
+      nowMs,
+      warningOf: (each) => deps.warnings.of(uid, each),
+    });
+  let plan = planBackup({
+    ...backup,
+    nowMs,
+    job,
+    problem,
+    cluster: deps.clusterOf(`${namespace}/${spec.clusterName}`),
+  });
+  if (plan.kind === 'start') {
+    const resolved = { backup, cluster: plan.cluster, settings: deps.settings };
+    const rejection = await applyOwned(
+      deps,
+      backup,
+      [...backupRbacObjects(resolved), backupJob(resolved)],
+      workloads,
+      signal,
+    );
+    plan =
+      rejection === undefined ? { kind: 'wait' } : planReport({ ...backup, nowMs }, 'Pending', rejection);
+  }
+  if (plan.kind === 'report') {
+    await writeStatus(deps, backup, plan.status, signal);
+  } else if (plan.kind === 'delete') {
+    throwUnlessChanged(
+      `EtcdBackup ${name}`,
+      await deps.writer.remove(ETCD_BACKUP, { namespace, name }, { uid }, signal),
+    );
+  } else if (plan.kind === 'finished') {
+    // A timer cannot be longer than 24 days.
+    return plan.deleteAtMs === undefined
+      ? { kind: 'done' }
+      : { kind: 'again', afterMs: Math.min(plan.deleteAtMs - nowMs, 86_400_000) };
+  }
+  return POLL;
+}

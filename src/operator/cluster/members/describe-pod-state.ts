@@ -1,0 +1,35 @@
+import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
+import { needsManualIntervention } from '../../../resources/diagnosis/classify-agent-reasons.ts';
+import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import { freshStatus, reportsServing } from './member-health.ts';
+
+/**
+ * Describes a Pod in a sentence: the problem that Kubernetes reports, or else the agent's last decision. Returns
+ * undefined if neither is known.
+ */
+export function podReport(observed: ObservedCluster, pod: ObservedPod): string | undefined {
+  if (pod.problem !== undefined) {
+    return `${pod.name}: ${pod.problem.reason}: ${withRemedy(pod.problem.message, pod.problem.reason, pod.problem.container)}`;
+  }
+  const status = freshStatus(observed, pod);
+  if (status === undefined) {
+    return undefined;
+  }
+  return !pod.ready && reportsServing(observed, status)
+    ? `${pod.name}: the agent reports that etcd is serving, but the Pod is not ready yet.`
+    : `${pod.name}: ${status.decision.reason}: ${withRemedy(status.decision.message, status.decision.reason)}`;
+}
+
+/** Returns the description of one of these Pods, preferring a Pod that is stuck. */
+export function firstReport(observed: ObservedCluster, pods: readonly ObservedPod[]): string | undefined {
+  return pods
+    .toSorted((a, b) => Number(isStuck(observed, b)) - Number(isStuck(observed, a)))
+    .map((pod) => podReport(observed, pod))
+    .find((text) => text !== undefined);
+}
+
+/** Returns whether a Pod requires manual intervention. */
+export function isStuck(observed: ObservedCluster, pod: ObservedPod): boolean {
+  const reason = freshStatus(observed, pod)?.decision.reason;
+  return pod.problem !== undefined || (reason !== undefined && needsManualIntervention(reason));
+}

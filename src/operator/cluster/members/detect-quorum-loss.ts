@@ -1,0 +1,83 @@
+/** Distinguishes members that are still starting from a lost quorum. */
+import type { ConditionReason } from '../../../api/condition-reasons.ts';
+import type { AgentStatus } from '../../../model/agent-status.ts';
+import { quorumOf } from '../../../model/member.ts';
+import { isNoQuorumReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
+import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import { generationOf } from './cluster-formation-state.ts';
+import { mayHaveVoted, membershipOf } from './last-known-member-list.ts';
+import { freshStatus, isAgentUnresponsive, waitsWithoutData } from './member-health.ts';
+
+/** Starting voters find each other within seconds. After this time, quorum is considered lost. */
+const START_MS_MAX = 30_000;
+
+/** Returns the recent agent reports, except those about a later generation than the formation record's. */
+export function currentReports(observed: ObservedCluster): readonly AgentStatus[] {
+  const generation = generationOf(observed) ?? 1;
+  return observed.pods
+    .flatMap((pod) => freshStatus(observed, pod) ?? [])
+    .filter((status) => (status.generation ?? generation) <= generation);
+}
+
+/** Returns an agent report that shows a lost quorum, unless the members may only be starting. */
+export function findQuorumLossReport(observed: ObservedCluster): AgentStatus | undefined {
+  const reports = currentReports(observed);
+  return (
+    reports.find(({ decision }) => decision.reason === 'DataCopied') ??
+    reports.find((each) => isNoQuorumReason(each.decision.reason) && !isStarting(observed, each))
+  );
+}
+
+/** Returns whether members that are not serving yet may form a quorum without intervention. */
+export function mayQuorumReturn(observed: ObservedCluster): boolean {
+  const { pods, statefulSet } = observed;
+  const arePodsComing = pods.length < (statefulSet?.replicas ?? 0) && statefulSet?.problem === undefined;
+  return findQuorumLossReport(observed) === undefined && (arePodsComing || canFormQuorum(observed));
+}
+
+/**
+ * Returns when the first starting member without a quorum exceeds the startup timeout. The caller must reconcile at
+ * that time, because the agent's report does not change.
+ */
+export function quorumStartupDeadlineMs(observed: ObservedCluster): number | undefined {
+  const deadlines = currentReports(observed)
+    .filter((status) => isNoQuorumReason(status.decision.reason) && isStarting(observed, status))
+    .map(({ decision }) => Date.parse(decision.since) + START_MS_MAX + 1);
+  return deadlines.length === 0 ? undefined : Math.min(...deadlines);
+}
+
+/** Returns whether a member without a quorum may only be waiting for other members that are also starting. */
+function isStarting(observed: ObservedCluster, { etcd, decision }: AgentStatus): boolean {
+  const before = observed.cluster.status?.conditions?.find(({ type }) => type === 'QuorumLost');
+  const served = before?.status === 'True' || before?.reason === ('QuorumServes' satisfies ConditionReason);
+  const isStart = etcd.state !== 'running' || !served;
+  return isStart && observed.nowMs - Date.parse(decision.since) <= START_MS_MAX && canFormQuorum(observed);
+}
+
+function canFormQuorum(observed: ObservedCluster): boolean {
+  const { members, source } = membershipOf(observed);
+  const coming = observed.pods.filter((pod) => mayServeSoon(observed, pod)).map(({ name }) => name);
+  // Without a member list, only the record shows that the cluster is formed, and a Pod that waits without data is not a
+  // voter yet.
+  const voters = source === 'none' ? coming : members.filter(mayHaveVoted).map(({ name }) => name);
+  return voters.filter((name) => coming.includes(name)).length >= quorumOf(voters.length);
+}
+
+/** Returns whether the voter in this Pod may serve soon: it has data, or has not yet reported whether it has data. */
+function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
+  if (pod.deleting) {
+    return false;
+  }
+  const status = freshStatus(observed, pod);
+  return status === undefined
+    ? !isStuck(observed, pod) && !isAgentUnresponsive(observed, pod)
+    : !waitsWithoutData(observed, status) || status.data !== null;
+}
+
+/**
+ * Returns whether the Pod requires intervention. A warning about a new Pod, such as a failed mount that the kubelet
+ * retries, does not count yet.
+ */
+function isStuck({ nowMs }: ObservedCluster, { problem, createdAtMs }: ObservedPod): boolean {
+  return problem !== undefined && (problem.warned !== true || nowMs - createdAtMs > START_MS_MAX);
+}

@@ -1,0 +1,226 @@
+/** Long-polls the agents for their status. A change is seen within a second, and an idle cluster uses no CPU time. */
+
+import { parseAgentStatus } from '../../../model/agent-status.ts';
+import type { AgentReport } from '../../../resources/read/observed-cluster.ts';
+import { pause } from '../../../runtime/abort-signals.ts';
+import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { HttpClient, HttpClientResult } from '../../../runtime/http-client.ts';
+import { urlHostOf } from '../../../runtime/ip-address.ts';
+import { parseJson } from '../../../runtime/parse-json.ts';
+
+/** A Pod whose agent is polled for its status. */
+export type FollowedPod = {
+  readonly uid: string;
+  readonly address: string;
+  /** The name in the agent's certificate, if the agent is polled over TLS. */
+  readonly secureName?: string;
+};
+
+type ReceivedReport = Extract<AgentReport, { kind: 'heard' }>;
+
+type AgentWatchDeps = {
+  readonly http: HttpClient;
+  /**
+   * Returns the TLS client for a cluster's agents, or undefined while the operator has no client certificate for them.
+   */
+  readonly secureHttp: (cluster: string) => HttpClient | undefined;
+  readonly agentPort: number;
+  readonly agentTlsPort: number;
+  readonly clock: Clock;
+  readonly random: () => number;
+  /**
+   * Called when an agent of `cluster` reports a change, starts or stops responding, or misses the first-response
+   * timeout.
+   */
+  readonly onChange: (cluster: string) => void;
+};
+
+/**
+ * How long an agent may hold a request open while nothing changes. A lost node does not close its connections, so the
+ * loss goes unnoticed for this long. A lost quorum must be reported within 30 s.
+ */
+const WAIT_SECONDS = 20;
+/** The response timeout, in addition to the long-poll wait. Agents respond from memory. */
+const ANSWER_MS_MAX = 3_000;
+/**
+ * An agent responds within a second after its Pod gets an IP address, and polling stops soon after a Pod is deleted.
+ */
+const BACKOFF: BackoffRule = { baseMs: 100, capMs: 5_000 };
+
+/** A running agent responds to the first request within this time. Until then, a missing response is not a failure. */
+export const FIRST_ANSWER_MS_MAX = 5_000;
+/**
+ * The minimum interval between polls that return no change. An agent with too many open requests responds immediately.
+ */
+const UNCHANGED_POLL_MS_MIN = 1_000;
+
+type Followed = {
+  readonly address: string;
+  readonly secureName: string | undefined;
+  readonly stop: AbortController;
+  readonly sinceMs: number;
+  report: ReceivedReport | undefined;
+};
+
+/** Polls the agents of every cluster that is passed to `follow`. */
+export class AgentWatch {
+  readonly #deps: AgentWatchDeps;
+  readonly #signal: AbortSignal;
+  readonly #followed = new Map<string, Map<string, Followed>>();
+
+  /** All requests are canceled when `signal` aborts. */
+  constructor(deps: AgentWatchDeps, signal: AbortSignal) {
+    this.#deps = deps;
+    this.#signal = signal;
+  }
+
+  /** Sets the Pods of `cluster` whose agents are polled. Pass an empty list for a deleted cluster. */
+  follow(cluster: string, pods: readonly FollowedPod[]): void {
+    const known = this.#followed.get(cluster) ?? new Map<string, Followed>();
+    for (const [uid, followed] of known) {
+      const isSame = (pod: FollowedPod): boolean =>
+        pod.uid === uid && pod.address === followed.address && pod.secureName === followed.secureName;
+      if (!pods.some(isSame)) {
+        followed.stop.abort();
+        known.delete(uid);
+      }
+    }
+    for (const pod of pods) {
+      if (!known.has(pod.uid)) {
+        known.set(pod.uid, this.#start(cluster, pod));
+      }
+    }
+    if (known.size === 0) {
+      this.#followed.delete(cluster);
+    } else {
+      this.#followed.set(cluster, known);
+    }
+  }
+
+  /**
+   * Returns the last report of a Pod's agent, with monotonic-clock times, or undefined if the agent is not being
+   * polled.
+   */
+  reportOf(cluster: string, podUid: string): AgentReport | undefined {
+    const followed = this.#followed.get(cluster)?.get(podUid);
+    if (followed === undefined) {
+      return undefined;
+    }
+    const { report, sinceMs } = followed;
+    return report ?? { kind: 'never', polledSinceMs: sinceMs };
+  }
+
+  /**
+   * Asks an agent to read the formation record now. The caller repeats the request until the agent's report changes.
+   */
+  async signal(cluster: string, podUid: string, signal: AbortSignal): Promise<void> {
+    const followed = this.#followed.get(cluster)?.get(podUid);
+    if (followed !== undefined) {
+      await this.#send(cluster, followed, '/recheck', ANSWER_MS_MAX, signal);
+    }
+  }
+
+  #start(cluster: string, pod: FollowedPod): Followed {
+    const followed: Followed = {
+      address: pod.address,
+      secureName: pod.secureName,
+      stop: new AbortController(),
+      sinceMs: this.#deps.clock.nowMs(),
+      report: undefined,
+    };
+    const signal = AbortSignal.any([this.#signal, followed.stop.signal]);
+    void this.#poll(cluster, pod, followed, signal);
+    void this.#notifyIfUnresponsive(cluster, followed, signal);
+    return followed;
+  }
+
+  /**
+   * Calls `onChange` if the agent misses the first-response timeout, because no other event would trigger a reconcile.
+   */
+  async #notifyIfUnresponsive(cluster: string, followed: Followed, signal: AbortSignal): Promise<void> {
+    await pause(FIRST_ANSWER_MS_MAX + 1, signal);
+    if (!signal.aborted && followed.report === undefined) {
+      this.#deps.onChange(cluster);
+    }
+  }
+
+  async #poll(cluster: string, pod: FollowedPod, followed: Followed, signal: AbortSignal): Promise<void> {
+    for (let failures = 0; !signal.aborted; ) {
+      const requestedMs = this.#deps.clock.nowMs();
+      const answer = await this.#requestStatus(cluster, pod, followed.report, signal);
+      if (signal.aborted) {
+        return;
+      }
+      const before = followed.report;
+      followed.report = this.reportAfter(answer, pod.uid, before);
+      // Each response is a new object, so compare the ETags, which change only when something relevant changes.
+      if (
+        followed.report?.status.etag !== before?.status.etag ||
+        followed.report?.reachable !== before?.reachable
+      ) {
+        this.#deps.onChange(cluster);
+      }
+      const isReachable = followed.report?.reachable === true;
+      failures = isReachable ? 0 : failures + 1;
+      if (failures > 0) {
+        await pause(backoffDelayMs(BACKOFF, failures, this.#deps.random), signal);
+      } else if (followed.report?.status.etag === before?.status.etag) {
+        await pause(Math.max(0, UNCHANGED_POLL_MS_MIN - (this.#deps.clock.nowMs() - requestedMs)), signal);
+      }
+    }
+  }
+
+  #requestStatus(
+    cluster: string,
+    pod: FollowedPod,
+    report: ReceivedReport | undefined,
+    signal: AbortSignal,
+  ): Promise<HttpClientResult> {
+    if (report?.reachable !== true) {
+      return this.#send(cluster, pod, '/status', ANSWER_MS_MAX, signal);
+    }
+    const query = new URLSearchParams({ since: report.status.etag, wait: `${WAIT_SECONDS}s` });
+    return this.#send(cluster, pod, `/status?${query}`, WAIT_SECONDS * 1_000 + ANSWER_MS_MAX, signal);
+  }
+
+  async #send(
+    cluster: string,
+    { address, secureName }: Pick<Followed, 'address'> & { readonly secureName?: string | undefined },
+    path: string,
+    timeoutMs: number,
+    signal: AbortSignal,
+  ): Promise<HttpClientResult> {
+    const { http, secureHttp, agentPort, agentTlsPort } = this.#deps;
+    const client = secureName === undefined ? http : secureHttp(cluster);
+    if (client === undefined) {
+      return { kind: 'unknown', why: 'the operator has no client certificate for this agent yet' };
+    }
+    const host = urlHostOf(address);
+    const origin =
+      secureName === undefined ? `http://${host}:${agentPort}` : `https://${host}:${agentTlsPort}`;
+    const named = secureName === undefined ? {} : { serverName: secureName };
+    return client.send({ url: new URL(`${origin}${path}`).href, ...named, timeoutMs }, signal);
+  }
+
+  /**
+   * Returns the report that results from `answer`. A status from another Pod is ignored, because IP addresses are
+   * reused.
+   */
+  reportAfter(
+    answer: HttpClientResult,
+    podUid: string,
+    before: ReceivedReport | undefined,
+  ): ReceivedReport | undefined {
+    const reportedAtMs = this.#deps.clock.nowMs();
+    if (answer.kind === 'answered' && answer.status === 304 && before !== undefined) {
+      return { ...before, reportedAtMs, reachable: true };
+    }
+    const isOk = answer.kind === 'answered' && answer.status === 200;
+    const status = isOk ? parseAgentStatus(parseJson(answer.body)) : undefined;
+    if (status !== undefined && !('invalid' in status) && status.podUid === podUid) {
+      return { kind: 'heard', status, reportedAtMs, reachable: true };
+    }
+    return before === undefined ? undefined : { ...before, reachable: false };
+  }
+}

@@ -1,0 +1,61 @@
+/** Finds the node that a local volume is bound to, and checks whether that node is permanently gone. */
+import * as v from 'valibot';
+import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import { maybe } from '../../../resources/read/why-pod-is-not-running.ts';
+
+/** Labels with a unique value per node. Local volume drivers bind each volume to a node by one of these labels. */
+const PER_NODE_LABELS: readonly string[] = [
+  'kubernetes.io/hostname',
+  'openebs.io/nodename',
+  'topology.topolvm.io/node',
+];
+/**
+ * The taint that administrators and cloud providers set on a node that is shut down and will not recover (Kubernetes
+ * 1.28).
+ */
+const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
+
+const volumeSchema = v.object({
+  spec: v.object({
+    claimRef: v.object({ uid: v.string() }),
+    nodeAffinity: v.object({
+      required: v.object({
+        nodeSelectorTerms: v.strictTuple([
+          v.strictObject({
+            matchExpressions: v.strictTuple([
+              v.strictObject({
+                key: v.picklist(PER_NODE_LABELS),
+                operator: v.literal('In'),
+                values: v.strictTuple([v.string()]),
+              }),
+            ]),
+          }),
+        ]),
+      }),
+    }),
+  }),
+});
+
+/**
+ * Returns the label selector of the only node that has this PVC's volume. Returns undefined if the volume can move
+ * between nodes, or if its node affinity is ambiguous.
+ */
+export function nodeOfVolume(volume: LiveObject, claimUid: string): string | undefined {
+  const parsed = v.safeParse(volumeSchema, volume);
+  if (!parsed.success || parsed.output.spec.claimRef.uid !== claimUid) {
+    return undefined;
+  }
+  const [term] = parsed.output.spec.nodeAffinity.required.nodeSelectorTerms;
+  const [{ key, values }] = term.matchExpressions;
+  return `${key}=${values[0]}`;
+}
+
+const nodeSchema = v.object({
+  spec: v.object({ taints: maybe(v.array(v.object({ key: v.string() }))) }),
+});
+
+/** Returns whether the node has the out-of-service taint. */
+export function isOutOfService(node: LiveObject): boolean {
+  const parsed = v.safeParse(nodeSchema, node);
+  return parsed.success && parsed.output.spec.taints?.some(({ key }) => key === OUT_OF_SERVICE) === true;
+}

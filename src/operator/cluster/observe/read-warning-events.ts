@@ -1,0 +1,117 @@
+/** Reads Kubernetes Events to find the warnings about stuck objects. */
+import { EVENT } from '../../../adapters/controller-runtime/events/build-event-object.ts';
+import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
+import type { PodProblem } from '../../../resources/read/observed-cluster.ts';
+import { readEvent } from '../../../resources/read/read-event.ts';
+import type { Clock } from '../../../runtime/clock.ts';
+import type { StuckObject } from './find-stuck-kubernetes-objects.ts';
+
+/** Events are polled at an interval of half the time that the object has been stuck, within these limits. */
+const POLL_MS_MIN = 2_000;
+const POLL_MS_MAX = 30_000;
+/** Kubernetes may record the Event shortly before the operator sees that the object is stuck. */
+const WARNED_BEFORE_MS_MAX = 5_000;
+/** The limit per object. Kubernetes merges identical Events into one. */
+const EVENTS_MAX = 100;
+
+/**
+ * Event reasons that explain nothing: probes fail while etcd waits to start, restarts appear in the container status,
+ * and another provisioning attempt does not show whether provisioning works.
+ */
+const IGNORED_REASONS: ReadonlySet<string> = new Set([
+  'Unhealthy',
+  'BackOff',
+  'ProbeWarning',
+  'Provisioning',
+]);
+type Lookup = {
+  /** When the cluster first had a stuck object, on the monotonic clock. */
+  readonly sinceMs: number;
+  readonly dueMs: number;
+  readonly problems: ReadonlyMap<string, PodProblem>;
+};
+
+export class Warnings {
+  readonly #reader: Pick<ObjectReader, 'list'>;
+  readonly #clock: Clock;
+  /** The last lookup, by cluster. */
+  readonly #lookups = new Map<string, Lookup>();
+  /** When each cluster last had no stuck object, on the monotonic clock. Earlier warnings are obsolete. */
+  readonly #clearMs = new Map<string, number>();
+
+  constructor(reader: Pick<ObjectReader, 'list'>, clock: Clock) {
+    this.#reader = reader;
+    this.#clock = clock;
+  }
+
+  /** Returns the last warning about the object with this UID. */
+  of(cluster: string, uid: string): PodProblem | undefined {
+    return this.#lookups.get(cluster)?.problems.get(uid);
+  }
+
+  /**
+   * Reads the Events of the stuck objects of `cluster`, unless the last lookup is still recent.
+   *
+   * @returns the delay until the next lookup
+   */
+  async lookUp(
+    cluster: string,
+    namespace: string,
+    stuck: readonly StuckObject[],
+    signal: AbortSignal,
+  ): Promise<{ readonly againAfterMs: number | undefined }> {
+    const before = this.#lookups.get(cluster);
+    const nowMs = this.#clock.nowMs();
+    if (stuck.length === 0) {
+      this.#lookups.delete(cluster);
+      this.#clearMs.set(cluster, nowMs);
+      return { againAfterMs: undefined };
+    }
+    if (before !== undefined && nowMs < before.dueMs) {
+      return { againAfterMs: before.dueMs - nowMs };
+    }
+    const sinceMs = before?.sinceMs ?? nowMs;
+    const stuckMs = nowMs - sinceMs;
+    const clearMs = this.#clearMs.get(cluster) ?? Number.NEGATIVE_INFINITY;
+    const oldestMs = Date.parse(this.#clock.timestamp()) - (nowMs - clearMs) - WARNED_BEFORE_MS_MAX;
+    const found = await Promise.all(
+      stuck.map(async ({ uid }) => [uid, await this.#newest(namespace, uid, oldestMs, signal)] as const),
+    );
+    const againAfterMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, stuckMs / 2));
+    const problems = new Map(
+      found.flatMap(([uid, problem]) => (problem === undefined ? [] : [[uid, problem]])),
+    );
+    this.#lookups.set(cluster, { sinceMs, dueMs: nowMs + againAfterMs, problems });
+    return { againAfterMs };
+  }
+
+  /** Removes the entries of a deleted cluster. */
+  forget(cluster: string): void {
+    this.#lookups.delete(cluster);
+    this.#clearMs.delete(cluster);
+  }
+
+  /** Returns the newest warning, unless the component that reported it has recorded a later Event. */
+  async #newest(
+    namespace: string,
+    uid: string,
+    oldestMs: number,
+    signal: AbortSignal,
+  ): Promise<PodProblem | undefined> {
+    const fieldSelector = `involvedObject.uid=${uid}`;
+    const page = await this.#reader.list(EVENT, { namespace, fieldSelector, limit: EVENTS_MAX }, signal);
+    if (page.kind !== 'done') {
+      return undefined;
+    }
+    const events = page.value.items
+      .flatMap((item) => readEvent(item) ?? [])
+      .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
+      .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));
+    const newest = events.find(
+      (event, index) => event.isWarning && !events.slice(0, index).some(({ by }) => by === event.by),
+    );
+    return newest === undefined
+      ? undefined
+      : { reason: newest.reason, message: newest.message, warned: true };
+  }
+}

@@ -1,0 +1,74 @@
+/** The part of each kind of object that is cached in memory. A thousand clusters have about twenty thousand objects. */
+
+import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
+import type { PassThrough } from '../../../api/types/kubernetes.ts';
+import { ETCD_CONTAINER } from '../../../resources/etcd-container.ts';
+import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
+import { DATA_VOLUME, objectNamesOf } from '../../../resources/object-names.ts';
+import type {
+  ObservedClaim,
+  ObservedRecord,
+  ObservedStatefulSet,
+} from '../../../resources/read/observed-cluster.ts';
+import {
+  type PodFacts,
+  readClaim,
+  readPod,
+  readRecord,
+  readStatefulSet,
+} from '../../../resources/read/parse-kubernetes-objects.ts';
+import { ownerUidOf } from '../../objects/ownership.ts';
+
+/** The StatefulSet, with the volumeClaimTemplates that must be repeated when it is applied again. */
+type CachedSet = {
+  readonly set: ObservedStatefulSet;
+  readonly claimTemplates: readonly PassThrough[] | undefined;
+};
+
+/** The cached part of a child object, by kind. `mark` means that only the version marker is needed, to detect edits. */
+export type CachedPart =
+  | { readonly kind: 'set'; readonly value: CachedSet }
+  | { readonly kind: 'pod'; readonly value: PodFacts }
+  | { readonly kind: 'claim'; readonly value: ObservedClaim; readonly createdAtMs: number }
+  | { readonly kind: 'record'; readonly value: ObservedRecord; readonly ownerUid: string | undefined }
+  | { readonly kind: 'mark' };
+
+const MARK: CachedPart = { kind: 'mark' };
+
+/** Reduces an object of the cluster named `cluster` to its cached part. */
+export function toCachedPart(type: ResourceType, cluster: string, object: LiveObject): CachedPart {
+  const parts = { cluster, claims: `${DATA_VOLUME}-${cluster}`, etcdContainer: ETCD_CONTAINER };
+  switch (type) {
+    case STATEFUL_SET: {
+      const set = readStatefulSet(object);
+      return set === undefined
+        ? MARK
+        : { kind: 'set', value: { set, claimTemplates: claimTemplatesIn(object) } };
+    }
+    case POD: {
+      const value = readPod(object, parts);
+      return value === undefined ? MARK : { kind: 'pod', value };
+    }
+    case CLAIM: {
+      const value = readClaim(object, parts);
+      const createdAtMs = Date.parse(object.metadata.creationTimestamp ?? '');
+      return value === undefined ? MARK : { kind: 'claim', value, createdAtMs };
+    }
+    case CONFIG_MAP:
+      return object.metadata.name === objectNamesOf(cluster).formation
+        ? { kind: 'record', value: readRecord(object), ownerUid: ownerUidOf(object) }
+        : MARK;
+    default:
+      return MARK;
+  }
+}
+
+function claimTemplatesIn({ spec }: LiveObject): readonly PassThrough[] | undefined {
+  const templates = isRecord(spec) ? spec['volumeClaimTemplates'] : undefined;
+  return Array.isArray(templates) ? templates.filter(isRecord) : undefined;
+}
+
+function isRecord(value: unknown): value is PassThrough {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,54 @@
+/** Determines whether etcd authentication should be enabled, and whether it may be enabled now. */
+import type { ConditionReason } from '../../../api/condition-reasons.ts';
+import type { Condition } from '../../../api/types/kubernetes.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { clusterIdOf, formationOf, generationOf } from '../members/cluster-formation-state.ts';
+
+const OFF: ConditionReason = 'AuthDisabled';
+
+/** Returns whether the spec enables authentication. */
+export function isAuthDesired({ cluster }: ObservedCluster): boolean {
+  return cluster.spec.security?.auth?.enabled === true;
+}
+
+/**
+ * Returns whether authentication may currently be enabled in etcd. It is known to be off if the AuthReady condition
+ * reports that, or if client TLS is off. If a formed cluster has no such condition, etcd must be queried.
+ */
+export function mayAuthBeOn(observed: ObservedCluster): boolean {
+  const { statefulSet } = observed;
+  const last = lastAuthCondition(observed);
+  if (statefulSet === undefined || statefulSet.tls.client === 'plain') {
+    return false;
+  }
+  return last === undefined ? formationOf(observed) === 'Formed' : last.reason !== OFF;
+}
+
+/**
+ * Returns whether the status already shows that authentication is being enabled. If this operator is replaced, its
+ * successor needs that information to disable authentication again.
+ */
+export function isAuthAnnounced(observed: ObservedCluster): boolean {
+  const last = lastAuthCondition(observed);
+  return last !== undefined && last.reason !== OFF;
+}
+
+/** Returns the last AuthReady condition, unless it describes another cluster ID: restored data has its own users. */
+export function lastAuthCondition(observed: ObservedCluster): Condition | undefined {
+  const { cluster, record } = observed;
+  const isRestored =
+    (generationOf(observed) ?? 1) > 1 || (record.kind === 'present' && record.restore !== undefined);
+  return isRestored && cluster.status?.clusterID !== clusterIdOf(observed)
+    ? undefined
+    : cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
+}
+
+/** Returns whether authentication was checked for the current cluster ID and matches the spec. */
+export function isAuthSettled(observed: ObservedCluster): boolean {
+  const reason = lastAuthCondition(observed)?.reason;
+  return isAuthDesired(observed)
+    ? reason !== undefined && !UNSETTLED.includes(reason)
+    : !mayAuthBeOn(observed);
+}
+
+const UNSETTLED: readonly string[] = [OFF, 'AuthUnderWay', 'AuthDelayed'] satisfies ConditionReason[];

@@ -1,0 +1,93 @@
+/**
+ * Creates the formation record once. After that, the agents update it. The record starts as `Unformed` only if no
+ * cluster was ever formed: the status has no cluster ID, and no volume is older than the cluster.
+ */
+import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
+import { etcdIdOfHex } from '../../../model/member.ts';
+import { formationConfigMap } from '../../../resources/config-map.ts';
+import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
+import { isManagedForCluster, isOwnedByOtherCluster, ownerUidOf } from '../../objects/ownership.ts';
+import { maxLearnersFor } from './ensure-finalizer.ts';
+import { findOldVolumes } from './find-preexisting-pvcs.ts';
+import { nameTaken } from './object-name-conflict.ts';
+import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import { blockedBy, CONTINUE, failed, type ReconcileStepResult } from './run-reconcile-steps.ts';
+
+/** A record disappears when a user deletes it or restores an older backup. Both take a while to fix. */
+const RECORD_LOST_MS = 60_000;
+/** Garbage collection takes seconds, and each removed object triggers a reconcile. */
+const STALE_RECORD_MS = 10_000;
+
+export const ensureRecord: ReconcileStep = {
+  name: 'formation-record',
+  run: async (context, signal) => {
+    const { observed, records, resolved } = context;
+    if (observed.record.kind !== 'absent') {
+      return CONTINUE;
+    }
+    const old = await findOldVolumes(context, signal);
+    if ('kind' in old) {
+      return old;
+    }
+    const record = recordToCreate(context, old.names);
+    if (record === undefined) {
+      const why =
+        'the formation record is missing (the ConfigMap that states whether the cluster was ever created), and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
+      return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
+    }
+    const object = formationConfigMap(resolved, record);
+    const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
+    const exists = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
+    if (exists) {
+      return checkExistingRecord(context, object.metadata.name, signal);
+    }
+    return outcome.kind === 'done' ? CONTINUE : failed('the formation ConfigMap', outcome);
+  },
+};
+
+/**
+ * Handles a record that exists but is not in the cache. Either the cache is behind, a deleted cluster of the same name
+ * left the record, or the ConfigMap belongs to another owner.
+ */
+async function checkExistingRecord(
+  { observed, reader }: ReconcileContext,
+  name: string,
+  signal: AbortSignal,
+): Promise<ReconcileStepResult> {
+  const found = await reader.read(CONFIG_MAP, { namespace: observed.namespace, name }, signal);
+  if (found.kind !== 'done') {
+    return failed('the formation ConfigMap', found);
+  }
+  if (!isManagedForCluster(found.value, observed.name)) {
+    return blockedBy(nameTaken(`ConfigMap ${name}`));
+  }
+  return isOwnedByOtherCluster(ownerUidOf(found.value), observed.uid)
+    ? {
+        kind: 'wait',
+        why: `waiting for the removal of ConfigMap ${name}, which belongs to a deleted cluster of the same name`,
+        afterMs: STALE_RECORD_MS,
+      }
+    : CONTINUE;
+}
+
+/** Returns the initial record, or undefined if it is unknown whether the cluster was formed. */
+function recordToCreate(
+  { observed, resolved }: Pick<ReconcileContext, 'observed' | 'resolved'>,
+  oldVolumes: readonly string[],
+): FormationRecord | undefined {
+  const { cluster, statefulSet } = observed;
+  const base = {
+    clusterUid: observed.uid,
+    generation: cluster.status?.generation ?? 1,
+    maxLearners: maxLearnersFor(cluster.metadata.annotations, resolved.version),
+  };
+  const clusterId = etcdIdOfHex(cluster.status?.clusterID ?? '');
+  if (clusterId !== undefined) {
+    return { ...base, phase: 'Formed', clusterId };
+  }
+  if (oldVolumes.length > 0) {
+    const message = `Found PVCs that are older than this cluster and may hold the data of another cluster: ${oldVolumes.join(', ')}.`;
+    return { ...base, phase: 'Blocked', reason: 'ForeignData', message };
+  }
+  return statefulSet === undefined ? { ...base, phase: 'Unformed' } : undefined;
+}

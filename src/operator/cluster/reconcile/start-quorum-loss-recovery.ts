@@ -1,0 +1,73 @@
+/**
+ * Starts the recovery that `spec.recovery` requests, with which the user accepts the loss of writes that only the lost
+ * members had. An EtcdRestore performs the recovery.
+ */
+import { RESTORE_FINALIZER } from '../../../api/annotations.ts';
+import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
+import type { RecoverySpec } from '../../../api/types/etcd-cluster.ts';
+import type { EtcdRestoreSpec } from '../../../api/types/etcd-restore.ts';
+import { ownerReferenceOf } from '../../../resources/object-metadata.ts';
+import { hasFinished, recoveryNameOf } from '../../../resources/read/active-restore.ts';
+import type { ReconcileStep } from './reconcile-step-context.ts';
+import { blockedBy, CONTINUE, failed } from './run-reconcile-steps.ts';
+
+export const beginRecovery: ReconcileStep = {
+  name: 'recovery',
+  run: async ({ observed, records }, signal) => {
+    const { namespace, name, uid, cluster, record, schedules = [] } = observed;
+    const { recovery } = cluster.spec;
+    const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
+    if (recovery === undefined || formed === undefined || recovery.generation !== formed.generation + 1) {
+      return CONTINUE;
+    }
+    const restore = recoveryNameOf(name, recovery.generation, recovery.attempt);
+    if (hasFinished(observed, restore)) {
+      return CONTINUE;
+    }
+    const spec = restoreSpecOf(
+      { clusterName: name, clusterID: formed.clusterId },
+      recovery,
+      schedules[0]?.name,
+    );
+    if (spec === undefined) {
+      const message = `Cannot recover from a backup: ${name} has no backup schedule, and spec.recovery.backupName is not set. Set it to the name of an EtcdBackup, or set spec.recovery.from to Survivor.`;
+      return blockedBy({ reason: 'SpecInvalid', message });
+    }
+    const { apiVersion, kind } = ETCD_RESTORE;
+    const metadata = {
+      name: restore,
+      namespace,
+      // The finalizer is set at creation, so that every deletion is recorded as a cancellation.
+      finalizers: [RESTORE_FINALIZER],
+      // The restore is deleted with the cluster, because a later cluster of this name starts counting generations
+      // again.
+      ownerReferences: [ownerReferenceOf(name, uid)],
+    };
+    const object = { apiVersion, kind, metadata, spec };
+    const created = await records.create(ETCD_RESTORE, object, signal);
+    return created.kind === 'done' || created.kind === 'conflict'
+      ? CONTINUE
+      : failed(`EtcdRestore ${metadata.name}`, created);
+  },
+};
+
+function restoreSpecOf(
+  target: Pick<EtcdRestoreSpec, 'clusterName' | 'clusterID'>,
+  { from, survivor = 'Newest', backupName, pointInTime, history }: RecoverySpec,
+  /** The name of a scheduled EtcdBackup of this cluster. */
+  schedule: string | undefined,
+): EtcdRestoreSpec | undefined {
+  const common = { ...target, restoreType: 'Replace', requireQuorumLoss: true } as const;
+  if (from === 'Survivor') {
+    return { ...common, survivor };
+  }
+  const named = backupName ?? schedule;
+  return named === undefined
+    ? undefined
+    : {
+        ...common,
+        backupName: named,
+        ...(pointInTime === undefined ? {} : { pointInTime }),
+        ...(history === undefined ? {} : { history }),
+      };
+}

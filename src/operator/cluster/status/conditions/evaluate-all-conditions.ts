@@ -1,0 +1,188 @@
+/** Derives all conditions of a cluster from the observation, the plan and the results of the reconcile. */
+
+import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
+import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
+import { firstReport } from '../../members/describe-pod-state.ts';
+import { whyPodsAreMissing } from '../../members/explain-missing-pods.ts';
+import { mayVote, membershipOf } from '../../members/last-known-member-list.ts';
+import { freshStatus, isMember, leaderIdOf, servesClients } from '../../members/member-health.ts';
+import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
+import { isSameVersion } from '../../plan/plan-version.ts';
+import type { Reconciled } from '../../plan/reconcile-result.ts';
+import { authVerdict } from './auth-condition.ts';
+import { backupVerdict, predecessorVerdict } from './backup-condition.ts';
+import { degradedCondition } from './degraded.ts';
+import { failureOf, lossOfData } from './failed-phase-cause.ts';
+import type { Finding } from './format-status-conditions.ts';
+import { featuresOf, knownBugsOf } from './known-bugs.ts';
+import { progressingCondition } from './progressing.ts';
+import { quorumLostCondition } from './quorum-loss.ts';
+import { tlsVerdict } from './tls-condition.ts';
+
+/** Returns one finding for each condition, in any state of the cluster and its spec. */
+export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonly Finding[] {
+  const auth = authVerdict(observed, plan.auth);
+  const backup = backupVerdict(observed);
+  const predecessor = predecessorVerdict(observed);
+  return [
+    available(observed, plan),
+    ready(observed, plan),
+    progressingCondition(observed, plan),
+    degradedCondition(observed),
+    quorumLostCondition(observed),
+    dataLost(observed),
+    upgradeBlocked(observed, plan),
+    { type: 'TLSReady', ...tlsVerdict(observed, plan) },
+    { type: 'AuthReady', status: auth.status, reason: auth.reason, message: auth.message },
+    ...(backup === undefined ? [] : [{ type: 'BackupReady' as const, ...backup }]),
+    ...(predecessor === undefined ? [] : [{ type: 'PredecessorFound' as const, ...predecessor }]),
+  ];
+}
+
+/** Returns the Pods whose members are serving clients. */
+export function servingPods(observed: ObservedCluster): readonly ObservedPod[] {
+  return observed.pods.filter((pod) => servesClients(observed, pod));
+}
+
+function available(observed: ObservedCluster, plan: Reconciled): Finding {
+  const serving = servingPods(observed);
+  if (serving.length > 0) {
+    const verb = serving.length === 1 ? 'is' : 'are';
+    return toFinding(
+      'Available',
+      'True',
+      'QuorumServes',
+      `The cluster has quorum, and ${serving.map(({ name }) => name).join(', ')} ${verb} serving clients.`,
+    );
+  }
+  const failure = failureOf(observed, plan);
+  if (failure !== undefined) {
+    return toFinding('Available', 'False', failure.reason, failure.message);
+  }
+  if (desiredSizeOf(observed) === 0) {
+    return toFinding(
+      'Available',
+      'False',
+      'Hibernating',
+      'The cluster is hibernated (spec.size is 0). No members are running, and all data is retained.',
+    );
+  }
+  const report =
+    whyPodsAreMissing(observed)?.message ??
+    firstReport(observed, observed.pods) ??
+    'No agent has responded yet.';
+  return toFinding('Available', 'False', 'NoMemberServes', report);
+}
+
+function ready(observed: ObservedCluster, plan: Reconciled): Finding {
+  const failure = failureOf(observed, plan);
+  if (failure !== undefined) {
+    return toFinding('Ready', 'False', failure.reason, failure.message);
+  }
+  const size = desiredSizeOf(observed);
+  const serving = servingPods(observed).length;
+  if (size === 0) {
+    const { length } = observed.pods;
+    return length === 0
+      ? toFinding('Ready', 'True', 'AsWanted', 'The cluster is hibernated, as requested.')
+      : toFinding(
+          'Ready',
+          'False',
+          'NotAsWanted',
+          `Waiting for ${length === 1 ? '1 Pod' : `${length} Pods`} to terminate.`,
+        );
+  }
+  const change = changeInProgress(observed, plan);
+  if (change !== undefined) {
+    return toFinding('Ready', 'False', 'RollingOut', change);
+  }
+  const { members, source } = membershipOf(observed);
+  const isListed = source === 'none' || (members.length === size && members.every(mayVote));
+  const listed = source === 'none' ? 'the member list is not known' : `the member list has ${members.length}`;
+  if (serving !== size || observed.pods.length !== size || !isListed) {
+    return toFinding(
+      'Ready',
+      'False',
+      'NotAsWanted',
+      `${serving} of ${size} desired members are serving; ${listed}.`,
+    );
+  }
+  const rejected = whyWritesAreRejected(observed);
+  if (rejected !== undefined) {
+    return toFinding('Ready', 'False', 'WritesRefused', rejected);
+  }
+  const auth = authVerdict(observed, plan.auth);
+  if (!auth.matchesSpec) {
+    return toFinding('Ready', 'False', auth.reason, auth.message);
+  }
+  const summary =
+    source === 'none'
+      ? `All ${size} members are serving; ${listed}.`
+      : `All ${size} voting members are serving.`;
+  return toFinding('Ready', 'True', 'AsWanted', summary);
+}
+
+/**
+ * Returns the change that is still in progress, even if every member is serving. A blocked version change does not
+ * count.
+ */
+function changeInProgress(observed: ObservedCluster, { version, rollout }: Reconciled): string | undefined {
+  const template = observed.statefulSet?.templateVersion;
+  if (template !== undefined && !isSameVersion(template, version.version)) {
+    return `Changing the etcd version from ${formatEtcdVersion(template)} to ${formatEtcdVersion(version.version)}.`;
+  }
+  if (rollout.kind === 'unseen') {
+    return 'Waiting for Kubernetes to process the latest change to the StatefulSet.';
+  }
+  return 'message' in rollout ? rollout.message : undefined;
+}
+
+function dataLost(observed: ObservedCluster): Finding {
+  const loss = lossOfData(observed);
+  return loss === undefined
+    ? toFinding('DataLost', 'False', 'NoLossSeen', 'No data loss that affects quorum has been detected.')
+    : toFinding('DataLost', 'True', loss.reason, loss.message);
+}
+
+function upgradeBlocked(observed: ObservedCluster, { version }: Reconciled): Finding {
+  if (version.blocked?.reason === 'StepNotSupported') {
+    return toFinding('UpgradeBlocked', 'True', version.blocked.reason, version.blocked.message);
+  }
+  const bugs = knownBugsOf(version.version, featuresOf(observed));
+  return bugs === undefined
+    ? toFinding(
+        'UpgradeBlocked',
+        'False',
+        'StepSupported',
+        `The desired etcd version is ${formatEtcdVersion(version.desiredVersion)}.`,
+      )
+    : toFinding('UpgradeBlocked', 'False', 'KnownBugs', bugs);
+}
+
+function toFinding(
+  type: Finding['type'],
+  status: Finding['status'],
+  reason: Finding['reason'],
+  message: string,
+): Finding {
+  return { type, status, reason, message };
+}
+
+/** The alarms that make every member reject writes, as they appear in etcd's status (3.5–3.7). */
+const WRITE_BLOCKING_ALARM = /alarm:(NOSPACE|CORRUPT)/;
+
+/**
+ * Returns why etcd rejects writes although its members are serving, and what the leader's agent is doing about it.
+ * Returns undefined if there is no such alarm.
+ */
+function whyWritesAreRejected(observed: ObservedCluster): string | undefined {
+  const errors = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.etcd.errors ?? []);
+  const alarm = errors
+    .map((error) => WRITE_BLOCKING_ALARM.exec(error)?.[1])
+    .find((name) => name !== undefined);
+  if (alarm === undefined) {
+    return undefined;
+  }
+  const leader = observed.pods.filter((pod) => isMember(observed, pod, leaderIdOf(observed)));
+  return `etcd is rejecting writes because the ${alarm} alarm is active. ${firstReport(observed, leader) ?? ''}`.trimEnd();
+}

@@ -1,0 +1,114 @@
+/** Reports the state of one cluster through its status, Events and metrics. */
+
+import type { EventRecorder } from '../../../adapters/controller-runtime/events/event-recorder.ts';
+import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
+import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
+import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
+import type { AuthChange } from '../../../model/etcd-auth.ts';
+import { selectorTextOf } from '../../../resources/labels.ts';
+import { PORTS } from '../../../resources/ports.ts';
+import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
+import type { Expiry } from '../../tls/expiry.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { OwnWrites } from '../observe/track-uncached-writes.ts';
+import type { Announce, Reconciled } from '../plan/reconcile-result.ts';
+import { clusterStatus } from './cluster-status.ts';
+import { type ClusterStats, computeClusterStats, isHibernatedOrDeleting } from './compute-metric-values.ts';
+import { findingsOf } from './conditions/evaluate-all-conditions.ts';
+import { authEvents } from './events/auth-events.ts';
+import { type ClusterEvent, clusterEvents, event } from './events/cluster-events.ts';
+import { statusChange } from './throttle-status-writes.ts';
+
+/** The size and health gauges of one cluster. */
+type ClusterGauges = {
+  readonly namespace: string;
+  readonly cluster: string;
+  /** The number of members in the member list. */
+  readonly members: number;
+  /** Whether a quorum is serving. Undefined while none is expected, as in hibernation. */
+  readonly isHealthy: boolean | undefined;
+};
+
+export type ClusterMetrics = {
+  setCluster(gauges: ClusterGauges): void;
+  /** Replaces the metrics about the cluster's members, database and version. */
+  setStats(namespace: string, cluster: string, figures: ClusterStats): void;
+  /** Replaces the metrics about certificate expiry. */
+  setCertificates(namespace: string, cluster: string, expiries: readonly Expiry[]): void;
+  /** Replaces the metrics about backup schedules, such as the times of the last backup and the last restore test. */
+  setSchedules(namespace: string, cluster: string, schedules: readonly ObservedSchedule[]): void;
+  forgetCluster(namespace: string, cluster: string): void;
+};
+
+export type ClusterReportDeps = {
+  readonly writer: Pick<ObjectWriter, 'applyStatus'>;
+  readonly events: EventRecorder;
+  readonly metrics: ClusterMetrics;
+  readonly own: OwnWrites;
+  readonly clusterDomain: string;
+};
+
+/** `againAfterMs` is the delay until a deferred status update is due, or undefined if the status is up to date. */
+type Reported =
+  | { readonly kind: 'reported'; readonly againAfterMs: number | undefined }
+  | { readonly kind: 'failed'; readonly why: string };
+
+/** Writes the status if it has changed. Events are recorded only after the write has succeeded. */
+export async function reportClusterState(
+  deps: ClusterReportDeps,
+  observed: ClusterObservation,
+  reconciled: Reconciled,
+  signal: AbortSignal,
+): Promise<Reported> {
+  const { key, name, namespace, uid } = observed;
+  const findings = findingsOf(observed, reconciled);
+  const status = clusterStatus(observed, reconciled, findings, {
+    clusterDomain: deps.clusterDomain,
+    selector: selectorTextOf(name),
+    clientPort: PORTS.client,
+  });
+  const isAvailable = findings.some((finding) => finding.type === 'Available' && finding.status === 'True');
+  const isHealthy = isHibernatedOrDeleting(observed) ? undefined : isAvailable;
+  deps.metrics.setCluster({ namespace, cluster: name, members: status.members?.length ?? 0, isHealthy });
+  deps.metrics.setStats(namespace, name, computeClusterStats(observed, reconciled, status));
+  deps.metrics.setCertificates(namespace, name, reconciled.tls?.expiries ?? []);
+  deps.metrics.setSchedules(namespace, name, observed.schedules ?? []);
+  const before = observed.cluster.status;
+  const change = statusChange(before, status, observed.nowMs, deps.own.statusWrittenMs(key));
+  if (change.kind !== 'write') {
+    return { kind: 'reported', againAfterMs: change.kind === 'later' ? change.afterMs : undefined };
+  }
+  const { apiVersion, kind } = observed.cluster;
+  const object = { apiVersion, kind, metadata: { name, namespace, uid }, status: change.status };
+  const outcome = await deps.writer.applyStatus(ETCD_CLUSTER, object, signal);
+  if (outcome.kind !== 'done') {
+    return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };
+  }
+  deps.own.recordStatus(key, outcome.value, change.status, observed.nowMs);
+  record(deps, observed, clusterEvents(before, change.status));
+  return { kind: 'reported', againAfterMs: undefined };
+}
+
+/** Records Events for the etcd users and roles that were just changed. */
+export function reportAuthChanges(
+  deps: Pick<ClusterReportDeps, 'events'>,
+  observed: ClusterObservation,
+  changes: readonly AuthChange[],
+): void {
+  record(deps, observed, authEvents(changes));
+}
+
+function record(
+  { events }: Pick<ClusterReportDeps, 'events'>,
+  { cluster: { apiVersion, kind }, namespace, name, uid }: ClusterObservation,
+  pending: readonly ClusterEvent[],
+): void {
+  for (const each of pending) {
+    events.record({ apiVersion, kind, namespace, name, uid }, each);
+  }
+}
+
+/** Returns the function with which reconcile steps record Events about this cluster. */
+export function announcerOf(deps: Pick<ClusterReportDeps, 'events'>, observed: ClusterObservation): Announce {
+  return (reason, message) => record(deps, observed, [event(reason, message)]);
+}

@@ -1,0 +1,87 @@
+/** Derives the state machine's view of a cluster from its objects and its agents' reports. */
+import { quorumOf } from '../../model/member.ts';
+import type { ClusterFacts, MemberFacts } from '../../model/restore/state-machine-types.ts';
+import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
+import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
+import { mayQuorumReturn } from '../cluster/members/detect-quorum-loss.ts';
+import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
+import { hasQuorum } from '../cluster/members/has-quorum.ts';
+import { mayHaveVoted, membershipOf } from '../cluster/members/last-known-member-list.ts';
+import {
+  freshStatus,
+  isHealthyVoter,
+  lastStatus,
+  mayServe,
+  raftNumber,
+} from '../cluster/members/member-health.ts';
+import { survivorsOf } from '../cluster/members/quorum-loss-survivors.ts';
+import { isAuthSettled } from '../cluster/plan/desired-auth-state.ts';
+import { desiredSizeOf } from '../cluster/plan/plan-replica-count.ts';
+import { isEphemeral } from '../cluster/plan/replace-pods-while-degraded.ts';
+
+export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
+  const { cluster, pods, statefulSet } = observed;
+  const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
+  const reports = pods.flatMap((pod) => lastStatus(pod) ?? []);
+  return {
+    name: cluster.metadata.name,
+    size: Math.min(desiredSizeOf(observed), statefulSet?.replicas ?? 0),
+    isEphemeral: isEphemeral(observed),
+    members: pods.filter(({ deleting }) => !deleting).map((pod) => memberFactsOf(observed, pod)),
+    quorum: quorumStateOf(observed),
+    // Without a member list, the largest size that the cluster is known to have had is the safe guess.
+    quorumSize: quorumOf(voters || Math.max(desiredSizeOf(observed), observed.claims.length)),
+    survivors: survivorsOf(observed),
+    servedClusterIds: pods.flatMap((pod) =>
+      isHealthyVoter(observed, pod) ? (freshStatus(observed, pod)?.etcd.clusterId ?? []) : [],
+    ),
+    incomplete: incompleteOf(observed),
+    revision: Math.max(0, ...reports.map(({ etcd }) => Number(raftNumber(etcd.revision ?? '') ?? 0))),
+    appliedIndex: appliedIndexOf(observed),
+  };
+}
+
+function memberFactsOf(observed: ObservedCluster, pod: ObservedPod): MemberFacts {
+  const status = lastStatus(pod);
+  const { room, data = null, etcd } = status ?? {};
+  // At the gate, the agent reads the record before it starts etcd.
+  const isRunning = data !== null && etcd?.state !== 'at-gate' && etcd?.state !== 'absent';
+  const fresh = freshStatus(observed, pod);
+  return {
+    name: pod.name,
+    uid: pod.uid,
+    runs: isRunning ? data : pod.ready && fresh === undefined ? 'unknown' : 'nothing',
+    canStopEtcd: fresh?.canStopEtcd === true,
+    // An agent that has never reported, perhaps because its Pod is pending, is as new as the Pod's template.
+    canRestore:
+      status === undefined
+        ? pod.revision === observed.statefulSet?.updateRevision
+        : status.canRestore === true,
+    spareBytes: room === undefined || fresh === undefined ? undefined : room.leftBytes - room.neededBytes,
+  };
+}
+
+function quorumStateOf(observed: ObservedCluster): ClusterFacts['quorum'] {
+  if (clusterIdOf(observed) !== undefined && hasQuorum(observed)) {
+    return 'serving';
+  }
+  const isFenced = observed.record.kind === 'present' && observed.record.hold !== undefined;
+  const mayStillServe = observed.pods.some((pod) => mayServe(observed, pod));
+  return mayStillServe || (!isFenced && mayQuorumReturn(observed)) ? 'unclear' : 'lost';
+}
+
+function incompleteOf(observed: ObservedCluster): string | undefined {
+  const gaps = healthGapsOf(observed);
+  if (gaps.length > 0) {
+    return formatHealthGaps(gaps);
+  }
+  return isAuthSettled(observed)
+    ? undefined
+    : 'authentication does not match the spec yet (see the condition AuthReady)';
+}
+
+function appliedIndexOf({ record, pods }: ObservedCluster): number {
+  const recorded = record.kind === 'present' ? Object.values(record.applied?.indexes ?? {}) : [];
+  const reported = pods.flatMap((pod) => lastStatus(pod)?.etcd.raftIndex ?? []);
+  return Math.max(0, ...[...recorded, ...reported].map((index) => Number(raftNumber(index) ?? 0)));
+}

@@ -1,0 +1,32 @@
+import { failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
+import type {
+  ObjectReader,
+  ObjectWriter,
+  RecordClient,
+} from '../../adapters/kube/object-client-interface.ts';
+import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
+import type { Clock } from '../../runtime/clock.ts';
+import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+
+export type RestoreDeps = {
+  readonly reader: ObjectReader;
+  readonly writer: ObjectWriter;
+  readonly records: RecordClient;
+  readonly settings: ResourceSettings;
+  readonly clock: Clock;
+  /** Returns the cluster `namespace/name` from the caches. */
+  readonly observe: (key: string) => ClusterObservation | undefined;
+  /** Asks the agent in a Pod to read the formation record now. */
+  readonly signalAgent: (cluster: string, podUid: string, signal: AbortSignal) => Promise<void>;
+};
+
+/** Returns the value of a call, or undefined if the object is gone or has changed. @throws Error for other failures */
+export function valueOrRetry<T>(what: string, outcome: Outcome<T>): T | undefined {
+  if (outcome.kind === 'done') {
+    return outcome.value;
+  }
+  if (outcome.kind === 'not-found' || outcome.kind === 'conflict') {
+    return undefined;
+  }
+  throw new Error(`${what}: ${failureText(outcome)}`);
+}

@@ -1,0 +1,102 @@
+/** Resolves the inputs from which the Job of a restore is built. */
+import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
+import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
+import type { Transaction } from '../../model/restore-progress-record.ts';
+import { memberHostOf, objectNamesOf } from '../../resources/object-names.ts';
+import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
+import { PORTS } from '../../resources/ports.ts';
+import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
+import { resolveSpec } from '../../resources/resolve-spec.ts';
+import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
+import { specForVersion } from '../../resources/spec-for-version.ts';
+import { PLAIN, type TlsMode } from '../../resources/tls-mode.ts';
+import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+import type { ChosenBackup } from './choose-backup.ts';
+
+const ENCRYPTED: TlsMode = { client: 'tls', peer: 'tls' };
+
+type ResolveRestoreInput = {
+  readonly restore: CachedRestore;
+  readonly active: Transaction;
+  readonly observed: ClusterObservation;
+  readonly source: ChosenBackup | { readonly survivor: string; readonly maxLearners: number };
+  readonly settings: ResourceSettings;
+};
+
+/** Returns the resolved restore, or a sentence that says why the cluster's spec cannot be resolved. */
+export function resolveRestore({
+  restore: { spec, uid: restoreUid, name: restoreName, generation },
+  active,
+  observed,
+  source: chosen,
+  settings,
+}: ResolveRestoreInput): ResolvedRestore | string {
+  const { name, namespace, uid, statefulSet, cluster } = observed;
+  const { security, storage, podTemplate, version } = cluster.spec;
+  // A new cluster has no Pods yet, so it uses the TLS mode from its spec.
+  const tls = statefulSet?.tls ?? (security?.tls?.enabled === true ? ENCRYPTED : PLAIN);
+  const running = statefulSet?.templateVersion;
+  const targetVersion =
+    running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
+  const resolved = resolveSpec(
+    {
+      name,
+      namespace,
+      uid,
+      spec:
+        running === undefined
+          ? cluster.spec
+          : specForVersion(cluster.spec, running, statefulSet?.templateImage),
+    },
+    settings,
+    'plain',
+  );
+  if ('reason' in resolved) {
+    return resolved.message;
+  }
+  const memberName = 'survivor' in chosen ? chosen.survivor : podNameOf(name, 0);
+  const host = memberHostOf(objectNamesOf(name), memberName, namespace, settings.clusterDomain);
+  const inherited = 'survivor' in chosen ? undefined : chosen.inherited;
+  return {
+    restore: { name: restoreName, namespace, uid: restoreUid, generation },
+    ...('survivor' in chosen
+      ? {
+          store: undefined,
+          encryption: undefined,
+          pick: {
+            kind: 'survivor',
+            member: memberName,
+            maxLearners: chosen.maxLearners,
+            url:
+              tls.client === 'plain'
+                ? `http://${host}:${PORTS.agent}/data`
+                : `https://${host}:${PORTS.agentTls}/data`,
+          },
+        }
+      : chosen),
+    serviceAccountName: spec.serviceAccountName ?? inherited?.serviceAccountName,
+    templates: [cluster.spec.jobPodTemplate, inherited?.podTemplate, spec.podTemplate],
+    isReplacing: spec.restoreType === 'Replace',
+    resources: spec.resources,
+    target: {
+      version: targetVersion,
+      memberName,
+      peerUrl: `${tls.peer === 'tls' ? 'https' : 'http'}://${host}:${PORTS.peer}`,
+      // The token is unique to each restore, so that no two restores produce the same cluster ID.
+      token: restoreUid,
+      revisionFloor: active.revisionFloor,
+      bumpsRevision: spec.bumpRevision ?? true,
+    },
+    cluster: {
+      name,
+      image: resolved.image,
+      tls,
+      podTemplate,
+      resources: cluster.spec.resources,
+      volumeSize: String(volumeSizeOf(storage)),
+      storageClassName: storageClassOf(storage),
+    },
+    settings,
+  };
+}

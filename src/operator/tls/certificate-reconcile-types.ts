@@ -1,0 +1,51 @@
+import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
+import type { TlsSpec } from '../../api/types/security-spec.ts';
+import type { AgentStatus } from '../../model/agent-status.ts';
+import type { Side } from '../../model/mounted-certificate-state.ts';
+import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
+import type { ObjectNames } from '../../resources/object-names.ts';
+import type { RotationStep } from './ca-rotation-steps.ts';
+import type { ClusterCa } from './cluster-ca.ts';
+import type { Expiry } from './expiry.ts';
+import type { Unusable } from './unusable-certificate-messages.ts';
+
+export type ClusterCertificateOptions = {
+  readonly names: ObjectNames;
+  readonly namespace: string;
+  readonly clusterDomain: string;
+  readonly tls: TlsSpec;
+  /** The etcd users that authenticate with a certificate. */
+  readonly users: readonly string[];
+  /** The value of the annotation that requests a CA rotation. */
+  readonly request: string;
+  /** The DNS names of the desired members. */
+  readonly hosts: readonly string[];
+  /** One entry for each Pod. An entry is undefined if that Pod's agent has not reported recently. */
+  readonly statuses: readonly (AgentStatus | undefined)[];
+  /** Whether members are running with certificates. If so, they would not trust a CA that replaces a lost one. */
+  readonly isInUse: boolean;
+  /** Whether existing certificates are only renewed and nothing else is changed, as in a paused cluster. */
+  readonly isRenewOnly: boolean;
+  /** Returns the metadata for the object `name`. */
+  readonly metadataOf: (name: string) => AppliedMetadata;
+};
+
+export type ReconciledCertificates = {
+  readonly kind: 'kept';
+  readonly ca: ClusterCa;
+  /** The certificate that agents present, if there is one. */
+  readonly agent: KeyPair | undefined;
+  /** The SHA-256, in hex, of the CA bundle that each side must trust. */
+  readonly trust: Readonly<Record<Side, string>>;
+  /**
+   * `step` is the rotation of the cluster's own CA. `trustStep` is the switch to or from user-provided certificates.
+   */
+  readonly step: RotationStep;
+  readonly trustStep: RotationStep;
+  /** Why user-provided certificates cannot be used. Members keep their current certificates. */
+  readonly problem: Unusable['problem'] | undefined;
+  readonly expiries: readonly Expiry[];
+  /** The default Secret names that another owner has taken, so that the cluster's Secrets use fallback names. */
+  readonly takenNames: readonly string[];
+  readonly againAtMs: number;
+};

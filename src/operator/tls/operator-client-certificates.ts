@@ -1,0 +1,162 @@
+/**
+ * The client certificates that the operator presents to each cluster's agents and etcd. That cluster's own CA signs
+ * them.
+ */
+import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
+import { isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import { renewalMs } from '../../adapters/pki/validity.ts';
+import { ROOT } from '../../model/etcd-auth.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
+import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
+import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { ClusterSecrets, SecretsError } from '../objects/cluster-secrets.ts';
+import type { Issuer } from './certificate-issuer-interface.ts';
+import { type ClusterCa, signerOf, trustBundleOf } from './cluster-ca.ts';
+import { pairOf, readCa } from './parse-and-build-tls-secrets.ts';
+
+type OperatorIdentitiesDeps = {
+  readonly secrets: RecordClient;
+  readonly issuer: Issuer;
+  readonly nowMs: () => number;
+};
+
+/** Agents accept a client certificate with this common name (see `src/agent/http`). */
+const OPERATOR_NAME = 'quorate-operator';
+/** The key exists only in memory, so the lifetime can be short. */
+const LIFE_MS = 7 * 86_400_000;
+
+type Issued = { readonly material: TlsMaterial; readonly trust: string; readonly renewAtMs: number };
+
+/** The material from which the operator's certificates are issued. */
+type Authority = {
+  readonly ca: ClusterCa;
+  /** The certificate that agents present to etcd and to each other, if there is one. */
+  readonly agent: KeyPair | undefined;
+};
+
+type ClusterIdentities = {
+  readonly http: HttpClient;
+  authority: Authority;
+  operator: Issued;
+  /** Issued on first use. */
+  root: Issued | undefined;
+};
+
+export class OperatorIdentities {
+  readonly #deps: OperatorIdentitiesDeps;
+  readonly #known = new Map<string, ClusterIdentities>();
+
+  constructor(deps: OperatorIdentitiesDeps) {
+    this.#deps = deps;
+  }
+
+  /** Returns the HTTP client for the agents of cluster `key`, or undefined until the cluster's CA is known. */
+  httpOf(key: string): HttpClient | undefined {
+    return this.#known.get(key)?.http;
+  }
+
+  /** Sets the CA of the cluster. If the CA has no signing key, the operator keeps using the certificate that it has. */
+  async setAuthority(key: string, authority: Authority): Promise<void> {
+    const known = this.#known.get(key);
+    const trust = trustBundleOf(authority.ca, 'agent');
+    const operator = await this.#ensureIssued(known?.operator, OPERATOR_NAME, authority, trust);
+    if (operator === undefined) {
+      return;
+    }
+    if (known !== undefined) {
+      Object.assign(known, { authority, operator });
+      return;
+    }
+    const added: ClusterIdentities = {
+      authority,
+      operator,
+      root: undefined,
+      http: createHttpClient({ identity: () => added.operator.material }),
+    };
+    this.#known.set(key, added);
+  }
+
+  /**
+   * Returns the certificate for etcd's root user. etcd uses the common name of a certificate as the user name (3.5–3.7,
+   * `AuthInfoFromTLS`). @throws SecretsError
+   */
+  async asRoot(key: string): Promise<TlsMaterial> {
+    const known = this.#known.get(key);
+    const { authority } = known ?? {};
+    const trust = authority === undefined ? '' : trustBundleOf(authority.ca, 'client');
+    const root = authority && (await this.#ensureIssued(known?.root, ROOT, authority, trust));
+    if (known === undefined || root === undefined) {
+      throw new SecretsError({
+        kind: 'failed',
+        why: 'the operator has no client certificate for this cluster yet',
+      });
+    }
+    known.root = root;
+    return root.material;
+  }
+
+  /**
+   * Renews the operator's certificate, independently of any other work on the cluster. Reads the Secrets if the CA is
+   * not known yet, which happens when the operator has just started or the cluster is paused.
+   */
+  async ensure(key: string, namespace: string, cluster: string, signal: AbortSignal): Promise<void> {
+    const authority =
+      this.#known.get(key)?.authority ??
+      (await this.#read(namespace, cluster, signal).catch(() => undefined));
+    if (authority !== undefined) {
+      await this.setAuthority(key, authority).catch(() => undefined);
+    }
+  }
+
+  forget(key: string): void {
+    void this.#known.get(key)?.http.close();
+    this.#known.delete(key);
+  }
+
+  async #read(namespace: string, cluster: string, signal: AbortSignal): Promise<Authority | undefined> {
+    const secrets = new ClusterSecrets(this.#deps.secrets, { namespace, name: cluster });
+    const { caSecret, agentSecret } = objectNamesOf(cluster);
+    const secret = await secrets.read(caSecret, signal);
+    const ca = secret === undefined ? undefined : readCa(secret);
+    return ca === undefined ? undefined : { ca, agent: pairOf(await secrets.read(agentSecret, signal)) };
+  }
+
+  /**
+   * Returns `before` until it is due for renewal, and then a new certificate. Returns undefined if none is available.
+   */
+  async #ensureIssued(
+    before: Issued | undefined,
+    commonName: string,
+    { ca, agent }: Authority,
+    trust: string,
+  ): Promise<Issued | undefined> {
+    const nowMs = this.#deps.nowMs();
+    if (before !== undefined && before.trust === trust && nowMs < before.renewAtMs) {
+      return before;
+    }
+    const signer = signerOf(ca);
+    if (!isKeyOf(signer.certificate, signer.key)) {
+      // The Secret with the key of a user-provided CA may be unavailable. Agents also accept each other's certificate,
+      // so use that.
+      const isKnown = before?.material.certificate === agent?.certificate && before?.trust === trust;
+      return agent === undefined || isKnown
+        ? before
+        : { material: { ...agent, ca: trust }, trust, renewAtMs: nowMs };
+    }
+    const request = {
+      commonName,
+      dnsNames: [],
+      ipAddresses: [],
+      usages: ['client'],
+      lifeMs: LIFE_MS,
+    } as const;
+    const leaf = await this.#deps.issuer.leaf(signer, request, nowMs);
+    const facts = readCertificate(leaf.certificate);
+    return {
+      material: { ...leaf, ca: trust },
+      trust,
+      renewAtMs: facts === undefined ? nowMs : renewalMs(facts),
+    };
+  }
+}

@@ -1,0 +1,180 @@
+/** Parses and builds the contents of a cluster's certificate Secrets. */
+import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
+import type { StoredLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
+import { certificatesIn, isKeyOf, isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import type { LeafName, Side } from '../../model/mounted-certificate-state.ts';
+import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
+import { type ClusterCa, ownBundleOf, signerOf, trustBundleOf } from './cluster-ca.ts';
+
+const SINCE_ANNOTATION = 'etcd.etcd.io/authority-since';
+const ANSWERED_ANNOTATION = 'etcd.etcd.io/authority-answered';
+const PROVIDED_SINCE_ANNOTATION = 'etcd.etcd.io/given-since';
+const PROVIDED_WITH_OWN_ANNOTATION = 'etcd.etcd.io/given-with-own';
+
+/** Returns the CAs in the Secret, or undefined if it contains no CA certificate. */
+export function readCa(secret: LiveObject): ClusterCa | undefined {
+  const data = dataIn(secret);
+  const current = pairIn(data, 'tls');
+  if (current === undefined) {
+    return undefined;
+  }
+  const { annotations = {} } = secret.metadata;
+  const ca = certificatesIn(data.get('given.crt') ?? '').join('');
+  return {
+    current,
+    next: pairIn(data, 'next'),
+    previous: certificatesIn(data.get('previous.crt') ?? '').join('') || undefined,
+    sinceMs: timeIn(annotations[SINCE_ANNOTATION]),
+    answered: annotations[ANSWERED_ANNOTATION] ?? '',
+    provided:
+      ca === ''
+        ? undefined
+        : {
+            bundle: ca,
+            isWithOwn: annotations[PROVIDED_WITH_OWN_ANNOTATION] === 'true',
+            sinceMs: timeIn(annotations[PROVIDED_SINCE_ANNOTATION]),
+          },
+  };
+}
+
+/**
+ * Reconstructs the CAs, without keys, from the remaining leaf Secrets. This is needed if the CA Secret was deleted
+ * while members still trust the old CAs. Returns undefined if no leaf Secrets remain either.
+ */
+export function recoverCaFromLeaves(leaves: ReadonlyMap<LeafName, LiveObject>): ClusterCa | undefined {
+  // Agent and user certificates are always signed by the cluster's own CA. The agent Secret comes first, and trusts no
+  // other CA.
+  const own = [...leaves].flatMap(([name, leaf]) => (name === 'server' || name === 'peer' ? [] : [leaf]));
+  const trusted = trustedIn(own.slice(0, 1));
+  const certificates = own.flatMap((leaf) => pairIn(dataIn(leaf), 'tls')?.certificate ?? []);
+  const signer = trusted.find((each) => certificates.some((leaf) => isSignedBy(leaf, each))) ?? trusted[0];
+  if (signer === undefined) {
+    return undefined;
+  }
+  const peer = leaves.get('peer');
+  const byPeers = peer === undefined ? [] : trustedIn([peer]);
+  const external = byPeers.filter((each) => !trusted.includes(each));
+  return {
+    current: { certificate: signer, key: '' },
+    next: undefined,
+    previous: trusted.find((each) => each !== signer),
+    sinceMs: 0,
+    answered: '',
+    provided:
+      external.length === 0
+        ? undefined
+        : { bundle: external.join(''), isWithOwn: byPeers.length > external.length, sinceMs: 0 },
+  };
+}
+
+function trustedIn(leaves: readonly LiveObject[]): readonly string[] {
+  return [...new Set(leaves.flatMap((leaf) => certificatesIn(dataIn(leaf).get('ca.crt') ?? '')))];
+}
+
+/** Returns `ca` without the key of `providedCertificate`, because that key is stored in the user's Secret. */
+export function withoutKeyOf(ca: ClusterCa, providedCertificate: string | undefined): ClusterCa {
+  const bare = (pair: KeyPair): KeyPair =>
+    pair.certificate === providedCertificate ? { ...pair, key: '' } : pair;
+  return { ...ca, current: bare(ca.current), next: ca.next === undefined ? undefined : bare(ca.next) };
+}
+
+/** Builds the Secret that stores the CAs. */
+export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject {
+  const { current, next, previous, sinceMs, answered, provided } = ca;
+  return secretOf(
+    {
+      ...metadata,
+      annotations: {
+        ...metadata.annotations,
+        [SINCE_ANNOTATION]: new Date(sinceMs).toISOString(),
+        [ANSWERED_ANNOTATION]: answered,
+        ...(provided === undefined
+          ? {}
+          : {
+              [PROVIDED_SINCE_ANNOTATION]: new Date(provided.sinceMs).toISOString(),
+              [PROVIDED_WITH_OWN_ANNOTATION]: String(provided.isWithOwn),
+            }),
+      },
+    },
+    'Opaque',
+    {
+      'tls.crt': current.certificate,
+      'tls.key': current.key,
+      ...(next === undefined ? {} : { 'next.crt': next.certificate, 'next.key': next.key }),
+      ...(previous === undefined ? {} : { 'previous.crt': previous }),
+      ...(provided === undefined ? {} : { 'given.crt': provided.bundle }),
+      'ca.crt': ownBundleOf(ca),
+    },
+  );
+}
+
+/** Builds a Secret of type kubernetes.io/tls with a certificate, its key and its trusted CAs. */
+export function leafSecret(metadata: AppliedMetadata, leaf: KeyPair, trust: string): KubeObject {
+  return secretOf(metadata, 'kubernetes.io/tls', {
+    'tls.crt': leaf.certificate,
+    'tls.key': leaf.key,
+    'ca.crt': trust,
+  });
+}
+
+/** Reads a stored certificate, and the facts that are needed to plan its renewal. */
+export function readLeaf(
+  secret: LiveObject,
+  ca: ClusterCa,
+  side: Side,
+): { readonly pair: KeyPair; readonly stored: StoredLeaf } | undefined {
+  const data = dataIn(secret);
+  const pair = pairIn(data, 'tls');
+  const facts = pair === undefined ? undefined : readCertificate(pair.certificate);
+  if (pair === undefined || facts === undefined) {
+    return undefined;
+  }
+  const stored: StoredLeaf = {
+    facts,
+    hasItsKey: isKeyOf(pair.certificate, pair.key),
+    isCurrent: [ca.current, signerOf(ca)].some(({ certificate }) =>
+      isSignedBy(pair.certificate, certificate),
+    ),
+    hasTrust: data.get('ca.crt') === trustBundleOf(ca, side),
+  };
+  return { pair, stored };
+}
+
+function timeIn(text: string | undefined): number {
+  const ms = Date.parse(text ?? '');
+  return Number.isNaN(ms) ? 0 : ms;
+}
+
+/** Returns the certificate and its key, or undefined if either is missing or they do not match. */
+export function pairOf(secret: LiveObject | undefined): KeyPair | undefined {
+  const pair = secret === undefined ? undefined : pairIn(dataIn(secret), 'tls');
+  return pair !== undefined && isKeyOf(pair.certificate, pair.key) ? pair : undefined;
+}
+
+/** Returns the decoded data of a Secret, by key. */
+export function dataIn(secret: LiveObject): ReadonlyMap<string, string> {
+  const { data } = secret;
+  const entries = typeof data === 'object' && data !== null ? Object.entries(data) : [];
+  return new Map(
+    entries.flatMap(([key, value]) =>
+      typeof value === 'string' ? [[key, Buffer.from(value, 'base64').toString('utf8')]] : [],
+    ),
+  );
+}
+
+function pairIn(data: ReadonlyMap<string, string>, name: 'tls' | 'next'): KeyPair | undefined {
+  const certificate = certificatesIn(data.get(`${name}.crt`) ?? '').join('');
+  return certificate === '' ? undefined : { certificate, key: data.get(`${name}.key`) ?? '' };
+}
+
+function secretOf(
+  metadata: AppliedMetadata,
+  type: string,
+  texts: Readonly<Record<string, string>>,
+): KubeObject {
+  const data = Object.fromEntries(
+    Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  );
+  return { apiVersion: 'v1', kind: 'Secret', metadata, type, data };
+}

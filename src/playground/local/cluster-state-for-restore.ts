@@ -1,0 +1,105 @@
+/** The restore state machine's view of a local cluster, read from its volumes. */
+import { existsSync, readdirSync } from 'node:fs';
+import { readLastEntry } from '../../adapters/etcd/read-last-wal-entry.ts';
+import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
+import { type EtcdId, quorumOf } from '../../model/member.ts';
+import { memberNameOf } from '../../model/member-names-and-urls.ts';
+import type { ClusterFacts, StoredState } from '../../model/restore/state-machine-types.ts';
+import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/surviving-member.ts';
+import { namesOf, pathsOf } from './cluster-paths-and-addresses.ts';
+import { desiredSizeOf } from './fake-api-state.ts';
+import { openExisting } from './load-or-initialize-cluster-state.ts';
+import { LocalClusterError } from './local-cluster-error.ts';
+
+type MemberVolume = {
+  readonly name: string;
+  readonly ordinal: number;
+  readonly directory: string;
+  readonly clusterId: EtcdId;
+};
+
+/** The state of the members: possibly running with the old data, stopped, starting, or all serving. */
+type MembersState = 'old' | 'stopped' | 'starting' | 'serving';
+
+const READ_MS_MAX = 60_000;
+
+export async function localClusterFacts(
+  folder: string,
+  stored: StoredState,
+  members: MembersState,
+): Promise<ClusterFacts> {
+  const { file, api } = openExisting(pathsOf(folder));
+  const { formation, restores } = stored;
+  const volumes = members === 'starting' ? [] : await readVolumes(folder);
+  const active = restores?.active;
+  const generation = active?.from?.generation ?? formation.generation;
+  const own = volumes.filter(
+    ({ clusterId }) => formation.phase === 'Formed' && clusterId === formation.clusterId,
+  );
+  const survivors = active?.cutover === undefined ? await survivorsOn(own, members === 'stopped') : [];
+  return {
+    name: file.name,
+    // The demo stops its members by scaling to 0, so the desired size alone can be too small.
+    size: Math.max(desiredSizeOf(api), 1, ...volumes.map(({ ordinal }) => ordinal + 1)),
+    isEphemeral: false,
+    members: volumes.map(({ name, clusterId }) => ({
+      ...{ name, uid: name, canStopEtcd: false, canRestore: true, spareBytes: undefined },
+      runs: members === 'old' ? { clusterId, generation } : 'nothing',
+    })),
+    quorum: 'unclear',
+    quorumSize: quorumOf(desiredSizeOf(api)),
+    survivors,
+    servedClusterIds: members === 'serving' ? own.map(({ clusterId }) => clusterId) : [],
+    incomplete: undefined,
+    revision: 0,
+    appliedIndex: Math.max(
+      0,
+      ...survivors.map(({ last }) => (last && 'index' in last ? Number(last.index) : 0)),
+    ),
+  };
+}
+
+/**
+ * Checks that a recovery is both necessary and possible.
+ * @throws LocalClusterError `QUORUM_LEFT` or `SURVIVOR_MISSING`
+ */
+export function assertRecoverable({ survivors, quorumSize }: ClusterFacts, size: number): void {
+  if (size > 0 && survivors.length >= quorumSize) {
+    throw new LocalClusterError(
+      'QUORUM_LEFT',
+      `no recovery is needed: ${survivors.length} of ${size} members still have their data, which is a quorum; run \`quorate up\` to bring the cluster back without data loss`,
+    );
+  }
+  if (chooseSurvivor(NEWEST, survivors) === undefined) {
+    throw new LocalClusterError(
+      'SURVIVOR_MISSING',
+      `cannot recover: no member has readable data (${survivors.map(survivorText).join('; ') || 'all disks are empty'}); restore a backup with \`quorate restore\``,
+    );
+  }
+}
+
+async function readVolumes(folder: string): Promise<readonly MemberVolume[]> {
+  const paths = pathsOf(folder);
+  const { file } = openExisting(paths);
+  const names = namesOf(file.name, file.namespace, file.block);
+  const volumes: MemberVolume[] = [];
+  for (const ordinal of (existsSync(paths.volumes) ? readdirSync(paths.volumes) : [])
+    .map(Number)
+    .toSorted()) {
+    const directory = paths.dataOf(ordinal);
+    const wal = await readWal(directory, AbortSignal.timeout(READ_MS_MAX));
+    if (wal.kind === 'present') {
+      volumes.push({ name: memberNameOf(names, ordinal), ordinal, directory, clusterId: wal.clusterId });
+    }
+  }
+  return volumes;
+}
+
+function survivorsOn(volumes: readonly MemberVolume[], isFenced: boolean): Promise<readonly Survivor[]> {
+  return Promise.all(
+    volumes.map(async ({ name, ordinal, directory }) => ({
+      ...{ name, ordinal, isFenced },
+      last: await readLastEntry(directory, AbortSignal.timeout(READ_MS_MAX)),
+    })),
+  );
+}

@@ -1,0 +1,45 @@
+/** The setup and error handling that all commands share. */
+import type { Command } from 'commander';
+import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { pathOf } from '../../runtime/cli/usage-errors.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import { type Access, type ConnectOptions, connect } from '../connect-to-kubernetes.ts';
+import { CtlError } from '../plugin-error.ts';
+
+/** Connects to the API server, runs `work`, and returns the exit code. An error is printed as one line. */
+export function withAccess(
+  command: Command,
+  work: (access: Access, signal: AbortSignal) => Promise<number>,
+): Promise<number> {
+  return interruptible(async (signal) => {
+    let access: Access | undefined;
+    try {
+      access = await connect(command.optsWithGlobals<ConnectOptions>());
+      return await work(access, signal);
+    } catch (error) {
+      if (signal.aborted) {
+        return EXIT.failure;
+      }
+      process.stderr.write(`${pathOf(command)}: ${errorText(error)}\n`);
+      return error instanceof CtlError && error.code === 'KUBECONFIG_UNUSABLE' ? EXIT.usage : EXIT.failure;
+    } finally {
+      await access?.close();
+    }
+  });
+}
+
+/**
+ * Returns the prefixes for suggested commands, with the flags that select the same server and namespace as `command`.
+ */
+export function commandPrefixesOf(command: Command): CommandPrefixes {
+  const { namespace, context, kubeconfig } = command.optsWithGlobals<ConnectOptions>();
+  const flags = [
+    ...(kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig]),
+    ...(context === undefined ? [] : ['--context', context]),
+    ...(namespace === undefined ? [] : ['-n', namespace]),
+  ];
+  const program = pathOf(command.parent ?? command);
+  return { program: [program, ...flags].join(' '), kubectl: ['kubectl', ...flags].join(' ') };
+}

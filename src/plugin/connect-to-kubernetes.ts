@@ -1,0 +1,57 @@
+/** Connects to the Kubernetes API with the credentials of the user who runs the command. */
+import type { ApiTransport } from '../adapters/kube/api-transport.ts';
+import { createHttpObjectApi } from '../adapters/kube/http-object-client.ts';
+import { createHttpTransport } from '../adapters/kube/http-transport.ts';
+import { findCredentials } from '../adapters/kube/kube-config-credentials.ts';
+import type {
+  ObjectDryRunner,
+  ObjectReader,
+  ObjectWriter,
+  RecordClient,
+} from '../adapters/kube/object-client-interface.ts';
+import { systemClock } from '../runtime/clock.ts';
+import { CtlError } from './plugin-error.ts';
+
+/** The kubectl flags that select a server and a namespace. */
+export type ConnectOptions = {
+  readonly kubeconfig?: string;
+  readonly context?: string;
+  readonly namespace?: string;
+};
+
+export type Access = {
+  readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
+  readonly transport: Pick<ApiTransport, 'exchange'>;
+  /** The namespace from `--namespace`, or else from the context. */
+  readonly namespace: string;
+  /** The URL of the API server, for messages. */
+  readonly server: string;
+  /** The flags from the command line, to pass on to `kubectl`. */
+  readonly connectOptions: ConnectOptions;
+  close(): Promise<void>;
+};
+
+/** The field manager of all writes, as shown by `kubectl get --show-managed-fields`. */
+const FIELD_MANAGER = 'kubectl-etcd';
+
+/** @throws CtlError KUBECONFIG_UNUSABLE */
+export async function connect(connectOptions: ConnectOptions): Promise<Access> {
+  const context = connectOptions.context === undefined ? {} : { context: connectOptions.context };
+  const source =
+    connectOptions.kubeconfig === undefined
+      ? ({ kind: 'usual', ...context } as const)
+      : ({ kind: 'file', path: connectOptions.kubeconfig, ...context } as const);
+  const found = await findCredentials(source, () => systemClock.nowMs());
+  if (found.kind === 'unusable') {
+    throw new CtlError('KUBECONFIG_UNUSABLE', `${found.why}.`);
+  }
+  const transport = createHttpTransport(found.credentials);
+  return {
+    api: createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER }),
+    transport,
+    namespace: connectOptions.namespace ?? found.credentials.namespace ?? 'default',
+    server: found.credentials.server,
+    connectOptions,
+    close: () => transport.close(),
+  };
+}

@@ -1,0 +1,81 @@
+/** Builds the result of `kubectl etcd why`. */
+
+import {
+  type Cause,
+  findCause,
+  suggestCommand,
+  summarizeSymptom,
+} from '../../resources/diagnosis/look-up-problem-advice.ts';
+import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
+import type { Observation } from '../inspect/observed-cluster-state.ts';
+import type { ClusterProblem } from './cluster-problem.ts';
+import { isStatusConfirmed } from './compare-status-with-probes.ts';
+import { findClusterProblems, trueCondition } from './find-problems.ts';
+import { type CountedEntry, timelineOf } from './merge-event-timeline.ts';
+import { activityOf } from './recognize-operations-in-progress.ts';
+
+/** A problem with its summary and next command. */
+export type ExplainedProblem = ClusterProblem & {
+  /** The row of the diagnosis table that matches the problem. */
+  readonly diagnosis: Cause;
+  /** The problem in one sentence. */
+  readonly cause: string;
+  /** The next command to run. */
+  readonly remedy: string;
+};
+
+export type Explanation = {
+  /** The root cause first, then other problems and consequences. Empty if there is no problem. */
+  readonly troubles: readonly ExplainedProblem[];
+  /** The sentence to print if there is no problem: the operation in progress, or that the cluster is healthy. */
+  readonly otherwise: string;
+  readonly timeline: readonly CountedEntry[];
+  /** What could not be read, and why. */
+  readonly unseen: readonly string[];
+};
+
+export function explain(
+  observation: Observation,
+  member: string | undefined,
+  programs: CommandPrefixes,
+): Explanation {
+  const { name } = observation.cluster.metadata;
+  return {
+    troubles: findClusterProblems(observation, member).map((problem) => ({
+      ...problem,
+      diagnosis: findCause(problem),
+      cause: summarizeSymptom(problem, problem.member ?? name),
+      remedy: suggestCommand(problem, { ...observation, programs }),
+    })),
+    otherwise: member === undefined ? describeCluster(observation) : describeMember(observation, member),
+    timeline: timelineOf(observation, member),
+    unseen: observation.unseen,
+  };
+}
+
+function describeMember({ cluster, pods = [] }: Observation, member: string): string {
+  if (pods.some(({ name, ready }) => name === member && ready)) {
+    return `${member} is serving.`;
+  }
+  const activity = activityOf(cluster);
+  if (activity === undefined) {
+    return `${member} is not ready.`;
+  }
+  const message = cluster.status?.members?.find(({ name }) => name === member)?.message ?? '';
+  return `${member} is not ready yet, while ${cluster.metadata.name} is ${activity}. ${message}`.trim();
+}
+
+function describeCluster(observation: Observation): string {
+  const { cluster, pods = [] } = observation;
+  const { name } = cluster.metadata;
+  const progress = trueCondition(cluster, 'Progressing');
+  const activity = activityOf(cluster);
+  if (progress !== undefined || activity !== undefined) {
+    return `${name} is ${activity ?? `in phase ${cluster.status?.phase}, with a change in progress`}. ${progress?.message ?? ''}`.trim();
+  }
+  if (!isStatusConfirmed(observation)) {
+    return `The status of ${name} reports no problem, but may be outdated: neither a member nor the operator's Lease could confirm that the status is current.`;
+  }
+  const serving = pods.filter(({ ready }) => ready).length;
+  return `${name} is healthy: ${serving} of ${cluster.spec.size ?? serving} members are serving.`;
+}

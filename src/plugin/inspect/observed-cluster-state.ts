@@ -1,0 +1,74 @@
+/** The state of a cluster at one point in time. Every report of the plugin is a pure function of this state. */
+
+import type { OperatorDeployment } from '../../resources/diagnosis/diagnosis-entry-types.ts';
+import type { ObservedClaim, ObservedPod, TypedCluster } from '../../resources/read/observed-cluster.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
+
+/** One cluster and its Pods. */
+export type InspectedCluster = {
+  readonly cluster: TypedCluster;
+  /** When the spec last changed, in Unix milliseconds; undefined if `managedFields` does not record the time. */
+  readonly specChangedAtMs: number | undefined;
+  /** Sorted by ordinal; undefined if the user cannot list Pods. */
+  readonly pods: readonly InspectedPod[] | undefined;
+};
+
+/** A Pod as Kubernetes reports it. The agent's report is in the cluster's status. */
+export type InspectedPod = Omit<ObservedPod, 'agent'> & {
+  /** When the Pod's readiness last changed. */
+  readonly readySinceMs: number | undefined;
+  /** Whether the Pod's node has stopped reporting. The container statuses are stale in that case. */
+  readonly isNodeLost: boolean;
+  readonly restarts: number;
+  /** The image of the etcd container. */
+  readonly image: string | undefined;
+  /** The most recent failed terminations of the containers. */
+  readonly ends: readonly ContainerFailure[];
+};
+
+export type ContainerFailure = {
+  readonly container: string;
+  readonly reason: string;
+  readonly exitCode: number;
+  readonly atMs: number;
+};
+
+/** A Kubernetes Event, an agent decision, or another entry of the timeline. */
+export type TimelineEntry = {
+  readonly atMs: number;
+  /** The source of the entry, such as `agent` or `kubelet`. */
+  readonly by: string;
+  /** The name of the affected object, such as a Pod. */
+  readonly subject: string;
+  readonly reason: string;
+  readonly message: string;
+  readonly isWarning: boolean;
+};
+
+/** An operator's Deployment and the state of its Lease. */
+export type InspectedOperator = OperatorDeployment & {
+  /** Undefined if its Lease cannot be read. */
+  readonly isRenewingLease?: boolean | undefined;
+  /** When the operator became unavailable. */
+  readonly sinceMs: number | undefined;
+};
+
+/** One cluster and all related objects. */
+export type Observation = InspectedCluster & {
+  /** The time of the observation, in Unix milliseconds. */
+  readonly atMs: number;
+  /** The desired replicas of the StatefulSet; undefined if the StatefulSet is missing or cannot be read. */
+  readonly replicas: number | undefined;
+  readonly claims: readonly ObservedClaim[];
+  /** Events and agent decisions, oldest first. */
+  readonly recentEvents: readonly TimelineEntry[];
+  readonly backups: readonly CachedBackup[];
+  readonly restores: readonly CachedRestore[];
+  /** Undefined if the user cannot list Deployments. Empty if no operator is installed as a Deployment. */
+  readonly operators: readonly InspectedOperator[] | undefined;
+  /** For each member that responded to a direct probe, whether the member is serving. */
+  readonly probes?: Readonly<Record<string, boolean>>;
+  /** What could not be read, and why. */
+  readonly unseen: readonly string[];
+};

@@ -1,0 +1,101 @@
+/** Defragments a cluster one member at a time, with the leader last, like the operator's defragmentation Job. */
+
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
+import type { EtcdId } from '../../model/member.ts';
+import { type DefragCandidate, type DefragPolicy, planDefrag } from '../../model/plan-defrag.ts';
+import { pause } from '../../runtime/abort-signals.ts';
+import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
+import { CtlError } from '../plugin-error.ts';
+import { readEndpointStatus, votersWithStatus } from './endpoint-status.ts';
+import type { Etcdctl } from './etcdctl.ts';
+
+/** A member serves again within seconds after its defragmentation. */
+const POLL_MS = 1_000;
+const WAIT_MS_MAX = 60_000;
+/** Defragments every member in place, because the user may lack the permission to replace Pods. */
+const OPTIONS: DefragPolicy = { freeRatio: 0, restarts: false };
+const NO_MEMBERS: ReadonlySet<EtcdId> = new Set();
+
+type Defragmented = {
+  readonly member: string;
+  readonly beforeBytes: number;
+  readonly afterBytes: number;
+};
+
+/**
+ * Defragments all voters, and calls `onProgress` before each step.
+ *
+ * @throws CtlError if a voter stays unavailable
+ */
+export async function defragment(
+  etcdctl: Etcdctl,
+  inspected: InspectedCluster,
+  onProgress: (text: string) => void,
+  signal: AbortSignal,
+): Promise<readonly Defragmented[]> {
+  const before = new Map<EtcdId, DefragCandidate>();
+  const led = new Set<EtcdId>();
+  let voters = await queryVoterStatuses(etcdctl, inspected, signal);
+  let waitingSinceMs = performance.now();
+  for (;;) {
+    const step = planDefrag(
+      voters,
+      { defragmented: new Set(before.keys()), restarted: NO_MEMBERS, led },
+      OPTIONS,
+    );
+    switch (step.kind) {
+      case 'done':
+        return [...before].map(([id, { member, status }]) => ({
+          member: member.name,
+          beforeBytes: status?.dbSizeBytes ?? 0,
+          afterBytes: voters.find((each) => each.member.id === id)?.status?.dbSizeBytes ?? 0,
+        }));
+      case 'wait':
+        if (performance.now() - waitingSinceMs > WAIT_MS_MAX) {
+          const message = `defragmentation stopped, because ${step.why}. A member is defragmented only while all other members are serving. Run \`kubectl etcd why\` for details.`;
+          throw new CtlError('CLUSTER_NOT_WHOLE', message);
+        }
+        onProgress(`Waiting: ${step.why}`);
+        break;
+      case 'hand-over':
+        onProgress(`Transferring leadership from ${step.leader.name}`);
+        await etcdctl.capture(['move-leader', step.target], signal, step.leader.clientUrls);
+        led.add(step.leader.id);
+        break;
+      case 'restart':
+      case 'defragment': {
+        const { id, name, clientUrls } = step.member;
+        onProgress(`Defragmenting ${name}`);
+        const timeout = `--command-timeout=${DEFRAG_BLOCKED_SECONDS_MAX}s`;
+        await etcdctl.capture(['defrag', timeout], signal, clientUrls);
+        before.set(id, voters.find(({ member }) => member.id === id) ?? withoutStatus(step.member));
+        waitingSinceMs = performance.now();
+      }
+    }
+    await pause(POLL_MS, signal);
+    signal.throwIfAborted();
+    voters = await queryVoterStatuses(etcdctl, inspected, signal);
+  }
+}
+
+function withoutStatus(member: DefragCandidate['member']): DefragCandidate {
+  return { member, status: undefined, isSendingSnapshot: false };
+}
+
+/** Queries each member separately, because one unresponsive endpoint makes etcdctl fail for all endpoints. */
+export async function queryVoterStatuses(
+  etcdctl: Pick<Etcdctl, 'capture'>,
+  { cluster }: InspectedCluster,
+  signal: AbortSignal,
+): Promise<readonly DefragCandidate[]> {
+  const rows = cluster.status?.members ?? [];
+  const answers = await Promise.all(
+    rows.map(({ clientURL = '' }) =>
+      clientURL === ''
+        ? ''
+        : etcdctl.capture(['endpoint', 'status', '-w', 'json'], signal, [clientURL]).catch(() => ''),
+    ),
+  );
+  signal.throwIfAborted();
+  return votersWithStatus(rows, answers.flatMap(readEndpointStatus));
+}

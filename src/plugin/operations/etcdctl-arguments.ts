@@ -1,0 +1,84 @@
+/**
+ * Builds the kubectl arguments that run etcdctl. Normally etcdctl runs in a member's container, which has the binary
+ * and a certificate that is also valid for clients. If etcd requires authentication, that would put the password on a
+ * command line and into audit logs, so etcdctl runs in a separate Pod that reads the password from the Secret.
+ */
+import { randomBytes } from 'node:crypto';
+import { TLS_PATH } from '../../resources/container-paths.ts';
+import { CONTAINER_SECURITY } from '../../resources/container-spec-types.ts';
+import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
+import { POD_SECURITY } from '../../resources/pod-security.ts';
+import { mountedSecretOf } from '../../resources/tls-mode.ts';
+import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
+
+/** Returns the arguments for kubectl. `endpoints` are the client URLs of members. */
+export function etcdctlArguments(
+  { cluster }: Pick<InspectedCluster, 'cluster'>,
+  pod: InspectedPod,
+  endpoints: readonly string[],
+  args: readonly string[],
+): readonly string[] {
+  const directory = `${TLS_PATH}/client`;
+  const tls =
+    pod.tls.client === 'plain'
+      ? []
+      : [`--cacert=${directory}/ca.crt`, `--cert=${directory}/tls.crt`, `--key=${directory}/tls.key`];
+  const command = ['etcdctl', `--endpoints=${endpoints.join(',')}`, ...tls, ...args];
+  return requiresEtcdPassword({ cluster })
+    ? separatePodArguments({ cluster }, pod, directory, command)
+    : ['exec', '-i', pod.name, '-c', ETCD_CONTAINER, '--', ...command];
+}
+
+/** Returns whether authentication is enabled, or is about to be enabled. */
+export function requiresEtcdPassword({ cluster }: Pick<InspectedCluster, 'cluster'>): boolean {
+  const auth = cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
+  return cluster.spec.security?.auth?.enabled === true || auth?.status === 'True';
+}
+
+/** The length of the random name suffix that keeps concurrent runs from colliding. */
+const SUFFIX_BYTES = 3;
+
+function separatePodArguments(
+  { cluster }: Pick<InspectedCluster, 'cluster'>,
+  { image = '', tls }: InspectedPod,
+  directory: string,
+  command: readonly string[],
+): readonly string[] {
+  const names = objectNamesOf(cluster.metadata.name);
+  const password = cluster.spec.security?.auth?.rootPasswordSecret?.name ?? names.rootSecret;
+  const name = `${names.cluster}-etcdctl-${randomBytes(SUFFIX_BYTES).toString('hex')}`;
+  const env = [
+    { name: 'ETCDCTL_USER', value: 'root' },
+    { name: 'ETCDCTL_PASSWORD', valueFrom: { secretKeyRef: { name: password, key: 'password' } } },
+  ];
+  const container = {
+    name,
+    image,
+    command,
+    env,
+    stdin: true,
+    stdinOnce: true,
+    securityContext: CONTAINER_SECURITY,
+    volumeMounts: [{ name: 'tls', mountPath: directory, readOnly: true }],
+  };
+  const secretName = mountedSecretOf(names.serverSecret, tls);
+  const spec = {
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    securityContext: POD_SECURITY,
+    containers: [container],
+    volumes: [{ name: 'tls', secret: { secretName, defaultMode: 0o440 } }],
+  };
+  const overrides = JSON.stringify({ apiVersion: 'v1', spec });
+  return [
+    'run',
+    name,
+    `--image=${image}`,
+    '--restart=Never',
+    '--rm',
+    '-i',
+    '--quiet',
+    `--overrides=${overrides}`,
+  ];
+}

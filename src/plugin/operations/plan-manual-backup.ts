@@ -1,0 +1,55 @@
+import type { EtcdBackup } from '../../api/types/etcd-backup.ts';
+import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { compactTimestampOf } from '../output/compact-timestamp.ts';
+import { CtlError } from '../plugin-error.ts';
+
+/**
+ * Returns the named EtcdBackup, or else the cluster's EtcdBackup that `findTemplateBackup` selects.
+ *
+ * @param errorSuffix the end of the error message if there is no such EtcdBackup
+ * @throws CtlError BACKUP_PLACE_UNKNOWN
+ */
+export function chooseBackup(
+  backups: readonly CachedBackup[],
+  cluster: string,
+  named: string | undefined,
+  errorSuffix: string,
+): CachedBackup {
+  const found =
+    named === undefined
+      ? findTemplateBackup(backups.filter(({ spec }) => spec.clusterName === cluster))
+      : backups.find(({ name }) => name === named);
+  if (found === undefined) {
+    const problem =
+      named === undefined ? `${cluster} has no EtcdBackup` : `there is no EtcdBackup "${named}"`;
+    throw new CtlError('BACKUP_PLACE_UNKNOWN', `${problem}${errorSuffix}`);
+  }
+  return found;
+}
+
+/** Returns the EtcdBackup whose store is most likely to work: a schedule, or else the most recent successful backup. */
+export function findTemplateBackup(backups: readonly CachedBackup[]): CachedBackup | undefined {
+  const usable = backups.filter(({ isDeleted, invalid }) => !isDeleted && invalid === undefined);
+  const lastMs = ({ status }: CachedBackup): number =>
+    Date.parse(status.lastSuccessfulTime ?? status.completionTime ?? '') || 0;
+  return usable.toSorted(
+    (a, b) =>
+      Number(b.spec.schedule !== undefined) - Number(a.spec.schedule !== undefined) || lastMs(b) - lastMs(a),
+  )[0];
+}
+
+/** Builds a one-time EtcdBackup with the same store and settings as `template`. */
+export function buildManualBackup(
+  cluster: string,
+  namespace: string,
+  template: CachedBackup,
+  atMs: number,
+): EtcdBackup {
+  return {
+    apiVersion: 'etcd.etcd.io/v1alpha1',
+    kind: 'EtcdBackup',
+    metadata: { name: safetyBackupName(cluster, `now-${compactTimestampOf(atMs)}`), namespace },
+    spec: oneOffBackupSpec(template, cluster),
+  };
+}

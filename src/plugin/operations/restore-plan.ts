@@ -1,0 +1,116 @@
+/** Builds an EtcdRestore, and describes its effects without reading the store. */
+
+import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
+import type { EtcdRestore, EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
+import type { PointInTime } from '../../api/types/times.ts';
+import { podSettingsOf, storeOf } from '../../resources/backup/pod-cloud-identity.ts';
+import { nameEndingWith } from '../../resources/backup/run-name.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { compactTimestampOf } from '../output/compact-timestamp.ts';
+
+export type RestorePlan = {
+  readonly manifest: EtcdRestore;
+  /** Sentences that describe which data is restored and which data is discarded. */
+  readonly effects: readonly string[];
+};
+
+type Source = {
+  readonly backup: CachedBackup;
+  /** If set, `backup` only provides the store and the key. */
+  readonly path?: string;
+  readonly pointInTime: PointInTime | undefined;
+  readonly history?: string | undefined;
+};
+
+type ClusterName = { readonly name: string; readonly namespace: string };
+
+export function planRestore(
+  { metadata, status = {} }: EtcdCluster,
+  source: Source,
+  nowMs: number,
+): RestorePlan {
+  const { name, namespace = 'default' } = metadata;
+  // The cluster ID keeps this manifest from replacing the data of a later restore.
+  const fence = status.clusterID === undefined ? {} : { clusterID: status.clusterID };
+  return {
+    manifest: manifestOf({ name, namespace }, source, { restoreType: 'Replace', ...fence }, nowMs),
+    effects: [
+      `${name} will be restored to ${sourceText(source)}.`,
+      `All later writes will be discarded. Each of the ${status.members?.length ?? status.size ?? 0} members keeps its old data in quarantine/ on its volume.`,
+      'The cluster is unavailable until the first member has the restored data. The cluster gets a new cluster ID, and a revision higher than any that clients have seen.',
+    ],
+  };
+}
+
+/** `original` is the cluster that was backed up, if it still exists. */
+export function planNewCluster(
+  place: ClusterName,
+  original: EtcdCluster | undefined,
+  source: Source,
+  nowMs: number,
+): RestorePlan {
+  const { recovery: _recovery, pause: _pause, size, ...spec } = original?.spec ?? {};
+  const clusterTemplate = { ...spec, ...(size ? { size } : {}) };
+  const specText = original === undefined ? 'the default spec' : `the spec of ${original.metadata.name}`;
+  return {
+    manifest: manifestOf(place, source, { restoreType: 'New', clusterTemplate }, nowMs),
+    effects: [`${place.name} will be created with ${specText}, and restored to ${sourceText(source)}.`],
+  };
+}
+
+function manifestOf(
+  { name, namespace }: ClusterName,
+  { backup, path, pointInTime, history }: Source,
+  fields: Partial<EtcdRestoreSpec>,
+  nowMs: number,
+): EtcdRestore {
+  const { encryption } = backup.spec;
+  return {
+    apiVersion: 'etcd.etcd.io/v1alpha1',
+    kind: 'EtcdRestore',
+    // A restore runs at most once under one name.
+    metadata: { name: nameEndingWith(name, `-restore-${compactTimestampOf(nowMs)}`), namespace },
+    spec: {
+      ...(path === undefined
+        ? { backupName: backup.name }
+        : {
+            source: { ...storeOf(backup.spec), ...(encryption && { encryption }), path },
+            ...podSettingsOf(backup),
+          }),
+      clusterName: name,
+      ...fields,
+      ...(history === undefined ? {} : { history }),
+      ...(pointInTime === undefined ? {} : { pointInTime }),
+    },
+  };
+}
+
+function sourceText({ backup, path, pointInTime, history }: Source): string {
+  if (history !== undefined) {
+    return `the data of backup history ${history}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}`;
+  }
+  return path === undefined
+    ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${describeStoredData(backup)}`
+    : `the data of ${path}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}`;
+}
+
+function pointText(point: PointInTime | undefined): string {
+  const { time, revision } = point ?? {};
+  return time === undefined
+    ? revision === undefined
+      ? ''
+      : ` as of revision ${revision}`
+    : ` as of ${time}`;
+}
+
+function describeStoredData({ spec, status }: CachedBackup): string {
+  const { archive, lastSuccessfulTime, completionTime, etcdRevision } = status;
+  if (archive?.newestRevision !== undefined) {
+    return `every change up to revision ${archive.newestRevision} (${archive.newestTime}) is stored`;
+  }
+  const time = spec.schedule === undefined ? completionTime : lastSuccessfulTime;
+  if (time === undefined) {
+    return 'nothing is stored yet';
+  }
+  return `the newest backup is from ${time}${etcdRevision === undefined ? '' : `, revision ${etcdRevision}`}`;
+}

@@ -1,0 +1,53 @@
+/** Shows the progress of an EtcdRestore until clients can use the cluster, or the restore fails. */
+import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
+import { type CachedRestore, isFinished, readRestore } from '../../resources/read/parse-restore-resource.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
+import { CtlError } from '../plugin-error.ts';
+import { followObject } from './poll-object-until-done.ts';
+
+/** An operator reports on a restore within seconds. */
+const START_MS_MAX = 60_000;
+/** Healthy members join within this time. Members on lost nodes may never join, and clients do not need them. */
+const JOINING_MS_MAX = 20_000;
+
+/** Returns the exit code. */
+export async function followRestore(
+  access: Access,
+  name: string,
+  signal: AbortSignal,
+  out: NodeJS.WritableStream = process.stdout,
+): Promise<number> {
+  const line = createProgressLine(process.stderr);
+  const sinceMs = performance.now();
+  let hasStarted = false;
+  let servingSinceMs: number | undefined;
+  // The EtcdRestore of a recovery does not exist until the operator creates it.
+  const awaitsStart = (): boolean => {
+    if (!hasStarted && performance.now() - sinceMs > START_MS_MAX) {
+      const message = `no operator has started EtcdRestore ${name} within a minute. Check that the operator is running; the restore then starts automatically.`;
+      throw new CtlError('OPERATOR_SILENT', message);
+    }
+    return !hasStarted;
+  };
+  const isDone = (restore: CachedRestore): boolean => {
+    hasStarted ||= restore.status.phase !== undefined;
+    if (awaitsStart()) {
+      return false;
+    }
+    const { phase = 'Pending', conditions: [ready] = [] } = restore.status;
+    line.show(`${phase}: ${ready?.message ?? 'starting'}`);
+    const isServing = phase === 'Joining' && ready?.reason === 'QuorumServes';
+    servingSinceMs = isServing ? (servingSinceMs ?? performance.now()) : undefined;
+    return (
+      isFinished(restore) || performance.now() - (servingSinceMs ?? Number.POSITIVE_INFINITY) > JOINING_MS_MAX
+    );
+  };
+  const followed = { type: ETCD_RESTORE, name, read: readRestore, isDone, awaitsCreation: awaitsStart };
+  const { status } = await followObject(access, followed, signal).finally(() => line.end());
+  out.write(
+    `${status.phase === 'Joining' ? 'Serving' : status.phase}: ${status.conditions?.[0]?.message ?? ''}\n`,
+  );
+  return status.phase === 'Failed' ? EXIT.failure : EXIT.ok;
+}

@@ -1,0 +1,88 @@
+import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
+import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
+import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
+import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
+import type { EtcdVersion } from '../../model/etcd-version.ts';
+import type { AppliedMetadata } from '../applied-object-types.ts';
+import { CLUSTER_LABEL, MANAGED_BY } from '../labels.ts';
+import type { ResourceSettings } from '../operator-wide-settings.ts';
+import type { TlsMode } from '../tls-mode.ts';
+
+/** All inputs for building the objects of one EtcdBackup. */
+export type ResolvedBackup = {
+  readonly backup: {
+    readonly name: string;
+    readonly namespace: string;
+    readonly uid: string;
+    readonly generation: number;
+    readonly spec: EtcdBackupSpec;
+  };
+  readonly cluster: {
+    readonly name: string;
+    readonly uid: string;
+    /** The generation in the cluster's formation record. */
+    readonly generation: number;
+    readonly clusterId?: string | undefined;
+    /** The history that the cluster's data was restored from. */
+    readonly parent?: string | undefined;
+    readonly createdAtMs?: number;
+    readonly isHibernated?: boolean;
+    readonly version: EtcdVersion;
+    readonly tls: TlsMode;
+    /** The etcd image. */
+    readonly image: string;
+    /** The size of the member volumes, such as `10Gi`. The cluster's data fits on a work volume of the same size. */
+    readonly volumeSize: string;
+    readonly storageClassName: string | undefined;
+    /** The Pod settings of the members. Backup Pods inherit their placement and image pull Secrets. */
+    readonly podTemplate: PodTemplateSpec | undefined;
+    readonly jobPodTemplate?: JobPodTemplate | undefined;
+    /** The resources that the user set for the etcd containers. */
+    readonly resources?: ResourceRequirements | undefined;
+  };
+  readonly settings: ResourceSettings;
+};
+
+/** Returns the name of the Job, its Role and RoleBinding, and its ServiceAccount unless the user provides one. */
+export function jobNameOf({ backup }: { readonly backup: { readonly name: string } }): string {
+  return `${backup.name}-backup`;
+}
+
+/**
+ * Returns the metadata of a backup's objects. They are garbage collected after the EtcdBackup, without blocking its
+ * deletion.
+ */
+export function backupMetadata(resolved: Pick<ResolvedBackup, 'backup'>): AppliedMetadata {
+  const { backup } = resolved;
+  return {
+    name: jobNameOf(resolved),
+    namespace: backup.namespace,
+    labels: backupLabels(resolved),
+    ownerReferences: [
+      {
+        apiVersion: 'etcd.etcd.io/v1alpha1',
+        kind: 'EtcdBackup',
+        name: backup.name,
+        uid: backup.uid,
+        controller: true,
+        blockOwnerDeletion: false,
+      },
+    ],
+  };
+}
+
+export function backupLabels({ backup }: Pick<ResolvedBackup, 'backup'>): Readonly<Record<string, string>> {
+  const { clusterName } = backup.spec;
+  return {
+    'app.kubernetes.io/name': 'etcd',
+    'app.kubernetes.io/instance': clusterName,
+    'app.kubernetes.io/component': 'backup',
+    'app.kubernetes.io/managed-by': MANAGED_BY,
+    [CLUSTER_LABEL]: clusterName,
+  };
+}
+
+/** Returns whether backups are paused. A hibernated cluster has no member to back up, and its data does not change. */
+export function isPaused({ backup, cluster }: Pick<ResolvedBackup, 'backup' | 'cluster'>): boolean {
+  return backup.spec.suspend === true || cluster.isHibernated === true;
+}

@@ -1,0 +1,106 @@
+/** The TLS parts of a member Pod: the Secret volumes, their mounts, and the agent's configuration. */
+
+import type { Annotations, EnvironmentVariable } from '../api/types/kubernetes.ts';
+import { TLS_PATH } from './container-paths.ts';
+import type { VolumeMount } from './container-spec-types.ts';
+import { PORTS } from './ports.ts';
+import type { ResolvedSpec } from './resolved-spec.ts';
+import { mountedSecretOf, TLS_ANNOTATION, type TlsMode, tlsAnnotationOf } from './tls-mode.ts';
+
+/** The common name of the peer certificates that the operator issues. */
+export const PEER_NAME = 'etcd-peer';
+
+type Source = { readonly secret: { readonly name: string; readonly items: readonly Item[] } };
+type Item = { readonly key: string; readonly path: string };
+
+export type TlsVolume = {
+  readonly name: string;
+  readonly projected: { readonly defaultMode: number; readonly sources: readonly Source[] };
+};
+
+/** Readable only by the file's owner and the Pod's group, which both containers belong to. */
+const FILE_MODE = 0o440;
+
+type Directory = 'client' | 'peer' | 'agent';
+
+/** Returns the Secret volumes, or an empty list without TLS. */
+export function tlsVolumesOf(resolved: ResolvedSpec): readonly TlsVolume[] {
+  const { tls, names } = resolved;
+  if (tls === undefined) {
+    return [];
+  }
+  const secrets = { client: names.serverSecret, peer: names.peerSecret, agent: names.agentSecret };
+  return directoriesOf(tls).map((directory) => ({
+    name: volumeNameOf(directory),
+    projected: {
+      defaultMode: FILE_MODE,
+      sources: [tlsSecretSource(mountedSecretOf(secrets[directory], tls))],
+    },
+  }));
+}
+
+/** Returns the TLS mounts of a container. etcd mounts only its own certificates and CAs, and the agent mounts all. */
+export function tlsMountsOf({ tls }: ResolvedSpec, container: 'etcd' | 'agent'): readonly VolumeMount[] {
+  const directories = tls === undefined ? [] : directoriesOf(tls);
+  return directories
+    .filter((directory) => container === 'agent' || directory !== 'agent')
+    .map((directory) => ({
+      name: volumeNameOf(directory),
+      mountPath: `${TLS_PATH}/${directory}`,
+      readOnly: true,
+    }));
+}
+
+/** Returns the agent's TLS environment variables, or an empty list without TLS. */
+export function tlsEnvironmentOf({ tls }: ResolvedSpec): readonly EnvironmentVariable[] {
+  if (tls === undefined) {
+    return [];
+  }
+  const directories = directoriesOf(tls).map((directory) =>
+    value(`QUORATE_TLS_${directory.toUpperCase()}`, `${TLS_PATH}/${directory}`),
+  );
+  return [
+    value('QUORATE_CLIENT_SCHEME', tls.client === 'tls' ? 'https' : 'http'),
+    value('QUORATE_PEER_SCHEME', tls.peer === 'tls' ? 'https' : 'http'),
+    ...directories,
+    ...(tls.client === 'plain' ? [] : [value('QUORATE_TLS_CLIENT_TRUST', tls.trust.client)]),
+    ...(tls.peer === 'plain' ? [] : [value('QUORATE_TLS_PEER_TRUST', tls.trust.peer)]),
+    ...(tls.isPeerNamed && tls.peer !== 'plain' ? [value('QUORATE_TLS_PEER_NAME', PEER_NAME)] : []),
+    value('QUORATE_AGENT_CHANNEL', isTransitional(tls) ? 'either' : 'tls'),
+    value('QUORATE_AGENT_TLS_PORT', PORTS.agentTls),
+  ];
+}
+
+/** Returns the TLS annotations of the Pods. */
+export function tlsAnnotationsOf({ tls }: ResolvedSpec): Annotations {
+  return tls === undefined ? {} : { [TLS_ANNOTATION]: tlsAnnotationOf(tls) };
+}
+
+/** Returns whether this is an intermediate mode, in which members run alongside members of another mode. */
+function isTransitional({ client, peer }: TlsMode): boolean {
+  return client === 'both' || peer === 'prepared';
+}
+
+function directoriesOf({ client, peer }: TlsMode): readonly Directory[] {
+  return [
+    ...(client === 'plain' ? [] : ['client' as const]),
+    ...(peer === 'plain' ? [] : ['peer' as const]),
+    'agent',
+  ];
+}
+
+function volumeNameOf(directory: Directory): string {
+  return `tls-${directory}`;
+}
+
+function tlsSecretSource(name: string): Source {
+  return { secret: { name, items: [item('tls.crt'), item('tls.key'), item('ca.crt')] } };
+}
+
+function item(key: string): Item {
+  return { key, path: key };
+}
+
+function value(name: string, text: string | number): EnvironmentVariable {
+  return { name, value: String(text) };
+}

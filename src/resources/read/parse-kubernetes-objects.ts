@@ -1,0 +1,259 @@
+/**
+ * Reduces live Kubernetes objects to the fields that the plans use, so that the operator needs little memory even with
+ * a thousand clusters. Fields with unexpected types are omitted. An object of the wrong kind is read as undefined.
+ */
+
+import * as v from 'valibot';
+import { parseQuantity } from '../../api/quantity.ts';
+import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
+import {
+  FORM_WITHOUT_KEY,
+  parseFormationRecord,
+  parseFormWithout,
+} from '../../model/cluster-formation-record.ts';
+import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
+import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
+import { type FenceRecord, HOLD_KEY, parseFenceRecord } from '../../model/recovery-fencing-record.ts';
+import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../../model/restore-progress-record.ts';
+import { parseRollbackRecord, RETURN_KEY, type RollbackRecord } from '../../model/restore-rollback-record.ts';
+import { parseRestoreSource, RESTORE_KEY, type RestoreSource } from '../../model/restored-data-location.ts';
+import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
+import { ETCD_CONTAINER } from '../etcd-container.ts';
+import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
+import { VOLUMES_TO_DELETE_ANNOTATION, volumesToDeleteIn } from '../volumes-to-delete-annotation.ts';
+import type { ObservedClaim, ObservedPod, ObservedRecord, ObservedStatefulSet } from './observed-cluster.ts';
+import { findPodProblem, maybe, type PodCondition, podStatusSchema } from './why-pod-is-not-running.ts';
+
+/** A Pod without its agent's report. */
+export type PodFacts = Omit<ObservedPod, 'agent'>;
+
+/** The name prefixes of a cluster's Pods and PVCs, and the name of the etcd container. */
+type ClusterParts = {
+  readonly cluster: string;
+  /** Such as `data-demo`. */
+  readonly claims: string;
+  readonly etcdContainer: string;
+};
+
+/** The label with the etcd version, on Pods and Pod templates. */
+const VERSION_LABEL = 'app.kubernetes.io/version';
+const REVISION_LABEL = 'controller-revision-hash';
+
+const text = maybe(v.string());
+const texts = maybe(v.record(v.string(), v.string()));
+const metadataSchema = v.object({
+  name: v.string(),
+  uid: v.string(),
+  generation: maybe(v.number()),
+  creationTimestamp: text,
+  deletionTimestamp: text,
+  labels: texts,
+  annotations: texts,
+});
+
+const statefulSetSchema = v.object({
+  metadata: metadataSchema,
+  spec: v.object({
+    replicas: maybe(v.number()),
+    template: maybe(
+      v.object({
+        metadata: maybe(v.object({ labels: texts, annotations: texts })),
+        spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: text, image: text }))) })),
+      }),
+    ),
+  }),
+  status: maybe(v.object({ observedGeneration: maybe(v.number()), updateRevision: text })),
+});
+
+/** Reads a StatefulSet. Its revision is known only after its controller has observed the current template. */
+export function readStatefulSet(object: unknown): ObservedStatefulSet | undefined {
+  const parsed = v.safeParse(statefulSetSchema, object);
+  if (!parsed.success) {
+    return undefined;
+  }
+  const { metadata, spec, status } = parsed.output;
+  const isObserved = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
+  return {
+    name: metadata.name,
+    uid: metadata.uid,
+    // The Kubernetes default (apps/v1).
+    replicas: spec.replicas ?? 1,
+    updateRevision: (isObserved ? status?.updateRevision : undefined) ?? null,
+    templateVersion: versionIn(spec.template?.metadata?.labels),
+    templateImage:
+      spec.template?.spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
+    tls: tlsModeIn(spec.template?.metadata?.annotations?.[TLS_ANNOTATION]),
+    deleting: isDeleting(metadata),
+    volumesToDelete: volumesToDeleteIn(metadata.annotations?.[VOLUMES_TO_DELETE_ANNOTATION]),
+  };
+}
+
+const podSchema = v.object({
+  metadata: metadataSchema,
+  spec: maybe(v.object({ nodeName: text })),
+  status: maybe(podStatusSchema),
+});
+
+/** Reads a Pod, or returns undefined if it does not belong to this cluster's StatefulSet. */
+export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefined {
+  const parsed = v.safeParse(podSchema, object);
+  if (!parsed.success) {
+    return undefined;
+  }
+  const { metadata, spec, status } = parsed.output;
+  const ordinal = ordinalOfPodName(parts.cluster, metadata.name);
+  if (ordinal === undefined) {
+    return undefined;
+  }
+  const etcd = status?.containerStatuses?.find(({ name }) => name === parts.etcdContainer);
+  const { deletionTimestamp } = metadata;
+  return {
+    name: metadata.name,
+    ordinal,
+    uid: metadata.uid,
+    createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
+    deleting: isDeleting(metadata),
+    // Kubernetes sets `deletionTimestamp` to the time of the request plus the grace period.
+    ...(deletionTimestamp == null ? {} : { endsByMs: Date.parse(deletionTimestamp) }),
+    ready: etcd?.ready === true && !isNodeLost(status?.conditions ?? []),
+    etcdRuns: etcd?.state?.running != null,
+    revision: metadata.labels?.[REVISION_LABEL],
+    version: versionIn(metadata.labels),
+    tls: tlsModeIn(metadata.annotations?.[TLS_ANNOTATION]),
+    nodeName: spec?.nodeName ?? undefined,
+    podIP: status?.podIP ?? undefined,
+    problem: status == null ? undefined : findPodProblem(status),
+  };
+}
+
+/**
+ * Returns whether the Pod's node is lost. The containers on a lost node keep their last status, so the Pod is marked as
+ * not ready while all its containers are ready. A kubelet never reports this for a Pod without readiness gates.
+ */
+function isNodeLost(conditions: readonly PodCondition[]): boolean {
+  const statusOf = (type: string): string | undefined =>
+    conditions.find((condition) => condition.type === type)?.status;
+  return statusOf('Ready') !== 'True' && statusOf('ContainersReady') === 'True';
+}
+
+const quantities = maybe(v.object({ storage: maybe(v.union([v.string(), v.number()])) }));
+/**
+ * Set if a volume is dynamically provisioned for a PVC, but not if the PVC binds an existing volume (Kubernetes 1.22+).
+ */
+const PROVISIONED = [
+  'volume.kubernetes.io/storage-provisioner',
+  'volume.beta.kubernetes.io/storage-provisioner',
+] as const;
+const claimSchema = v.object({
+  metadata: metadataSchema,
+  spec: maybe(
+    v.looseObject({
+      volumeName: text,
+      dataSource: maybe(v.object({})),
+      dataSourceRef: maybe(v.object({})),
+      resources: maybe(v.object({ requests: quantities })),
+    }),
+  ),
+  status: maybe(v.object({ capacity: quantities })),
+});
+
+/** Reads a PVC, or returns undefined if it does not belong to this cluster's StatefulSet. */
+export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim | undefined {
+  const parsed = v.safeParse(claimSchema, object);
+  if (!parsed.success) {
+    return undefined;
+  }
+  const { metadata, spec, status } = parsed.output;
+  const ordinal = ordinalOfPodName(parts.claims, metadata.name);
+  const hasVolume = spec?.volumeName != null || status?.capacity != null;
+  return ordinal === undefined
+    ? undefined
+    : {
+        name: metadata.name,
+        ordinal,
+        uid: metadata.uid,
+        deleting: isDeleting(metadata),
+        createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
+        isNew:
+          spec?.dataSource == null &&
+          spec?.dataSourceRef == null &&
+          (spec?.volumeName == null || PROVISIONED.some((name) => metadata.annotations?.[name] != null)),
+        hasVolume,
+        ...(hasVolume || spec == null ? {} : { pendingSpec: spec }),
+        ...(Object.keys(ARGO_CD_NO_PRUNE_ANNOTATIONS).every(
+          (name) => metadata.annotations?.[name] !== undefined,
+        )
+          ? {}
+          : { isPrunable: true }),
+        requestedBytes: bytesIn(spec?.resources?.requests),
+        capacityBytes: bytesIn(status?.capacity),
+      };
+}
+
+const recordSchema = v.object({
+  metadata: v.object({ resourceVersion: v.string() }),
+  data: maybe(v.record(v.string(), v.string())),
+});
+
+/** Reads the formation record from its ConfigMap. Pass undefined if the ConfigMap does not exist. */
+export function readRecord(object: unknown): ObservedRecord {
+  if (object === undefined) {
+    return { kind: 'absent' };
+  }
+  const parsed = v.safeParse(recordSchema, object);
+  if (!parsed.success) {
+    return { kind: 'unreadable', why: 'the object is not a ConfigMap' };
+  }
+  const { record: recordText, ...notes } = parsed.output.data ?? {};
+  if (recordText === undefined) {
+    return { kind: 'unreadable', why: 'the key "record" is missing' };
+  }
+  const record = parseFormationRecord(recordText);
+  const formWithout = parseFormWithout(notes[FORM_WITHOUT_KEY] ?? '');
+  return 'invalid' in record
+    ? { kind: 'unreadable', why: record.invalid }
+    : {
+        kind: 'present',
+        record,
+        resourceVersion: parsed.output.metadata.resourceVersion,
+        ...(Object.keys(notes).length === 0 ? {} : { notes }),
+        ...restoresIn(notes[RESTORES_KEY]),
+        ...restoreIn(notes[RESTORE_KEY]),
+        ...returnIn(notes[RETURN_KEY]),
+        ...holdIn(notes[HOLD_KEY]),
+        ...parseAppliedIndexRecord(notes[APPLIED_KEY]),
+        ...(formWithout.length === 0 ? {} : { formWithout }),
+      };
+}
+
+function restoreIn(entry: string | undefined): { readonly restore?: RestoreSource } {
+  const restore = entry === undefined ? undefined : parseRestoreSource(entry);
+  return restore === undefined || 'invalid' in restore ? {} : { restore };
+}
+
+function restoresIn(entry: string | undefined): { readonly restores?: RestoreRecord } {
+  const restores = entry === undefined ? undefined : parseRestoreRecord(entry);
+  return restores === undefined || 'invalid' in restores ? {} : { restores };
+}
+
+function returnIn(entry: string | undefined): { readonly returned?: RollbackRecord } {
+  const returned = entry === undefined ? undefined : parseRollbackRecord(entry);
+  return returned === undefined || 'invalid' in returned ? {} : { returned };
+}
+
+function holdIn(entry: string | undefined): { readonly hold?: FenceRecord } {
+  const hold = entry === undefined ? undefined : parseFenceRecord(entry);
+  return hold === undefined || 'invalid' in hold ? {} : { hold };
+}
+
+function isDeleting({ deletionTimestamp }: v.InferOutput<typeof metadataSchema>): boolean {
+  return deletionTimestamp != null;
+}
+
+function versionIn(labels: Readonly<Record<string, string>> | null | undefined): EtcdVersion | undefined {
+  return parseEtcdVersion(labels?.[VERSION_LABEL] ?? '');
+}
+
+function bytesIn(amounts: v.InferOutput<typeof quantities>): number | undefined {
+  return amounts?.storage == null ? undefined : parseQuantity(amounts.storage);
+}

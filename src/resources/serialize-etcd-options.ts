@@ -1,0 +1,51 @@
+import { parseQuantity } from '../api/quantity.ts';
+import type { EtcdOptionsSpec } from '../api/types/etcd-options-spec.ts';
+import type { Quantity } from '../api/types/kubernetes.ts';
+import { parseEtcdOptions } from '../model/etcd-options.ts';
+import type { EtcdVersion } from '../model/etcd-version.ts';
+import type { Problem } from '../model/problem-reason-and-message.ts';
+
+/**
+ * Returns `spec.etcd` as the JSON that the agent reads, with one option per line, or a problem if etcd `version` cannot
+ * run with these options. Equal options always produce the same text.
+ */
+export function etcdOptionsText(
+  spec: EtcdOptionsSpec | undefined,
+  version: EtcdVersion,
+): string | Problem<'OptionsInvalid'> {
+  const { quotaBackendBytes, extraArgs = {}, ...others } = spec ?? {};
+  const args = Object.entries(extraArgs).toSorted(([one], [other]) => (one < other ? -1 : 1));
+  const text = JSON.stringify(
+    {
+      quotaBackendBytes: bytesOf(quotaBackendBytes),
+      autoCompactionMode: others.autoCompactionMode,
+      autoCompactionRetention: others.autoCompactionRetention,
+      corruptionChecks: others.corruptionChecks,
+      snapshotCount: others.snapshotCount,
+      heartbeatIntervalMs: others.heartbeatIntervalMs,
+      electionTimeoutMs: others.electionTimeoutMs,
+      extraArgs: args.length === 0 ? undefined : Object.fromEntries(args),
+    },
+    undefined,
+    2,
+  );
+  const options = parseEtcdOptions(JSON.parse(text), version);
+  return 'invalid' in options
+    ? {
+        reason: 'OptionsInvalid',
+        message: `spec.etcd is invalid: ${options.invalid.join('; ')}. Correct these options.`,
+      }
+    : text;
+}
+
+/**
+ * Converts a quantity to an integer number of bytes. An invalid quantity becomes `null`, which the options parser
+ * rejects.
+ */
+function bytesOf(quantity: Quantity | undefined): number | null | undefined {
+  if (quantity === undefined) {
+    return undefined;
+  }
+  const bytes = parseQuantity(quantity);
+  return bytes === undefined ? null : Math.floor(bytes);
+}

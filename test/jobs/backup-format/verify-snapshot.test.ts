@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { verifySnapshotStream } from '../../../src/jobs/backup-format/verify-snapshot.ts';
+import { allOf, aSnapshot, flipped, inChunks } from '../byte-fixtures.ts';
+
+describe('snapshot verification', () => {
+  it('passes a complete snapshot unchanged, in chunks of any size', async () => {
+    const snapshot = aSnapshot(5_000);
+    for (const chunkBytes of [1, 31, 32, 33, 4_999, 9_999]) {
+      assert.deepEqual(await allOf(verifySnapshotStream(inChunks(snapshot, chunkBytes))), snapshot);
+    }
+  });
+
+  it('rejects a snapshot that was truncated or modified in transit', async () => {
+    const snapshot = aSnapshot(5_000);
+    const damaged = [
+      Buffer.alloc(0),
+      snapshot.subarray(0, 20),
+      snapshot.subarray(0, 32),
+      snapshot.subarray(0, -1),
+      snapshot.subarray(0, -32),
+      flipped(snapshot, 0),
+      flipped(snapshot, 4_999),
+      flipped(snapshot, snapshot.length - 1),
+    ];
+    for (const each of damaged) {
+      await assert.rejects(allOf(verifySnapshotStream(inChunks(each))), { code: 'SNAPSHOT_DAMAGED' });
+    }
+  });
+});

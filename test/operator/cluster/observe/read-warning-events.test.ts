@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import type { Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
+import type { LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
+import type { ObjectPage, PageQuery } from '../../../../src/adapters/kube/object-client-interface.ts';
+import { Warnings } from '../../../../src/operator/cluster/observe/read-warning-events.ts';
+import { aManualClock, type ManualClock } from '../../../support/manual-clock.ts';
+
+const KEY = 'ns/demo';
+const START_MS = Date.parse('2026-01-02T03:04:05Z');
+const SET = { uid: 'set-1', name: 'StatefulSet demo' };
+const POD = { uid: 'pod-1', name: 'demo-1' };
+const signal = new AbortController().signal;
+
+type FakeEvent = {
+  readonly reason: string;
+  readonly ageMs?: number;
+  readonly uid?: string;
+  readonly type?: 'Normal';
+  readonly by?: string;
+};
+
+/** A fake API server that selects Events by UID, as a real one does. */
+class Events {
+  readonly queries: PageQuery[] = [];
+  readonly clock: ManualClock = aManualClock(START_MS);
+  recorded: readonly FakeEvent[] = [];
+  failure: Outcome<ObjectPage> | undefined;
+
+  async list(_type: unknown, query: PageQuery): Promise<Outcome<ObjectPage>> {
+    this.queries.push(query);
+    if (this.failure !== undefined) {
+      return this.failure;
+    }
+    const items = this.recorded
+      .filter(({ uid = SET.uid }) => query.fieldSelector === `involvedObject.uid=${uid}`)
+      .map((recorded, index) => this.#event(recorded, index));
+    return { kind: 'done', value: { items, resourceVersion: '1', continueToken: undefined } };
+  }
+
+  #event({ reason, ageMs = 0, type, by = 'one' }: FakeEvent, index: number): LiveObject {
+    const lastTimestamp = new Date(this.clock.nowMs() - ageMs).toISOString();
+    const metadata = { name: `event-${index}`, uid: `event-${index}`, resourceVersion: '1' };
+    const source = { component: by };
+    return {
+      metadata,
+      type: type ?? 'Warning',
+      reason,
+      message: `message of ${reason}`,
+      source,
+      lastTimestamp,
+    };
+  }
+}
+
+function setUp(recorded: readonly FakeEvent[]) {
+  const events = new Events();
+  events.recorded = recorded;
+  const warnings = new Warnings(events, events.clock);
+  return {
+    events,
+    warnings,
+    lookUp: (stuck = [SET]) => warnings.lookUp(KEY, 'ns', stuck, signal),
+    reasonOf: (uid = SET.uid) => warnings.of(KEY, uid)?.reason,
+  };
+}
+
+describe('the warning about a stuck object', () => {
+  it('is not looked up if no object is stuck', async () => {
+    const { events, lookUp } = setUp([{ reason: 'FailedCreate' }]);
+    assert.deepEqual(await lookUp([]), { againAfterMs: undefined });
+    assert.deepEqual(events.queries, []);
+  });
+
+  it('is looked up by UID for each stuck object', async () => {
+    const { events, lookUp, reasonOf } = setUp([
+      { reason: 'FailedCreate' },
+      { reason: 'FailedMount', uid: POD.uid },
+    ]);
+    await lookUp([SET, POD]);
+    assert.deepEqual([reasonOf(), reasonOf(POD.uid)], ['FailedCreate', 'FailedMount']);
+    assert.deepEqual(
+      events.queries.map(({ namespace, fieldSelector }) => [namespace, fieldSelector]),
+      [SET, POD].map(({ uid }) => ['ns', `involvedObject.uid=${uid}`]),
+    );
+  });
+
+  it('is the newest relevant Event, ignoring probe failures and restarts', async () => {
+    const { lookUp, reasonOf } = setUp([
+      { reason: 'FailedCreate', ageMs: 3_000 },
+      { reason: 'FailedMount', ageMs: 2_000 },
+      { reason: 'Unhealthy' },
+      { reason: 'BackOff' },
+    ]);
+    await lookUp();
+    assert.equal(reasonOf(), 'FailedMount');
+  });
+
+  it('ignores Events from long before the object became stuck', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'FailedCreate', ageMs: 60_000 }]);
+    await lookUp([]);
+    await lookUp();
+    assert.equal(reasonOf(), undefined);
+  });
+
+  it('uses old Events if this process never saw the cluster healthy, because controllers retry with backoff', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'FailedCreate', ageMs: 900_000 }]);
+    await lookUp();
+    assert.equal(reasonOf(), 'FailedCreate');
+  });
+
+  it('is cleared by a later Event from the same component, but not from another component', async () => {
+    const mounted = { reason: 'Pulling', type: 'Normal' } as const;
+    const { events, lookUp, reasonOf } = setUp([{ reason: 'FailedMount', ageMs: 3_000 }, mounted]);
+    await lookUp();
+    assert.equal(reasonOf(), undefined);
+    events.recorded = [
+      { reason: 'FailedMount', ageMs: 3_000 },
+      { ...mounted, by: 'another' },
+    ];
+    events.clock.advance(2_000);
+    await lookUp();
+    assert.equal(reasonOf(), 'FailedMount');
+  });
+
+  it('is found if a StatefulSet creates one Pod and fails to create the next in the same second', async () => {
+    const { lookUp, reasonOf } = setUp([
+      { reason: 'SuccessfulCreate', type: 'Normal' },
+      { reason: 'FailedCreate' },
+    ]);
+    await lookUp();
+    assert.equal(reasonOf(), 'FailedCreate');
+  });
+
+  it('includes FailedBinding, although Kubernetes records it as a Normal Event', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'FailedBinding', type: 'Normal' }]);
+    await lookUp();
+    assert.equal(reasonOf(), 'FailedBinding');
+  });
+
+  it('is looked up at growing intervals', async () => {
+    const { events, lookUp } = setUp([]);
+    const waits: (number | undefined)[] = [];
+    for (let round = 0; round < 8; round++) {
+      const { againAfterMs = 0 } = await lookUp();
+      waits.push(againAfterMs);
+      events.clock.advance(againAfterMs);
+    }
+    assert.deepEqual(waits, [2_000, 2_000, 2_000, 3_000, 4_500, 6_750, 10_125, 15_187.5]);
+  });
+
+  it('is cached until the next lookup is due', async () => {
+    const { events, lookUp, reasonOf } = setUp([{ reason: 'FailedCreate' }]);
+    await lookUp();
+    events.recorded = [];
+    events.clock.advance(500);
+    assert.deepEqual(await lookUp(), { againAfterMs: 1_500 });
+    assert.equal(reasonOf(), 'FailedCreate');
+    assert.equal(events.queries.length, 1);
+    events.clock.advance(1_500);
+    await lookUp();
+    assert.equal(reasonOf(), undefined);
+  });
+
+  it('is forgotten when nothing is stuck, and when the cluster is deleted', async () => {
+    const { lookUp, reasonOf, warnings } = setUp([{ reason: 'FailedCreate' }]);
+    await lookUp();
+    await lookUp([]);
+    assert.equal(reasonOf(), undefined);
+    await lookUp();
+    warnings.forget(KEY);
+    assert.equal(reasonOf(), undefined);
+  });
+
+  it('is unknown if the API server does not respond, and is looked up again', async () => {
+    const { events, lookUp, reasonOf } = setUp([{ reason: 'FailedCreate' }]);
+    events.failure = { kind: 'unknown', why: 'no answer in time' };
+    assert.deepEqual(await lookUp(), { againAfterMs: 2_000 });
+    assert.equal(reasonOf(), undefined);
+    events.failure = undefined;
+    events.clock.advance(2_000);
+    await lookUp();
+    assert.equal(reasonOf(), 'FailedCreate');
+  });
+});

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { isHealthyVoter } from '../../../../src/operator/cluster/members/member-health.ts';
+import { planSize } from '../../../../src/operator/cluster/plan/plan-replica-count.ts';
+import fc from '../../../support/fast-check.ts';
+import { assertFacts } from '../message-facts.ts';
+import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
+import { CASES } from './plan-replica-count-cases.ts';
+
+describe('the replica count', () => {
+  for (const [behavior, { plan }, expected] of CASES) {
+    it(`${behavior}: ${expected.split(':')[0]}`, () => {
+      const { replicas, blocked } = plan.size;
+      const [outcome = '', facts = ''] = expected.split(': ');
+      assert.equal(blocked === undefined ? `${replicas}` : `${replicas} ${blocked.reason}`, outcome);
+      assertFacts(blocked?.message ?? '', facts);
+      assert.match(blocked?.message ?? '.', /\.$/);
+    });
+  }
+
+  it('never drops below a healthy majority of the members that could still vote', () => {
+    fc.assert(
+      fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
+        const { replicas } = planSize(observed, isVersionRolling);
+        const before = observed.statefulSet?.replicas ?? 0;
+        if (replicas === 0 || replicas >= before) {
+          return;
+        }
+        const leaving = observed.pods.filter((pod) => pod.ordinal >= replicas);
+        const unreachable = leaving.filter(
+          ({ nodeName, agent }) => nodeName !== undefined && !(agent.kind === 'heard' && agent.reachable),
+        ).length;
+        const voters = replicas + unreachable;
+        const healthy = observed.pods.filter(
+          (pod) => pod.ordinal < replicas && isHealthyVoter(observed, pod),
+        ).length;
+        assert.ok(healthy >= Math.floor(voters / 2) + 1, `${healthy} of ${voters}`);
+      }),
+    );
+  });
+
+  it('is the desired size, the current size, the previous size or an intermediate step', () => {
+    fc.assert(
+      fc.property(anyFormedCluster(), fc.boolean(), ({ observed }, isVersionRolling) => {
+        const { replicas, blocked } = planSize(observed, isVersionRolling);
+        const { size } = observed.cluster.spec;
+        assert.ok(replicas === size || blocked !== undefined);
+        const known = [size, observed.statefulSet?.replicas, observed.claims.length];
+        assert.ok(known.includes(replicas) || blocked?.reason === 'ScalingInSteps');
+      }),
+    );
+  });
+});

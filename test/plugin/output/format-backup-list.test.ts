@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { summaryOf } from '../../../src/backup-catalog/summarize-stored-backups.ts';
+import { catalogText, storesOf } from '../../../src/plugin/output/format-backup-list.ts';
+import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
+import { BackupWorld } from '../../jobs/support/backup-world.ts';
+import { ModelEtcd } from '../../jobs/support/model-etcd.ts';
+
+test('lists the histories, ranges and gaps of a cluster, including changes that were archived since the listing', async () => {
+  const world = new BackupWorld();
+  await world.backUp();
+  [world.etcd, world.cluster] = [new ModelEtcd('b2'), { uid: 'uid-2', generation: 1 }];
+  await world.startArchive();
+  await world.stopArchive();
+  await world.put('late');
+  await world.startArchive();
+  await world.stopArchive();
+  const catalog = {
+    time: '2026-03-01T13:00:00Z',
+    location: 's3://b/',
+    observedGeneration: 1,
+    clusterUID: 'uid-2',
+    histories: summaryOf(await world.histories()),
+  };
+  const status = {
+    catalog,
+    archive: { history: 'b2', newestRevision: 9, newestTime: '2026-03-01T14:00:00Z' },
+  };
+  const backup = readBackup({ metadata: { name: 'nightly', uid: 'u', resourceVersion: '1' }, status });
+  assert.equal(
+    catalogText(storesOf([backup])),
+    `s3://b/ (listed at 2026-03-01T13:00:00Z by EtcdBackup nightly)
+
+History b2: path team/demo/, cluster UID uid-2 (this cluster), 1 snapshot
+STATE       REVISIONS  FROM                  TO                    NOTE
+restorable  1-9        2026-03-01T12:00:03Z  2026-03-01T14:00:00Z
+gap         1-2        2026-03-01T12:00:03Z  2026-03-01T12:00:06Z  restorable by revision only
+
+History a1: path team/demo/, cluster UID uid-1 (another cluster of this name), 1 snapshot
+STATE       REVISIONS  FROM                  TO  NOTE
+restorable  1          2026-03-01T12:00:01Z
+`,
+  );
+});
