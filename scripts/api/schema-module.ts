@@ -40,7 +40,7 @@ export function schemaModule(types: Types, kind: Kind): string {
     .flatMap(({ name, shape, doc }) => pathsIn(schemaOf(types, shape, doc), name));
   return `/** The field schemas of the ${kind.name} CRD. Generated from src/api by \`make manifests\`; do not edit. */
 // biome-ignore-all format: one line per field
-import type { ObjectSchema } from '../validation/object-schema.ts';
+import type { ObjectSchema } from '../validation/validate-against-crd-schema.ts';
 
 export const ${wordsOf(kind.name).join('_').toUpperCase()}_SCHEMA: ObjectSchema = {
 ${fields.map(([path, field]) => `  ${textLiteral(path)}: ${literal(field)},\n`).join('')}};

@@ -1,6 +1,6 @@
 /** The field schemas of the EtcdRestore CRD. Generated from src/api by `make manifests`; do not edit. */
 // biome-ignore-all format: one line per field
-import type { ObjectSchema } from '../validation/object-schema.ts';
+import type { ObjectSchema } from '../validation/validate-against-crd-schema.ts';
 
 export const ETCD_RESTORE_SCHEMA: ObjectSchema = {
   'spec': { type: 'object', required: ['clusterName'] },
