@@ -11,7 +11,7 @@ const PLAIN = { QUORATE_E2E_SECURITY: 'plain' };
 
 const CORE_SCENARIOS = [
   ...['forming', 'joining', 'leaving', 'identity', 'restoring', 'rolled-back', 'demo'],
-  ...['histories', 'histories/check-history'],
+  ...['unusable-data', 'histories', 'histories/check-history'],
 ];
 
 const OTHER_SCENARIOS = [
@@ -40,13 +40,13 @@ const OTHER_SCENARIOS = [
 /** These scenario files have tests that are repeated for each etcd minor. */
 const VERSIONED_SCENARIOS = [
   ...['address-families', 'differing-data', 'forming', 'identity', 'joining', 'leaving', 'names', 'resizing'],
-  ...['rolled-back', 'scaling-in-at-risk', 'space'],
+  ...['rolled-back', 'scaling-in-at-risk', 'space', 'unusable-data'],
 ];
 
 function smokeTest(minor: string): Step {
   return {
     suite: 'scenario',
-    files: ['identity', 'leaving'],
+    files: ['identity', 'unusable-data', 'leaving'],
     titles: ['F12: a wiped member never votes under its old ID', 'F42: all Pods deleted at once come back'],
     env: etcd(minor),
   };

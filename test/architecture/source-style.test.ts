@@ -4,12 +4,13 @@ import { describe, it } from 'node:test';
 import { readSources } from './source-files.ts';
 
 const SOURCES = readSources('src');
+const ALL_FILES = [...SOURCES, ...readSources('test'), ...readSources('scripts'), ...readSources('bench')];
 const LINES_MAX = 300;
 const EXPORTED = /^export (?:async )?(?:function\*?|const|class|type) (\w+)/gm;
 
 describe('a source file', () => {
   it('has at most 300 lines', () => {
-    const long = SOURCES.filter(({ lines }) => lines > LINES_MAX);
+    const long = ALL_FILES.filter(({ lines }) => lines > LINES_MAX);
     assert.deepEqual(
       long.map(({ path, lines }) => `${path}: ${lines}`),
       [],
@@ -44,9 +45,8 @@ describe('a source file', () => {
   });
 
   it('has no unused export, except for API types', () => {
-    const files = [...SOURCES, ...readSources('test'), ...readSources('scripts'), ...readSources('bench')];
     const counts = new Map<string, number>();
-    for (const word of files.flatMap(({ code }) => [...new Set(code.match(/\w+/g))])) {
+    for (const word of ALL_FILES.flatMap(({ code }) => [...new Set(code.match(/\w+/g))])) {
       counts.set(word, (counts.get(word) ?? 0) + 1);
     }
     const unused = SOURCES.filter(({ path }) => !path.startsWith('src/api/')).flatMap(({ path, code }) =>

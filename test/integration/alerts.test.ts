@@ -6,7 +6,8 @@ import { SECTIONS } from '../../scripts/monitoring/dashboard-panels.ts';
 import { renderRuleFile } from '../../scripts/monitoring/rule-file.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
-import { type AnObservedCluster, anObservedCluster, aRow } from '../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../support/observed-cluster-fixture.ts';
+import { aRow } from '../support/observed-objects-fixture.ts';
 import { promtool } from '../support/promtool.ts';
 import { type Span, scrapedSeries } from '../support/scraped-series.ts';
 

@@ -6,8 +6,9 @@ import assert from 'node:assert/strict';
 import type { EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
 import type { EtcdRestoreSpec } from '../../src/api/types/etcd-restore.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
+import { createCluster, untilObject } from './cluster-handle.ts';
 import { API, anObject, create, messageOf, PLURALS } from './custom-resources.ts';
-import { createCluster, type OperatorTestbed, untilObject } from './operator-fixture.ts';
+import type { OperatorTestbed } from './operator-fixture.ts';
 import { untilDeleted } from './until-deleted.ts';
 
 const BATCH = '/apis/batch/v1';

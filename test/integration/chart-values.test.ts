@@ -14,9 +14,10 @@ import { HELM } from '../../scripts/tools/go-tools.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { conditionOf, START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
 import { applyManifest } from './apply-manifest.ts';
+import { createCluster, untilObject } from './cluster-handle.ts';
 import { messageOf } from './custom-resources.ts';
 import { kubeconfigFor } from './operator-config.ts';
-import { createCluster, setUpOperatorTestbed, untilObject } from './operator-fixture.ts';
+import { setUpOperatorTestbed } from './operator-fixture.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CRDS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import type { RealApiClient } from '../support/real-api-server-client.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
+import { createCluster } from './cluster-handle.ts';
 import { messageOf } from './custom-resources.ts';
-import { createCluster, type OperatorTestbed } from './operator-fixture.ts';
+import type { OperatorTestbed } from './operator-fixture.ts';
 import { untilDeleted } from './until-deleted.ts';
 
 const HOSTNAME = 'kubernetes.io/hostname';

@@ -13,14 +13,8 @@ import { podNameOf } from '../../src/model/member-names-and-urls.ts';
 import { dataIn } from '../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { SECRET, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import {
-  type ClusterHandle,
-  conditionOf,
-  createCluster,
-  setUpOperatorTestbed,
-  startOperator,
-  untilObject,
-} from './operator-fixture.ts';
+import { type ClusterHandle, conditionOf, createCluster, untilObject } from './cluster-handle.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const DAY_MS = 86_400_000;
 const testbed = setUpOperatorTestbed();

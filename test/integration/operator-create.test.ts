@@ -5,21 +5,9 @@ import { APPLIED_KINDS, STATEFUL_SET } from '../../src/resources/kubernetes-reso
 import { ownerReferenceOf } from '../../src/resources/object-metadata.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { type ApiCall, isWrite, textOf } from '../support/watched-object-api.ts';
-import {
-  type ClusterHandle,
-  claimsOf,
-  conditionOf,
-  createCluster,
-  eventsOf,
-  membersIn,
-  objectsOf,
-  pathIn,
-  podsOf,
-  setUpOperatorTestbed,
-  startOperator,
-  untilNone,
-  untilObject,
-} from './operator-fixture.ts';
+import { type ClusterHandle, conditionOf, createCluster, untilNone, untilObject } from './cluster-handle.ts';
+import { claimsOf, eventsOf, membersIn, objectsOf, pathIn, podsOf } from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 

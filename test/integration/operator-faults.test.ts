@@ -3,20 +3,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
+import { type ClusterHandle, conditionOf, createCluster, untilObject } from './cluster-handle.ts';
+import { emitWarning, eventsOf, pathIn, podsOf, untilEvent } from './cluster-objects-and-events.ts';
 import { backingEtcdOf } from './kube-client-fixture.ts';
-import {
-  type ClusterHandle,
-  conditionOf,
-  createCluster,
-  emitWarning,
-  eventsOf,
-  pathIn,
-  podsOf,
-  setUpOperatorTestbed,
-  startOperator,
-  untilEvent,
-  untilObject,
-} from './operator-fixture.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 

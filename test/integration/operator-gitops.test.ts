@@ -4,13 +4,9 @@ import { describe, it } from 'node:test';
 import { POD, resourcePath } from '../../src/adapters/kube/resource-type.ts';
 import { APPLIED_KINDS, CLAIM, SECRET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import {
-  createCluster,
-  listAt,
-  setUpOperatorTestbed,
-  startOperator,
-  untilObject,
-} from './operator-fixture.ts';
+import { createCluster, untilObject } from './cluster-handle.ts';
+import { listAt } from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 const SYNC_OPTIONS = 'argocd.argoproj.io/sync-options';

@@ -4,8 +4,10 @@ import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
+import { conditionOf, untilObject } from './cluster-handle.ts';
+import { listAt } from './cluster-objects-and-events.ts';
 import { API, anObject, create, messageOf } from './custom-resources.ts';
-import { conditionOf, listAt, setUpOperatorTestbed, startOperator, untilObject } from './operator-fixture.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 const DEFINITION = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/etcdclusters.etcd.etcd.io';

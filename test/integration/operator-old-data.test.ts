@@ -5,21 +5,16 @@ import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-
 import { FakeEtcdMembership } from '../support/fake-etcd-membership.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { isWrite } from '../support/watched-object-api.ts';
+import { type ClusterHandle, conditionOf, createCluster, untilNone, untilObject } from './cluster-handle.ts';
 import {
-  type ClusterHandle,
   claimsOf,
-  conditionOf,
-  createCluster,
   membersIn,
   objectsOf,
   pathIn,
   podsOf,
-  setUpOperatorTestbed,
-  startOperator,
   untilNextSecond,
-  untilNone,
-  untilObject,
-} from './operator-fixture.ts';
+} from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 

@@ -6,19 +6,9 @@ import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import { parseFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { APPLIED_KINDS, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import {
-  type ClusterHandle,
-  conditionOf,
-  createCluster,
-  membersIn,
-  objectsOf,
-  pathIn,
-  podsOf,
-  setUpOperatorTestbed,
-  startOperator,
-  untilEvent,
-  untilObject,
-} from './operator-fixture.ts';
+import { type ClusterHandle, conditionOf, createCluster, untilObject } from './cluster-handle.ts';
+import { membersIn, objectsOf, pathIn, podsOf, untilEvent } from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 const MERGE = { contentType: 'application/merge-patch+json' };

@@ -5,13 +5,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { type ApiCall, textOf, type WatchedApi } from '../support/watched-object-api.ts';
-import {
-  type ClusterHandle,
-  createCluster,
-  type OperatorTestbed,
-  setUpOperatorTestbed,
-  startOperator,
-} from './operator-fixture.ts';
+import { type ClusterHandle, createCluster } from './cluster-handle.ts';
+import { type OperatorTestbed, setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 

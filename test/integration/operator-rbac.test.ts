@@ -18,9 +18,6 @@ import { HELM } from '../../scripts/tools/go-tools.ts';
 import { runOperator } from '../../src/operator/main.ts';
 import type { OperatorConfig } from '../../src/operator/operator-config.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
-import { CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
-import { BACKUP_CASES } from '../api/backup-cases.ts';
-import { RESTORE_CASES } from '../api/restore-cases.ts';
 import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';
 import {
   createRealApiClient,
@@ -31,28 +28,24 @@ import {
 import { START_TIMEOUT_MS } from '../support/real-api-server-kinds.ts';
 import { applyManifest } from './apply-manifest.ts';
 import { runBackupsAndRestores } from './backup-restore-steps.ts';
-import { API, anObject, create, messageOf } from './custom-resources.ts';
+import { createCluster } from './cluster-handle.ts';
+import { messageOf } from './custom-resources.ts';
 import { loseNode } from './lose-node.ts';
 import { configWith, kubeconfigFor } from './operator-config.ts';
+import { setUpOperatorTestbed } from './operator-fixture.ts';
 import {
-  type ClusterHandle,
-  conditionOf,
-  createCluster,
-  setUpOperatorTestbed,
-  untilNextSecond,
-  untilNone,
-  untilObject,
-} from './operator-fixture.ts';
-import { untilDeleted } from './until-deleted.ts';
+  findOldVolume,
+  growAndShrink,
+  manageSecrets,
+  NAME,
+  OPERATOR_REF,
+  reportMissingReferences,
+} from './operator-rbac-steps.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const CERT_MANAGER = new URL('../support/fake-cert-manager.yaml', import.meta.url);
 /** Includes the time to build Helm on first use. */
 const SETUP_TIMEOUT_MS = START_TIMEOUT_MS + 15 * 60_000;
-const RBAC = '/apis/rbac.authorization.k8s.io/v1';
-
-const NAME = 'quorate-operator';
-const OPERATOR_REF = { namespace: RELEASE_NAMESPACE, name: NAME };
 const accountOf = (name: string): string => `system:serviceaccount:${RELEASE_NAMESPACE}:${name}`;
 const ACCOUNT = accountOf(NAME);
 /** One account for each exception, which lacks only that permission. */
@@ -116,12 +109,12 @@ describe('the operator with the RBAC permissions of its chart', () => {
     const kubeconfig = await kubeconfigFor(t, testbed.server(), testbed.server().tokenOf(ACCOUNT));
     const ended = runOperator(configOf(kubeconfig), stop.signal);
     const namespace = await testbed.namespace();
-    await growAndShrink(namespace);
-    await findOldVolume(namespace);
-    await reportMissingReferences(namespace);
+    await growAndShrink(testbed, namespace);
+    await findOldVolume(testbed, namespace);
+    await reportMissingReferences(testbed, namespace);
     await runBackupsAndRestores(testbed, namespace);
     await loseNode(testbed, namespace);
-    await manageSecrets(namespace);
+    await manageSecrets(testbed, namespace);
     stop.abort();
     assert.equal(await ended, 'stopped');
     const calls = callsInAuditLog(await testbed.server().audit()).filter(
@@ -164,141 +157,6 @@ describe('the operator with the RBAC permissions of its chart', () => {
     });
   }
 });
-
-/** Makes the operator create, update and delete every kind of object, list Events, and repeat an Event. */
-async function growAndShrink(namespace: string): Promise<void> {
-  const key = `${namespace}/demo`;
-  testbed.played().hold(key, 'controller', 'demo');
-  const cluster = await createCluster(testbed, namespace, 'demo', { size: 1 });
-  const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
-  await untilObject(
-    testbed.client(),
-    sets,
-    'the StatefulSet',
-    (each) => valueAt(each, 'metadata.name') === 'demo',
-  );
-  const generation = await cluster.edit({ spec: { clientService: { annotations: { a: 'b' } } } });
-  // For a StatefulSet without Pods, a reconcile lists Events before it writes the status.
-  await cluster.until('reconciled', (each) => valueAt(each, 'status.observedGeneration') === generation);
-  testbed.played().release(key, 'controller', 'demo');
-  await cluster.untilSettled();
-  const rolling = { podTemplate: { metadata: { annotations: { a: 'b' } } } };
-  for (const spec of [
-    { size: 3, security: { networkPolicy: true }, ...rolling },
-    { size: 1, security: { networkPolicy: false } },
-    { size: 3 },
-  ]) {
-    await cluster.edit({ spec });
-    await cluster.untilSettled();
-  }
-  await cluster.edit({ spec: { size: 1, storage: { retentionPolicy: { whenScaled: 'Delete' } } } });
-  await cluster.untilSettled();
-  await untilDeleted(testbed.client(), `/api/v1/namespaces/${namespace}/persistentvolumeclaims/data-demo-2`);
-  await cluster.edit({ spec: { recovery: { generation: 2, from: 'Survivor' } } });
-  const restores = `${API}/namespaces/${namespace}/etcdrestores`;
-  await untilObject(
-    testbed.client(),
-    restores,
-    'a recovery that is rejected because the cluster has quorum',
-    (each) => /QuorumServes/.test(JSON.stringify(valueAt(each, 'status.conditions'))),
-  );
-  await cluster.remove();
-  await cluster.gone();
-  for (const type of [CONFIG_MAP, STATEFUL_SET]) {
-    await untilNone(testbed, type, cluster);
-  }
-}
-
-/** Makes the operator find and label a PVC that is older than its cluster. */
-async function findOldVolume(namespace: string): Promise<void> {
-  const claim = {
-    metadata: { name: 'data-old-0' },
-    spec: {
-      accessModes: ['ReadWriteOnce'],
-      resources: { requests: { storage: '10Gi' } },
-      volumeName: 'older-than-the-cluster',
-    },
-  };
-  const claims = `/api/v1/namespaces/${namespace}/persistentvolumeclaims`;
-  const made = await testbed.client().send('POST', claims, claim);
-  assert.equal(made.status, 201, messageOf(made));
-  await untilNextSecond(testbed, namespace);
-  const cluster = await createCluster(testbed, namespace, 'old', { size: 1 });
-  await cluster.untilSettled();
-}
-
-/** Makes the operator report a backup and a restore that refer to missing objects. */
-async function reportMissingReferences(namespace: string): Promise<void> {
-  for (const [kind, plural, cases, reason] of [
-    ['EtcdBackup', 'etcdbackups', BACKUP_CASES, 'ClusterMissing'],
-    ['EtcdRestore', 'etcdrestores', RESTORE_CASES, 'BackupMissing'],
-  ] as const) {
-    const spec = cases.find(({ breaks }) => breaks === undefined)?.object.spec;
-    const made = await create(
-      testbed.client(),
-      anObject(kind, { metadata: { name: 'one', namespace }, spec }),
-    );
-    assert.equal(made.status, 201, messageOf(made));
-    await untilObject(
-      testbed.client(),
-      `${API}/namespaces/${namespace}/${plural}`,
-      'reported',
-      (each) => conditionOf(each, 'Ready')?.reason === reason,
-    );
-  }
-}
-
-/**
- * Denies and then grants access to Secrets. Makes the operator create and rotate a CA, and request a certificate from
- * an issuer.
- */
-async function manageSecrets(namespace: string): Promise<void> {
-  // Fake agents do not support TLS, and a CA is rotated only if every Pod reports, so the cluster gets no Pods.
-  testbed.played().hold(`${namespace}/tls`, 'controller', 'tls');
-  const cluster = await createCluster(testbed, namespace, 'tls', {
-    security: { tls: { enabled: true, autoTLS: true } },
-  });
-  await cluster.until('refused', (each) => conditionOf(each, 'TLSReady')?.reason === 'SecretsForbidden');
-  const binding = {
-    metadata: { name: `${NAME}-secrets` },
-    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: `${NAME}-secrets` },
-    subjects: [{ kind: 'ServiceAccount', ...OPERATOR_REF }],
-  };
-  const bound = await testbed.client().send('POST', `${RBAC}/namespaces/${namespace}/rolebindings`, binding);
-  assert.equal(bound.status, 201, messageOf(bound));
-  const first = await untilCaVersion(cluster, () => true);
-  await cluster.edit({ metadata: { annotations: { 'etcd.etcd.io/rotate-authority': 'now' } } });
-  await untilCaVersion(cluster, (version) => version !== first);
-  const issued = await createCluster(testbed, namespace, 'issued', {
-    security: { tls: { issuerRef: { name: 'house' } } },
-  });
-  const certificates = `/apis/cert-manager.io/v1/namespaces/${namespace}/certificates`;
-  await untilObject(testbed.client(), certificates, 'the Certificate', () => true);
-  // cert-manager leaves its Secrets behind, unless the Certificate owns them.
-  await untilObject(
-    testbed.client(),
-    `/api/v1/namespaces/${namespace}/secrets`,
-    'the Secret of the Certificate',
-    (each) => valueAt(each, 'metadata.ownerReferences.0.kind') === 'Certificate',
-  );
-  // By then, the API server has responded, so the call is in its audit log.
-  await issued.until('reported', (each) => conditionOf(each, 'TLSReady')?.status === 'False');
-}
-
-/** Waits until the resource version of the CA's Secret matches, and returns that version. */
-async function untilCaVersion(
-  { namespace, name }: ClusterHandle,
-  matches: (resourceVersion: unknown) => boolean,
-): Promise<unknown> {
-  const secret = await untilObject(
-    testbed.client(),
-    `/api/v1/namespaces/${namespace}/secrets`,
-    'the CA',
-    (each) =>
-      valueAt(each, 'metadata.name') === `${name}-ca` && matches(valueAt(each, 'metadata.resourceVersion')),
-  );
-  return valueAt(secret, 'metadata.resourceVersion');
-}
 
 /** A role takes effect shortly after it is written. */
 const IN_FORCE_MS_MAX = 20_000;

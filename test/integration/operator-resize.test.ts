@@ -3,18 +3,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import {
-  type ClusterHandle,
-  claimsOf,
-  conditionOf,
-  createCluster,
-  eventsOf,
-  membersIn,
-  pathIn,
-  podsOf,
-  setUpOperatorTestbed,
-  startOperator,
-} from './operator-fixture.ts';
+import { type ClusterHandle, conditionOf, createCluster } from './cluster-handle.ts';
+import { claimsOf, eventsOf, membersIn, pathIn, podsOf } from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 

@@ -8,16 +8,9 @@ import { describe, it, type TestContext } from 'node:test';
 import { STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { isWrite } from '../support/watched-object-api.ts';
-import {
-  type ClusterHandle,
-  createCluster,
-  eventsOf,
-  membersIn,
-  pathIn,
-  podsOf,
-  setUpOperatorTestbed,
-  startOperator,
-} from './operator-fixture.ts';
+import { type ClusterHandle, createCluster } from './cluster-handle.ts';
+import { eventsOf, membersIn, pathIn, podsOf } from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed({ workers: 8 });
 

@@ -4,16 +4,9 @@ import { describe, it } from 'node:test';
 import type { FakeKubernetesFact } from '../support/fake-kubernetes-context.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import type { ApiCall } from '../support/watched-object-api.ts';
-import {
-  type ClusterHandle,
-  conditionOf,
-  createCluster,
-  eventsOf,
-  listAt,
-  setUpOperatorTestbed,
-  startOperator,
-  untilEvent,
-} from './operator-fixture.ts';
+import { type ClusterHandle, conditionOf, createCluster } from './cluster-handle.ts';
+import { eventsOf, listAt, untilEvent } from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed({ canPullImage: (image) => !image.includes('nowhere') });
 

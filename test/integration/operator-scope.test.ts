@@ -7,16 +7,11 @@ import { parse, parseAllDocuments } from 'yaml';
 import { runOperator } from '../../src/operator/main.ts';
 import { pause } from '../../src/runtime/abort-signals.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
+import { conditionOf, createCluster, untilObject } from './cluster-handle.ts';
+import { membersIn } from './cluster-objects-and-events.ts';
 import { API } from './custom-resources.ts';
 import { configWith, kubeconfigFor } from './operator-config.ts';
-import {
-  conditionOf,
-  createCluster,
-  membersIn,
-  setUpOperatorTestbed,
-  startOperator,
-  untilObject,
-} from './operator-fixture.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed();
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';

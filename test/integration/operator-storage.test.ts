@@ -3,19 +3,9 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
-import {
-  type ClusterHandle,
-  createCluster,
-  emitWarning,
-  listAt,
-  membersIn,
-  pathIn,
-  setUpOperatorTestbed,
-  startOperator,
-  untilNextSecond,
-  untilNone,
-  untilObject,
-} from './operator-fixture.ts';
+import { type ClusterHandle, createCluster, untilNone, untilObject } from './cluster-handle.ts';
+import { emitWarning, listAt, membersIn, pathIn, untilNextSecond } from './cluster-objects-and-events.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const testbed = setUpOperatorTestbed({
   hasClass: (name) => name === 'standard',

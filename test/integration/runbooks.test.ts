@@ -9,8 +9,9 @@ import { text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { ALERTS } from '../../scripts/monitoring/alerts.ts';
 import { kubernetesBinDirectory } from '../../scripts/tools/kubernetes-binaries.ts';
+import { createCluster, untilObject } from './cluster-handle.ts';
 import { kubeconfigFor } from './operator-config.ts';
-import { createCluster, setUpOperatorTestbed, startOperator, untilObject } from './operator-fixture.ts';
+import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const KUBECTL_DIRECTORY = kubernetesBinDirectory();

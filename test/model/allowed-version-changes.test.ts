@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { versionStep } from '../../src/model/allowed-version-changes.ts';
-import { version } from '../support/observed-cluster-fixture.ts';
+import { version } from '../support/observed-objects-fixture.ts';
 
 const STEPS: readonly (readonly [from: string, to: string, expected: string])[] = [
   ['3.6.16', '3.6.16', 'none'],

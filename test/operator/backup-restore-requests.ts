@@ -19,7 +19,7 @@ import { someSettings } from '../resources/resolved-spec-fixture.ts';
 import { anAgentStatus } from '../support/agent-status-fixture.ts';
 import { aManualClock } from '../support/manual-clock.ts';
 import { CLUSTER } from '../support/member-view-fixture.ts';
-import { aRow } from '../support/observed-cluster-fixture.ts';
+import { aRow } from '../support/observed-objects-fixture.ts';
 import type { RecordedRequest } from '../support/recording-transport.ts';
 import { resourceInPath } from '../support/resource-in-path.ts';
 import { aClusterObjectSet, type ClusterObjectSet, viewsOf } from './cluster-objects-fixture.ts';

@@ -4,7 +4,8 @@ import { describe, it } from 'node:test';
 import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
 import { clusterEvents } from '../../src/operator/cluster/status/events/cluster-events.ts';
 import { formed } from '../support/member-view-fixture.ts';
-import { aNewCluster, aRow } from '../support/observed-cluster-fixture.ts';
+import { aNewCluster } from '../support/observed-cluster-fixture.ts';
+import { aRow } from '../support/observed-objects-fixture.ts';
 
 /** Written while the seed was forming the cluster, before its ID was recorded. */
 const WHILE_FORMING: EtcdClusterStatus = {

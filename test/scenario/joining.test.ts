@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
-import { isStarted } from '../../src/model/member.ts';
 import { podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
@@ -11,7 +10,8 @@ import { type Scenario, startCluster, temporaryFolder } from './support/cluster-
 import { assertInvariants, callsMade } from './support/cluster-invariants.ts';
 import { startNameServer, trueAddresses } from './support/name-server.ts';
 import { freezeAtStart, suspendMember } from './support/suspend-member.ts';
-import { confirmedList, idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
+import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
+import { isNewVoter, watchForUnstartedVoters } from './support/watch-joining-voters.ts';
 
 for (const [what, disrupt] of [
   ['its agent is killed', (scenario: Scenario) => scenario.kill(1, 'agent')],
@@ -280,23 +280,3 @@ test('F6, F25: a DNS outage delays joining members and loses no data', async (t)
   scenario.local().setDnsFault({ kind: 'truncate-all' });
   await assertInvariants(scenario, { voters: 3, writers: [writer], calls: { add: 2, promote: 2 } });
 });
-
-/** Polls the member list until `signal` aborts. Returns how often the list had a voter that had not started. */
-async function watchForUnstartedVoters(scenario: Scenario, signal: AbortSignal): Promise<number> {
-  let seen = 0;
-  while (!signal.aborted) {
-    const members = await confirmedList(scenario, 0);
-    seen += members.filter((member) => !member.isLearner && !isStarted(member)).length;
-    await scenario.journal.next(50, signal);
-  }
-  return seen;
-}
-
-function isNewVoter(scenario: Scenario, ordinal: number, before: ReadonlyMap<string, string>): boolean {
-  const status = scenario.journal.statuses.get(ordinal);
-  return (
-    status?.decision.stage === 'serving' &&
-    status.etcd.memberId !== null &&
-    status.etcd.memberId !== before.get(status.name)
-  );
-}

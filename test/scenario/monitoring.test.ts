@@ -12,7 +12,8 @@ import { PORTS } from '../../src/resources/ports.ts';
 import { pause } from '../../src/runtime/abort-signals.ts';
 import { CLUSTER } from '../support/member-view-fixture.ts';
 import { type Served, servedBy, unservedIn } from '../support/metrics-in-queries.ts';
-import { anAgentReport, anObservedCluster } from '../support/observed-cluster-fixture.ts';
+import { anObservedCluster } from '../support/observed-cluster-fixture.ts';
+import { anAgentReport } from '../support/observed-objects-fixture.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 

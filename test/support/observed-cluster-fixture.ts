@@ -3,23 +3,27 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { ObjectMeta } from '../../src/api/types/kubernetes.ts';
 import type { AgentStatus, AgentStatusMember } from '../../src/model/agent-status.ts';
 import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
-import { parseEtcdVersion } from '../../src/model/etcd-version.ts';
 import { type ClusterPlan, planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
 import { clusterStatus, type StatusSettings } from '../../src/operator/cluster/status/cluster-status.ts';
 import { findingsOf } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import type {
-  AgentReport,
-  ObservedClaim,
   ObservedCluster,
   ObservedPod,
   ObservedRecord,
   ObservedStatefulSet,
 } from '../../src/resources/read/observed-cluster.ts';
-import { PLAIN } from '../../src/resources/tls-mode.ts';
 import { anAgentStatus } from './agent-status-fixture.ts';
 import { CLUSTER, formed, unformed } from './member-view-fixture.ts';
+import {
+  aClaim,
+  anAgentReport,
+  aPod,
+  aRow,
+  aStatefulSet,
+  CLAIM_SPEC,
+  NOW_MS,
+} from './observed-objects-fixture.ts';
 
-export const NOW_MS = Date.parse('2026-01-02T03:04:05Z');
 export const SETTINGS: StatusSettings = {
   clusterDomain: 'cluster.local',
   selector: 'app.kubernetes.io/instance=demo',
@@ -30,15 +34,6 @@ type StatusOverrides = Partial<Omit<AgentStatus, 'etcd' | 'decision'>> & {
   readonly etcd?: Partial<AgentStatus['etcd']>;
   readonly decision?: Partial<AgentStatus['decision']>;
 };
-
-/** Parses an etcd version, and throws if `text` is invalid. */
-export function version(text: string): NonNullable<ReturnType<typeof parseEtcdVersion>> {
-  const parsed = parseEtcdVersion(text);
-  if (parsed === undefined) {
-    throw new Error(`"${text}" is not an etcd version`);
-  }
-  return parsed;
-}
 
 /** Returns a formed, fully healthy cluster `demo` with `size` members. Ordinal 0 is the leader. */
 export function anObservedCluster(size = 3): AnObservedCluster {
@@ -62,72 +57,6 @@ export function anObservedCluster(size = 3): AnObservedCluster {
 /** Returns a cluster that has only its spec and a new formation record. */
 export function aNewCluster(size = 3): AnObservedCluster {
   return anObservedCluster(size).withoutSet().withoutPods().unwritten().recorded(unformed()).withClaims();
-}
-
-/** Returns one entry of an agent's member list. */
-export function aRow(ordinal: number, role?: AgentStatusMember['role']): AgentStatusMember {
-  const { name, peerUrl, clientUrl } = anAgentStatus({ ordinal });
-  const known = role ?? (ordinal === 0 ? 'Leader' : 'Voter');
-  return { id: `a${ordinal}`, name: known === 'Unstarted' ? '' : name, peerUrl, clientUrl, role: known };
-}
-
-export function aPod(ordinal: number): ObservedPod {
-  return {
-    name: `demo-${ordinal}`,
-    ordinal,
-    uid: `pod-${ordinal}`,
-    createdAtMs: NOW_MS - 60_000,
-    deleting: false,
-    ready: true,
-    etcdRuns: true,
-    revision: 'r1',
-    version: version('3.6.16'),
-    nodeName: `node-${ordinal}`,
-    podIP: `10.0.0.${ordinal}`,
-    tls: PLAIN,
-    problem: undefined,
-    agent: anAgentReport(anAgentStatus({ ordinal })),
-  };
-}
-
-/** Returns a recent report from an agent that responds. */
-export function anAgentReport(status: AgentStatus, reportedAtMs = NOW_MS - 1_000): AgentReport {
-  return { kind: 'heard', status, reportedAtMs, reachable: true };
-}
-
-function aStatefulSet(replicas: number): ObservedStatefulSet {
-  return {
-    name: 'demo',
-    uid: 'set-1',
-    replicas,
-    updateRevision: 'r1',
-    templateVersion: version('3.6.16'),
-    tls: PLAIN,
-    deleting: false,
-    volumesToDelete: [],
-  };
-}
-
-/** The spec of a PVC, as the API server stores it. */
-const CLAIM_SPEC = {
-  accessModes: ['ReadWriteOnce'],
-  volumeMode: 'Filesystem',
-  storageClassName: 'standard',
-  resources: { requests: { storage: '1Gi' } },
-};
-
-function aClaim(ordinal: number): ObservedClaim {
-  return {
-    name: `data-demo-${ordinal}`,
-    ordinal,
-    uid: `claim-${ordinal}`,
-    deleting: false,
-    createdAtMs: NOW_MS - 60_000,
-    isNew: true,
-    hasVolume: true,
-    requestedBytes: 1024 ** 3,
-    capacityBytes: 1024 ** 3,
-  };
 }
 
 /** An immutable builder for an observed cluster. Each method returns a copy that differs in one aspect. */

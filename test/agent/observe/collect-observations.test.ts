@@ -3,7 +3,6 @@ import { describe, it } from 'node:test';
 import { decideRolledBack } from '../../../src/agent/decide/data/detect-rolled-back-volume.ts';
 import { emptyHistory } from '../../../src/agent/decide/update-decision-history.ts';
 import type { ClusterApi } from '../../../src/agent/kubernetes/kubernetes-client-interface.ts';
-import { formatFormationRecord } from '../../../src/model/cluster-formation-record.ts';
 import { known, unknown } from '../../../src/model/known-or-unknown-value.ts';
 import { dnsNameOf } from '../../../src/model/member-names-and-urls.ts';
 import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
@@ -11,7 +10,6 @@ import { aFakeClusterApi } from '../../support/fake-cluster-api.ts';
 import { aFakeResolver } from '../../support/fake-resolver.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
 import {
-  aMarker,
   CLUSTER,
   FOREIGN_CLUSTER,
   formed,
@@ -20,34 +18,10 @@ import {
   NOW_MS,
 } from '../../support/member-view-fixture.ts';
 import { anObservedAgent } from '../../support/observer-fixture.ts';
+import { aFollower, FORMED, HANGING_API, SERVED } from './collect-observations-fixture.ts';
 
 const HOLD = { generation: 1, by: 'a recovery', members: [] };
 const HISTORY = emptyHistory(NOW_MS);
-const FORMED = formatFormationRecord(formed());
-const SERVED = aMarker({ released: true, logCleanFor: 6 });
-
-/** Ordinal 1 of three voters led by ordinal 0, with a marker that records a formed cluster. */
-function aFollower(...args: Parameters<typeof anObservedAgent> | []) {
-  const agent = anObservedAgent(args[0] ?? 1, args[1] ?? 3, args[2]);
-  agent.cluster.writeRecord(FORMED);
-  agent.volume.putMarker(SERVED);
-  agent.volume.putData(CLUSTER, memberId(1));
-  return agent;
-}
-
-function untilAborted(signal: AbortSignal): Promise<{ known: false; why: string }> {
-  return new Promise((resolve) => {
-    signal.addEventListener('abort', () => resolve({ known: false, why: 'aborted' }), { once: true });
-  });
-}
-
-/** An API that hangs until the caller aborts. */
-const HANGING_API: ClusterApi = {
-  readStatefulSet: untilAborted,
-  readRecord: untilAborted,
-  readPod: (_name, signal) => untilAborted(signal),
-  swapRecord: async () => ({ kind: 'unknown', why: 'not used in this test' }),
-};
 
 describe('an observation', () => {
   it('of a settled voter queries only the local etcd', async (t) => {

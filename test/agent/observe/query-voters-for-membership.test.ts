@@ -10,7 +10,8 @@ import {
 } from '../../../src/agent/observe/query-voters-for-membership.ts';
 import type { VotersReport } from '../../../src/model/member-list-query-result.ts';
 import { clientUrlOf, dnsNameOf, peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
-import { aFakeEtcd, type FakeEtcd } from '../../support/fake-etcd.ts';
+import { aFakeEtcd } from '../../support/fake-etcd.ts';
+import type { FakeEtcd } from '../../support/fake-etcd-interface.ts';
 import { aFakeResolver } from '../../support/fake-resolver.ts';
 import { aManualClock } from '../../support/manual-clock.ts';
 import { CLUSTER, FOREIGN_CLUSTER, memberId, NAMES } from '../../support/member-view-fixture.ts';

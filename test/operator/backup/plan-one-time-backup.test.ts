@@ -2,20 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { asExternalReason } from '../../../src/api/condition-reasons.ts';
 import { type ObservedBackup, planBackup } from '../../../src/operator/backup/plan-one-time-backup.ts';
-import { versionOf } from '../../support/render-input-fixture.ts';
+import { aResolvedBackup } from '../../resources/backup/resolved-backup-fixture.ts';
 
 const NOW_MS = Date.parse('2026-03-01T12:00:00Z');
-const CLUSTER = {
-  name: 'demo',
-  uid: 'uid-c',
-  generation: 1,
-  version: versionOf('3.6.16'),
-  tls: { client: 'plain', peer: 'plain' },
-  podTemplate: undefined,
-  image: 'quay.io/coreos/etcd:v3.6.16',
-  volumeSize: '10Gi',
-  storageClassName: undefined,
-} as const;
+const CLUSTER = aResolvedBackup().cluster;
 
 function observed(changes: Partial<ObservedBackup> = {}): ObservedBackup {
   return {

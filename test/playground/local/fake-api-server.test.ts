@@ -1,68 +1,20 @@
 import assert from 'node:assert/strict';
 import { request as httpRequest } from 'node:http';
-import { describe, it, type TestContext } from 'node:test';
+import { describe, it } from 'node:test';
 import { API_BODY_BYTES_MAX } from '../../../src/playground/local/fake-api-request-handler.ts';
 import { type FakeApiServer, startFakeApiServer } from '../../../src/playground/local/fake-api-server.ts';
+import { addPod, markPodDeleted, reportPod } from '../../../src/playground/local/fake-api-state.ts';
 import {
-  type ApiState,
-  addPod,
-  createApiState,
-  markPodDeleted,
-  putConfigMap,
-  reportPod,
-} from '../../../src/playground/local/fake-api-state.ts';
-import { type ApiStore, createApiStore } from '../../../src/playground/local/fake-api-state-store.ts';
-
-const NOW = Date.UTC(2026, 0, 2, 3, 4, 5, 678);
-const SET = '/apis/apps/v1/namespaces/default/statefulsets/demo';
-const RECORD = '/api/v1/namespaces/default/configmaps/demo-formation';
-const PODS = '/api/v1/namespaces/default/pods';
-
-type Served = { readonly api: FakeApiServer; readonly store: ApiStore };
-
-async function serve(t: TestContext, persist: (state: ApiState) => void = () => undefined): Promise<Served> {
-  const empty = createApiState({
-    namespace: 'default',
-    name: 'demo',
-    uid: 'set-uid',
-    replicas: 3,
-    nowMs: NOW,
-  });
-  const store = createApiStore(
-    putConfigMap(empty, { name: 'demo-formation', uid: 'map-uid', data: { record: 'first' } }, NOW),
-    persist,
-  );
-  const api = await startFakeApiServer({ store, address: '127.0.0.1', port: 0, now: () => NOW });
-  t.after(() => api.close());
-  return { api, store };
-}
-
-type Answer = { readonly code: number; readonly json: Record<string, unknown> };
-
-async function call(
-  api: FakeApiServer,
-  method: string,
-  path: string,
-  body?: unknown,
-  type = 'application/json',
-): Promise<Answer> {
-  const response = await fetch(`${api.url}${path}`, {
-    method,
-    ...(body === undefined
-      ? {}
-      : { body: typeof body === 'string' ? body : JSON.stringify(body), headers: { 'content-type': type } }),
-  });
-  return { code: response.status, json: JSON.parse(await response.text()) };
-}
-
-/** Returns the fields of a Status object that matter to a client. */
-function statusOf({ code, json }: Answer): readonly unknown[] {
-  assert.equal(json['kind'], 'Status');
-  assert.equal(json['code'], code);
-  return [code, json['reason'], json['message']];
-}
-
-const MERGE = 'application/merge-patch+json';
+  type Answer,
+  call,
+  MERGE,
+  NOW,
+  PODS,
+  RECORD,
+  SET,
+  serve,
+  statusOf,
+} from './fake-api-server-fixture.ts';
 
 describe('reading', () => {
   it('returns the StatefulSet with its UID and replica count', async (t) => {

@@ -3,44 +3,9 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 import { identityOf } from '../../../src/playground/local/process-identity.ts';
-import {
-  aLocalCluster,
-  hasLoggedMessage,
-  type Journal,
-  script,
-} from '../../support/local-cluster-fixture.ts';
-
-type Started = Extract<ClusterEvent, { kind: 'container-started' }>;
-
-function starts(journal: Journal, container: string, ordinal = 0): readonly Started[] {
-  return journal.events.filter(
-    (event): event is Started =>
-      event.kind === 'container-started' && event.container === container && event.ordinal === ordinal,
-  );
-}
-
-/** Returns the events of one ordinal as short strings, such as `etcd exited SIGTERM`. */
-function eventsOf(journal: Journal, ordinal = 0): readonly string[] {
-  return journal.events.flatMap((event) => {
-    if (!('ordinal' in event) || event.ordinal !== ordinal) {
-      return [];
-    }
-    switch (event.kind) {
-      case 'container-started':
-        return [`${event.container} started`];
-      case 'container-exited':
-        return [`${event.container} exited ${event.exit.signal ?? event.exit.code}`];
-      case 'pre-stop-returned':
-        return [`pre-stop ${event.answer.kind}`];
-      default:
-        return [event.kind];
-    }
-  });
-}
-
-const isUp = (journal: Journal, times = 1): boolean => hasLoggedMessage(journal, 0, 'gate answered', times);
+import { aLocalCluster, hasLoggedMessage, script } from '../../support/local-cluster-fixture.ts';
+import { eventsOf, isUp, starts } from './kubelet-journal-queries.ts';
 
 describe('starting a Pod', () => {
   it('starts the agent, and then etcd, which gets its configuration from the agent through the gate', async (t) => {

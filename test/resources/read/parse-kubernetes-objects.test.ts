@@ -11,7 +11,7 @@ import {
 import { PLAIN } from '../../../src/resources/tls-mode.ts';
 import fc from '../../support/fast-check.ts';
 import { formed } from '../../support/member-view-fixture.ts';
-import { version } from '../../support/observed-cluster-fixture.ts';
+import { version } from '../../support/observed-objects-fixture.ts';
 
 const PARTS = { cluster: 'demo', claims: 'data-demo', etcdContainer: 'etcd' };
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { readPod } from '../../../src/resources/read/parse-kubernetes-objects.ts';
 import { PLAIN } from '../../../src/resources/tls-mode.ts';
-import { version } from '../../support/observed-cluster-fixture.ts';
+import { version } from '../../support/observed-objects-fixture.ts';
 
 const PARTS = { cluster: 'demo', claims: 'data-demo', etcdContainer: 'etcd' };
 const RUNNING = { running: { startedAt: '2026-01-02T03:04:05Z' } };

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { findStuckObjects } from '../../../../src/operator/cluster/observe/find-stuck-kubernetes-objects.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  NOW_MS,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 
 function named(cluster: AnObservedCluster): readonly string[] {
   return findStuckObjects(cluster.observed).stuck.map(({ name }) => name);

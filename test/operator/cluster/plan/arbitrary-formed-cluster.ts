@@ -1,9 +1,6 @@
 import fc from '../../../support/fast-check.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  version,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { version } from '../../../support/observed-objects-fixture.ts';
 
 /** The possible states of one Pod. */
 const STATES: Readonly<Record<string, (cluster: AnObservedCluster, ordinal: number) => AnObservedCluster>> = {

@@ -6,8 +6,8 @@ import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  version,
 } from '../../../support/observed-cluster-fixture.ts';
+import { version } from '../../../support/observed-objects-fixture.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 
 /** A cluster whose size, version and template all differ from the spec. */

@@ -13,12 +13,8 @@ import {
   memberId,
   unformed,
 } from '../../../support/member-view-fixture.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  aRow,
-  NOW_MS,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { aRow, NOW_MS } from '../../../support/observed-objects-fixture.ts';
 
 const RECORDED = { a0: '800', a1: '800', a2: '800' };
 

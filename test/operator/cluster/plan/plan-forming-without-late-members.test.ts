@@ -2,11 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planNewVolumes } from '../../../../src/operator/cluster/plan/plan-forming-without-late-members.ts';
 import { unformed } from '../../../support/member-view-fixture.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  NOW_MS,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 
 const CREATED_AT = new Date(NOW_MS - 60_000).toISOString();
 

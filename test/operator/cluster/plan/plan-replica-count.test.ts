@@ -6,9 +6,10 @@ import fc from '../../../support/fast-check.ts';
 import { assertFacts } from '../message-facts.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 import { CASES } from './plan-replica-count-cases.ts';
+import { LIFECYCLE_CASES } from './plan-replica-count-lifecycle-cases.ts';
 
 describe('the replica count', () => {
-  for (const [behavior, { plan }, expected] of CASES) {
+  for (const [behavior, { plan }, expected] of [...CASES, ...LIFECYCLE_CASES]) {
     it(`${behavior}: ${expected.split(':')[0]}`, () => {
       const { replicas, blocked } = plan.size;
       const [outcome = '', facts = ''] = expected.split(': ');

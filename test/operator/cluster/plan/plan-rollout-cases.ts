@@ -1,10 +1,6 @@
 import type { Condition } from '../../../../src/api/types/kubernetes.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  aRow,
-  NOW_MS,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { aRow, NOW_MS } from '../../../support/observed-objects-fixture.ts';
 
 const MISNAMED = 'http://demo-0.demo-peer.default.svc.corp.internal:2380';
 

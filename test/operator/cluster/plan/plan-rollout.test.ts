@@ -8,7 +8,8 @@ import {
   type RolloutPlan,
 } from '../../../../src/operator/cluster/plan/plan-rollout.ts';
 import fc from '../../../support/fast-check.ts';
-import { anObservedCluster, NOW_MS } from '../../../support/observed-cluster-fixture.ts';
+import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 import { CASES, edited, leaderless } from './plan-rollout-cases.ts';
 

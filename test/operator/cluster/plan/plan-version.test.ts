@@ -9,9 +9,8 @@ import {
   AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  aRow,
-  version,
 } from '../../../support/observed-cluster-fixture.ts';
+import { aRow, version } from '../../../support/observed-objects-fixture.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
 
 type Case = readonly [behavior: string, observed: AnObservedCluster, expected: string];

@@ -7,14 +7,8 @@ import { statusChange } from '../../../../src/operator/cluster/status/throttle-s
 import type { ObservedPod } from '../../../../src/resources/read/observed-cluster.ts';
 import { anAgentStatus } from '../../../support/agent-status-fixture.ts';
 import { formed, unformed } from '../../../support/member-view-fixture.ts';
-import {
-  AnObservedCluster,
-  aNewCluster,
-  anAgentReport,
-  aPod,
-  aRow,
-  version,
-} from '../../../support/observed-cluster-fixture.ts';
+import { AnObservedCluster, aNewCluster } from '../../../support/observed-cluster-fixture.ts';
+import { anAgentReport, aPod, aRow, version } from '../../../support/observed-objects-fixture.ts';
 
 /** A user's edit of the spec. */
 export type Edit = { readonly size: number; readonly version: string };

@@ -4,9 +4,9 @@ import { unformed } from '../../../support/member-view-fixture.ts';
 import {
   type AnObservedCluster,
   anObservedCluster,
-  aRow,
   SETTINGS,
 } from '../../../support/observed-cluster-fixture.ts';
+import { aRow } from '../../../support/observed-objects-fixture.ts';
 
 /** Defects of the Pod template. Each has different symptoms. */
 export const DEFECTS = {

@@ -5,11 +5,8 @@ import {
   volumesToDelete,
 } from '../../../../src/operator/cluster/plan/volumes-to-delete-after-scale-down.ts';
 import { unformed } from '../../../support/member-view-fixture.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  aRow,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { aRow } from '../../../support/observed-objects-fixture.ts';
 
 const DELETE = { storage: { retentionPolicy: { whenScaled: 'Delete' } } } as const;
 const three = anObservedCluster(3).withSpec(DELETE);

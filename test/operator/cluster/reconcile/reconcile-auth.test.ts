@@ -20,10 +20,9 @@ import { fakeAuthApi } from '../../../support/fake-auth-api.ts';
 import {
   type AnObservedCluster,
   anObservedCluster,
-  aRow,
   SETTINGS,
-  version,
 } from '../../../support/observed-cluster-fixture.ts';
+import { aRow, version } from '../../../support/observed-objects-fixture.ts';
 
 const KEY = 'default/demo';
 const TLS = { client: 'tls', peer: 'tls' } as const;

@@ -12,7 +12,8 @@ import { findingsOf } from '../../../../src/operator/cluster/status/conditions/e
 import { CertificateReconciler } from '../../../../src/operator/tls/certificate-reconciler.ts';
 import { OperatorIdentities } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
-import { anObservedCluster, version } from '../../../support/observed-cluster-fixture.ts';
+import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { version } from '../../../support/observed-objects-fixture.ts';
 import { seededRandom } from '../../../support/test-seed.ts';
 
 const KEY = 'default/demo';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { replaceLostVolume } from '../../../../src/operator/cluster/reconcile/replace-lost-volumes.ts';
-import { anObservedCluster, NOW_MS } from '../../../support/observed-cluster-fixture.ts';
+import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 
 const HOSTNAME = 'kubernetes.io/hostname';
 const STRANDED = {

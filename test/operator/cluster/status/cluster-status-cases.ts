@@ -3,9 +3,8 @@ import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  aRow,
-  version,
 } from '../../../support/observed-cluster-fixture.ts';
+import { aRow, version } from '../../../support/observed-objects-fixture.ts';
 
 type Case = readonly [situation: string, observed: AnObservedCluster, phase: string, message: RegExp];
 

@@ -6,8 +6,8 @@ import {
   AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  aRow,
 } from '../../../support/observed-cluster-fixture.ts';
+import { aRow } from '../../../support/observed-objects-fixture.ts';
 import { assertFacts } from '../message-facts.ts';
 import { anyFormedCluster } from '../plan/arbitrary-formed-cluster.ts';
 import { CASES, healthy, twoVolumesLost } from './cluster-status-cases.ts';

@@ -4,11 +4,8 @@ import {
   type ClusterStats,
   computeClusterStats,
 } from '../../../../src/operator/cluster/status/compute-metric-values.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  aRow,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { aRow } from '../../../support/observed-objects-fixture.ts';
 
 const statsOf = ({ observed, plan, status }: AnObservedCluster): ClusterStats =>
   computeClusterStats(observed, plan, status);

@@ -7,12 +7,8 @@ import type { Stage } from '../../../../src/model/agent-decision.ts';
 import type { AgentStatusMember } from '../../../../src/model/agent-status.ts';
 import { clusterEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
 import { formed } from '../../../support/member-view-fixture.ts';
-import {
-  type AnObservedCluster,
-  anObservedCluster,
-  aRow,
-  NOW_MS,
-} from '../../../support/observed-cluster-fixture.ts';
+import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { aRow, NOW_MS } from '../../../support/observed-objects-fixture.ts';
 
 type Report = (cluster: AnObservedCluster, ordinal: number) => AnObservedCluster;
 

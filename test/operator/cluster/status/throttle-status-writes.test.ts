@@ -8,7 +8,8 @@ import {
   statusChange,
 } from '../../../../src/operator/cluster/status/throttle-status-writes.ts';
 import fc from '../../../support/fast-check.ts';
-import { anObservedCluster, NOW_MS } from '../../../support/observed-cluster-fixture.ts';
+import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 import { anyFormedCluster } from '../plan/arbitrary-formed-cluster.ts';
 
 const fresh = anObservedCluster().status;

@@ -2,9 +2,8 @@ import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  aRow,
-  version,
 } from '../../../../support/observed-cluster-fixture.ts';
+import { aRow, version } from '../../../../support/observed-objects-fixture.ts';
 import { type Case, QUORUM_LOSS_CASES } from './quorum-loss-cases.ts';
 
 const healthy = anObservedCluster(3);

@@ -6,8 +6,8 @@ import {
   AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  NOW_MS,
 } from '../../../../support/observed-cluster-fixture.ts';
+import { NOW_MS } from '../../../../support/observed-objects-fixture.ts';
 import { anyFormedCluster } from '../../plan/arbitrary-formed-cluster.ts';
 import { TABLE } from './evaluate-all-conditions-cases.ts';
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { TESTED_ETCD_VERSIONS } from '../../../../../src/model/etcd-version.ts';
 import { featuresOf, knownBugsOf } from '../../../../../src/operator/cluster/status/conditions/known-bugs.ts';
-import { anObservedCluster, version } from '../../../../support/observed-cluster-fixture.ts';
+import { anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
+import { version } from '../../../../support/observed-objects-fixture.ts';
 
 const NOTHING = new Set<never>();
 const ALL = new Set(['TLS', 'authentication'] as const);

@@ -3,9 +3,8 @@ import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  aRow,
-  NOW_MS,
 } from '../../../../support/observed-cluster-fixture.ts';
+import { aRow, NOW_MS } from '../../../../support/observed-objects-fixture.ts';
 
 export type Case = readonly [situation: string, observed: AnObservedCluster, expected: string];
 

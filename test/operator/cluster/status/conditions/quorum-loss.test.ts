@@ -3,7 +3,8 @@ import { describe, it } from 'node:test';
 import { quorumStartupDeadlineMs } from '../../../../../src/operator/cluster/members/detect-quorum-loss.ts';
 import { quorumLostCondition } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
 import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-state-for-restore.ts';
-import { anObservedCluster, NOW_MS } from '../../../../support/observed-cluster-fixture.ts';
+import { anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
+import { NOW_MS } from '../../../../support/observed-objects-fixture.ts';
 
 it('reports the survivors of a lost quorum, the recovery command, and how to follow a recovery', () => {
   const missing = { kind: 'wait', reason: 'QuorumLost', message: 'It knows no leader.' } as const;

@@ -10,10 +10,8 @@ import {
   type AnObservedCluster,
   aNewCluster,
   anObservedCluster,
-  aRow,
-  NOW_MS,
-  version,
 } from '../../../../support/observed-cluster-fixture.ts';
+import { aRow, NOW_MS, version } from '../../../../support/observed-objects-fixture.ts';
 import { assertFacts } from '../../message-facts.ts';
 import { anyFormedCluster } from '../../plan/arbitrary-formed-cluster.ts';
 
