@@ -35,7 +35,13 @@ export async function runOperatorCommand(options: OperatorArguments): Promise<nu
     process.once(name, () => stop.abort());
   }
   try {
-    return (await runOperator(configOf(options), stop.signal)) === 'stopped' ? EXIT.ok : EXIT.failure;
+    if ((await runOperator(configOf(options), stop.signal)) === 'stopped') {
+      return EXIT.ok;
+    }
+    process.stderr.write(
+      'quorate operator: a reconciliation did not stop after the leader election Lease was lost, so the process exits to stop it. Check the load of the API server and of this node.\n',
+    );
+    return EXIT.failure;
   } catch (error) {
     process.stderr.write(`quorate operator: ${errorText(error)}\n`);
     return EXIT.failure;
