@@ -75,6 +75,11 @@ export function failureText(failure: Failure): string {
   }
 }
 
+/** Recognizes the message of the NamespaceLifecycle admission plugin (Kubernetes 1.22 to 1.34). */
+export function isNamespaceTerminating(failure: Failure): boolean {
+  return failure.kind === 'refused' && failure.message.endsWith('because it is being terminated');
+}
+
 const statusSchema = v.object({
   kind: v.literal('Status'),
   reason: v.optional(v.string()),

@@ -1,6 +1,7 @@
 /** Applies and removes the objects of an EtcdBackup, without touching objects of the same name that belong to others. */
+
 import type { ObjectReader, ObjectWriter } from '../../kube/object-api.ts';
-import { failureText } from '../../kube/outcome.ts';
+import { failureText, isNamespaceTerminating } from '../../kube/outcome.ts';
 import type { Problem } from '../../model/problem.ts';
 import type { AppliedObject } from '../../resources/applied-object.ts';
 import { MANAGED_BY } from '../../resources/labels.ts';
@@ -67,7 +68,8 @@ export async function applyOwned(
     const live =
       kind === DEPLOYMENT.kind ? deploymentOf(name) : childOf(appliedKindOf(object), namespace, name);
     const outcome = await applied.apply(uid, object, live, signal);
-    if (outcome.kind !== 'done') {
+    // The EtcdBackup is about to be deleted with a terminating namespace.
+    if (outcome.kind !== 'done' && !isNamespaceTerminating(outcome)) {
       const reason =
         outcome.kind === 'conflict' && outcome.reason === 'NameTaken' ? 'NameTaken' : 'ObjectRefused';
       problem ??= {

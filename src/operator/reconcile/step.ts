@@ -1,7 +1,8 @@
 /** The steps in which a plan is carried out, and how each can end. */
+
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Failure, Outcome } from '../../kube/outcome.ts';
-import { failureText } from '../../kube/outcome.ts';
+import { failureText, isNamespaceTerminating } from '../../kube/outcome.ts';
 import type { Problem } from '../../model/problem.ts';
 import { withRemedy } from '../members/remedies.ts';
 
@@ -55,14 +56,12 @@ export function blockedBy(problem: Problem<ConditionReason>): StepEnd {
   return { kind: 'failed', why: problem.message, problem };
 }
 
-/** The words of the API server (NamespaceLifecycle, Kubernetes 1.22 to 1.34) about an object that comes too late. */
-const NAMESPACE_ENDS = /because it is being terminated$/;
 /** The cluster itself is deleted with its namespace, if it is not yet. */
 const NAMESPACE_ENDS_MS = 5_000;
 
 /** Ends a step whose call to the API server failed. */
 export function failed(what: string, failure: Failure): StepEnd {
-  if (failure.kind === 'refused' && NAMESPACE_ENDS.test(failure.message)) {
+  if (isNamespaceTerminating(failure)) {
     return { kind: 'wait', why: 'the namespace is being deleted', afterMs: NAMESPACE_ENDS_MS };
   }
   const why = `${what}: ${failureText(failure)}`;

@@ -179,10 +179,10 @@ const REFUSED = /forbidden|\b403\b/i;
 
 async function assertOperator({ ground }: TestCluster, { operatorErrors }: Expected): Promise<void> {
   assert.equal(await ground.operator.accident(), undefined, 'the operator');
-  const own = ground.spaces.map(({ namespace }) => `"cluster":"${namespace}/`);
-  // An operator of all tests tells of other clusters, too.
+  const own = ground.spaces.map(({ namespace }) => `":"${namespace}/`);
+  // The operator also logs the clusters and backups of other tests.
   const isOurs = (line: string): boolean =>
-    line !== '' && (!line.includes('"cluster":"') || own.some((each) => line.includes(each)));
+    line !== '' && (!/"(cluster|backup)":"/.test(line) || own.some((each) => line.includes(each)));
   const lines = (await ground.operator.log()).split('\n').filter(isOurs);
   const odd = lines.filter((line) => isError(line) && operatorErrors?.test(line) !== true);
   assert.deepEqual(odd, [], 'the operator logged errors');

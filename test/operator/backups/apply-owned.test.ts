@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { applyOwned } from '../../../src/operator/backups/apply-owned.ts';
+import type { BackupDeps, Workloads } from '../../../src/operator/backups/backup-deps.ts';
+import type { KeptBackup } from '../../../src/operator/backups/read-backup.ts';
+import { backupAccess } from '../../../src/resources/backup/backup-access.ts';
+import { aBackupBlueprint } from '../../resources/backup/a-backup-blueprint.ts';
+
+/** Returns the reason that is reported if the API server rejects every object with this message. */
+async function reasonAfter(message: string): Promise<string | undefined> {
+  const rejection = { kind: 'refused', status: 403, reason: 'Forbidden', message };
+  const deps = {
+    applied: { apply: async () => rejection },
+    childOf: () => undefined,
+  } as unknown as BackupDeps;
+  const resolved = aBackupBlueprint();
+  const backup = resolved.backup as KeptBackup;
+  const problem = await applyOwned(
+    deps,
+    backup,
+    backupAccess(resolved),
+    {} as Workloads,
+    AbortSignal.any([]),
+  );
+  return problem?.reason;
+}
+
+test('a rejected object is a problem of its EtcdBackup, unless the namespace is being deleted', async () => {
+  assert.equal(await reasonAfter('exceeded quota: none'), 'ObjectRefused');
+  const terminating = 'unable to create new content in namespace team because it is being terminated';
+  assert.equal(await reasonAfter(terminating), undefined);
+});
