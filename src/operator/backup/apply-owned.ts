@@ -1,6 +1,6 @@
 /** Applies the objects of an EtcdBackup, without touching objects of the same name that have another owner. */
 
-import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import { failureText, isNamespaceTerminating } from '../../adapters/kube/api-call-outcome.ts';
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
@@ -69,7 +69,8 @@ export async function applyOwned(
     const live =
       kind === DEPLOYMENT.kind ? deploymentOf(name) : childOf(appliedKindOf(object), namespace, name);
     const outcome = await applied.apply(uid, object, live, signal);
-    if (outcome.kind !== 'done') {
+    // The EtcdBackup is about to be deleted with a terminating namespace.
+    if (outcome.kind !== 'done' && !isNamespaceTerminating(outcome)) {
       const reason =
         outcome.kind === 'conflict' && outcome.reason === 'NameTaken' ? 'NameTaken' : 'ObjectRefused';
       problem ??= {

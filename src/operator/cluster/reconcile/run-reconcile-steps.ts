@@ -1,7 +1,7 @@
 /** The steps that apply a plan, and their possible results. */
 
 import type { Failure, Outcome } from '../../../adapters/kube/api-call-outcome.ts';
-import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
+import { failureText, isNamespaceTerminating } from '../../../adapters/kube/api-call-outcome.ts';
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
@@ -59,14 +59,12 @@ export function blockedBy(problem: Problem<ConditionReason>): ReconcileStepResul
   return { kind: 'failed', why: problem.message, problem };
 }
 
-/** The API server's message for an object in a terminating namespace (NamespaceLifecycle, Kubernetes 1.22 to 1.34). */
-const NAMESPACE_TERMINATING = /because it is being terminated$/;
 /** How long to wait in a terminating namespace. The cluster is about to be deleted along with the namespace. */
 const NAMESPACE_TERMINATING_MS = 5_000;
 
 /** Returns the result of a step whose API request failed. `what` is a noun phrase for the object or the operation. */
 export function failed(what: string, failure: Failure): ReconcileStepResult {
-  if (failure.kind === 'refused' && NAMESPACE_TERMINATING.test(failure.message)) {
+  if (isNamespaceTerminating(failure)) {
     return { kind: 'wait', why: 'the namespace is being deleted', afterMs: NAMESPACE_TERMINATING_MS };
   }
   const why = `${what}: ${failureText(failure)}`;
