@@ -96,7 +96,8 @@ function resumePointOf(
   if (verifiedEnd !== undefined && isRestorable(verifiedEnd) && canPass(verifiedEnd)) {
     return verifiedEnd;
   }
-  const base = ranges.at(-1)?.base;
+  // Until a snapshot or a segment marks the history as continuous, restores would not look for changes.
+  const base = history.isContinuous ? ranges.at(-1)?.base : undefined;
   return base !== undefined && hashes.get(base) === 'same' && canPass(BigInt(base.revision))
     ? BigInt(base.revision)
     : undefined;
