@@ -31,7 +31,13 @@ const containerStatusSchema = v.object({
     }),
   ),
 });
-const conditionSchema = v.object({ type: v.string(), status: v.string(), reason: text, message: text });
+const conditionSchema = v.object({
+  type: v.string(),
+  status: v.string(),
+  reason: text,
+  message: text,
+  lastTransitionTime: text,
+});
 export const podStatusSchema = v.object({
   phase: text,
   reason: text,

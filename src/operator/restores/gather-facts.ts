@@ -58,7 +58,7 @@ export async function gatherFacts(deps: RestoreDeps, scene: Scene, signal: Abort
   return {
     facts: {
       ...facts,
-      job: await observeRestoreJob(deps, { restore, active, blueprint }, signal),
+      job: await observeRestoreJob(deps, { restore, active, blueprint, nowMs: observed.nowMs }, signal),
       isSafetyBackupRunning:
         !restore.isDeleted && (await isSafetyBackupRunning(deps, observed, active, signal)),
     },

@@ -24,10 +24,14 @@ type JobSubject = {
   readonly restore: CachedRestore;
   readonly active: Transaction;
   readonly blueprint: RestoreBlueprint | string;
+  readonly nowMs: number;
 };
 
 /** A Job creates one Pod for each attempt. */
 const PODS_MAX = 20;
+
+/** A Pod replaces its predecessor's report within seconds of starting. */
+const FIRST_REPORT_MS_MAX = 120_000;
 
 export async function observeRestoreJob(
   { reader }: RestoreDeps,
@@ -58,9 +62,25 @@ export async function observeRestoreJob(
   }
   const query = { namespace, labelSelector: `job-name=${name}`, limit: PODS_MAX };
   const pods = valueOrRetry(`the Pods of Job ${name}`, await reader.list(POD, query, signal))?.items ?? [];
-  return progressOf(
-    restore,
-    pods.filter((pod) => isOwnedBy(pod, job.metadata.uid)),
+  const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
+  return isReportOverwritten(subject, own) ? { kind: 'obsolete' } : progressOf(restore, own);
+}
+
+/** A Pod that is terminating can overwrite the report of its successor, which does not report again. */
+function isReportOverwritten({ restore, nowMs }: JobSubject, pods: readonly LiveObject[]): boolean {
+  const author = restore.status.data?.podUID;
+  const running = pods.flatMap((pod) => {
+    const ready = statusOfPod(pod)?.conditions?.find(
+      ({ type, status }) => type === 'Ready' && status === 'True',
+    );
+    return ready === undefined || pod.metadata.deletionTimestamp !== undefined
+      ? []
+      : [{ uid: pod.metadata.uid, readyMs: nowMs - Date.parse(ready.lastTransitionTime ?? '') }];
+  });
+  return (
+    author !== undefined &&
+    running.every(({ uid }) => uid !== author) &&
+    running.some(({ readyMs }) => readyMs > FIRST_REPORT_MS_MAX)
   );
 }
 

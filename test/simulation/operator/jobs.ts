@@ -91,7 +91,11 @@ async function runPod(stage: Stage, job: Json, order: RestoreOrder): Promise<voi
   if (!(await runsAfter(3_000))) {
     return;
   }
-  setStatus({ phase: 'Running', podIP, conditions: [{ type: 'Ready', status: 'True' }] });
+  setStatus({
+    phase: 'Running',
+    podIP,
+    conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: store.timestamp() }],
+  });
   report({ job: { reason: 'Downloading', message: 'Downloading.' } });
   if (!(await runsAfter(8_000))) {
     return;

@@ -23,10 +23,10 @@ export class ObjectStore {
   readonly #objects = new Map<string, Json>();
   /** What each field manager applied last, by UID and manager. */
   readonly #applied = new Map<string, Json>();
-  readonly #timestamp: () => string;
+  readonly timestamp: () => string;
 
   constructor(nowMs: () => number) {
-    this.#timestamp = () => new Date(nowMs()).toISOString().replace(/\.\d+/, '');
+    this.timestamp = () => new Date(nowMs()).toISOString().replace(/\.\d+/, '');
   }
 
   get(kind: string, name: string): Json {
@@ -47,7 +47,7 @@ export class ObjectStore {
       return conflict('AlreadyExists');
     }
     const generation = 'spec' in object ? 1 : undefined;
-    const metadata = { ...object.metadata, uid, generation, creationTimestamp: this.#timestamp() };
+    const metadata = { ...object.metadata, uid, generation, creationTimestamp: this.timestamp() };
     return this.#store(undefined, { ...object, metadata });
   }
 
@@ -111,7 +111,7 @@ export class ObjectStore {
     }
     if (live.metadata.deletionTimestamp === undefined) {
       this.edit(kind, name, ({ metadata }) => {
-        metadata.deletionTimestamp = this.#timestamp();
+        metadata.deletionTimestamp = this.timestamp();
         metadata.generation &&= metadata.generation + 1;
       });
     }
@@ -132,7 +132,7 @@ export class ObjectStore {
   /** Removes an object regardless of its finalizers. */
   purge(kind: string, name: string): void {
     this.edit(kind, name, ({ metadata }) =>
-      Object.assign(metadata, { finalizers: [], deletionTimestamp: this.#timestamp() }),
+      Object.assign(metadata, { finalizers: [], deletionTimestamp: this.timestamp() }),
     );
   }
 

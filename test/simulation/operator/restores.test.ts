@@ -26,6 +26,10 @@ describe('the simulated operator and agents', { concurrency: 2 }, () => {
     t.diagnostic(`${results.reduce((sum, { steps }) => sum + steps, 0)} steps`);
   });
 
+  it("finish a restore although a terminating Pod overwrites its successor's report", async () => {
+    assert.deepEqual(violationsIn(await runBatch({ firstSeed: 1063, runs: 1 })), []);
+  });
+
   it('repeat a run exactly', async () => {
     const batch = { firstSeed: 7, runs: 1 };
     assert.deepEqual(await runBatch(batch), await runBatch(batch));
