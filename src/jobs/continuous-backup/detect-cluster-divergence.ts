@@ -106,7 +106,8 @@ function resumePointOf(
   if (verifiedEnd !== undefined && isRestorable(verifiedEnd) && canResumeAfter(verifiedEnd)) {
     return verifiedEnd;
   }
-  const base = ranges.at(-1)?.base;
+  // Until a snapshot or a segment marks the history as continuous, restores would not look for changes.
+  const base = history.isContinuous ? ranges.at(-1)?.base : undefined;
   return base !== undefined && hashes.get(base) === 'same' && canResumeAfter(BigInt(base.revision))
     ? BigInt(base.revision)
     : undefined;

@@ -62,7 +62,7 @@ export async function gatherFacts(
   return {
     facts: {
       ...facts,
-      job: await observeRestoreJob(deps, { restore, active, resolved }, signal),
+      job: await observeRestoreJob(deps, { restore, active, resolved, nowMs: observed.nowMs }, signal),
       isSafetyBackupRunning:
         !restore.isDeleted && (await isSafetyBackupRunning(deps, observed, active, signal)),
     },
