@@ -1,4 +1,5 @@
 /** Starts, observes and removes the Job of a restore. */
+
 import type { RestoredData } from '../../api/etcd-restore.ts';
 import type { LiveObject } from '../../kube/kube-object.ts';
 import { failureText } from '../../kube/outcome.ts';
@@ -17,6 +18,7 @@ import type { JobFacts } from '../../restore/facts.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backups/observe-job.ts';
 import { appliedKindOf, JOB } from '../objects/kinds.ts';
+import type { PodCondition } from '../observe/pod-problem.ts';
 import type { CachedRestore } from './read-restore.ts';
 import { type RestoreDeps, valueOrRetry } from './restore-deps.ts';
 
@@ -70,10 +72,8 @@ export async function observeRestoreJob(
 function isReportOverwritten({ restore, nowMs }: JobSubject, pods: readonly LiveObject[]): boolean {
   const author = restore.status.data?.podUID;
   const running = pods.flatMap((pod) => {
-    const ready = statusOfPod(pod)?.conditions?.find(
-      ({ type, status }) => type === 'Ready' && status === 'True',
-    );
-    return ready === undefined || pod.metadata.deletionTimestamp !== undefined
+    const ready = readyConditionOf(pod);
+    return ready === undefined
       ? []
       : [{ uid: pod.metadata.uid, readyMs: nowMs - Date.parse(ready.lastTransitionTime ?? '') }];
   });
@@ -132,12 +132,17 @@ function working(reason: string, message: string): JobFacts {
 }
 
 function isServing(pod: LiveObject, { podUID, url }: RestoredData): boolean {
-  const { phase, podIP, conditions } = statusOfPod(pod) ?? {};
+  const { phase, podIP } = statusOfPod(pod) ?? {};
   const isAuthor =
     podUID === undefined ? url.includes(`//${urlHostOf(podIP ?? '')}:`) : podUID === pod.metadata.uid;
-  // Kubernetes clears Ready when the Pod's node stops responding.
-  const isReady = conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
-  return isAuthor && phase === 'Running' && isReady && pod.metadata.deletionTimestamp === undefined;
+  return isAuthor && phase === 'Running' && readyConditionOf(pod) !== undefined;
+}
+
+/** Returns undefined if the Pod is terminating or not ready. Kubernetes clears Ready when the node stops responding. */
+function readyConditionOf(pod: LiveObject): PodCondition | undefined {
+  return pod.metadata.deletionTimestamp === undefined
+    ? statusOfPod(pod)?.conditions?.find(({ type, status }) => type === 'Ready' && status === 'True')
+    : undefined;
 }
 
 /** Returns a sentence that says why the Job cannot be created, or undefined if it was created. */
