@@ -42,6 +42,8 @@ type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordClient;
   /** The client for requests to agents. */
   readonly http: HttpClient;
+  /** Creates the clients for agents that use TLS. Only the simulator replaces it. */
+  readonly openSecureHttp?: () => HttpClient;
   readonly agentPort: number;
   readonly settings: ResourceSettings;
   /** A message about a misconfiguration that the administrator must fix. It is shown in the status of every cluster. */
@@ -147,7 +149,7 @@ function reconcileDepsOf(
   const { clusterDomain } = settings;
   const nowMs = (): number => Date.parse(clock.timestamp());
   const secrets = api;
-  const identities = new OperatorIdentities({ secrets, issuer, nowMs });
+  const identities = new OperatorIdentities({ secrets, issuer, nowMs, openHttp: deps.openSecureHttp });
   const certificates = new CertificateReconciler({ secrets, writer: api, issuer, nowMs, random });
   const encryption = { certificates, identities, clusterDomain, secretsAccess: deps.secretsAccess };
   const secureHttp = (cluster: string): HttpClient | undefined => identities.httpOf(cluster);

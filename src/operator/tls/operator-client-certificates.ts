@@ -17,6 +17,8 @@ import { pairOf, readCa } from './parse-and-build-tls-secrets.ts';
 
 type OperatorIdentitiesDeps = {
   readonly secrets: RecordClient;
+  /** Creates the client for the agents of one cluster. Only the simulator replaces it. */
+  readonly openHttp?: typeof createHttpClient | undefined;
   readonly issuer: Issuer;
   readonly nowMs: () => number;
 };
@@ -72,7 +74,7 @@ export class OperatorIdentities {
       authority,
       operator,
       root: undefined,
-      http: createHttpClient({ identity: () => added.operator.material }),
+      http: (this.#deps.openHttp ?? createHttpClient)({ identity: () => added.operator.material }),
     };
     this.#known.set(key, added);
   }

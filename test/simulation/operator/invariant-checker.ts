@@ -15,6 +15,7 @@ export type Invariant =
   | 'runsAtMostOnce'
   | 'checksComeFirst'
   | 'copyStaysIsolated'
+  | 'authIsReadAgain'
   | 'statusIsTrue'
   | 'everyRestoreEnds'
   | 'everyObjectCanBeDeleted';
@@ -190,6 +191,12 @@ export class InvariantChecker {
       this.#fail(
         'completedMeansServed',
         `${restore.metadata.name} is Completed with the cluster ID ${clusterID}`,
+      );
+    }
+    if (!restore.spec.dryRun && this.#stage.withAuth.has(clusterID)) {
+      this.#fail(
+        'authIsReadAgain',
+        `${restore.metadata.name} is Completed, but the users of the backup lock clients out`,
       );
     }
   }

@@ -121,6 +121,9 @@ async function runPod(stage: Stage, job: Json, config: RestoreJobConfig): Promis
     endedAtMs: undefined,
   };
   stage.copies.set(dir.clusterId, copy);
+  if (stage.hasTls) {
+    stage.withAuth.add(dir.clusterId);
+  }
   traceLine(stage, `Job Pod ${name} serves ${dir.clusterId}`);
   const data = {
     url,

@@ -1,10 +1,12 @@
 /** Runs the production operator, and restarts it without any state whenever it dies. */
+
 import { setMaxListeners } from 'node:events';
 import { createOperatorMetrics } from '../../../src/operator/operator-metrics.ts';
 import { runControllers } from '../../../src/operator/run-controllers.ts';
 import { type Clock, systemClock } from '../../../src/runtime/clock.ts';
 import type { HttpClient, HttpClientResult } from '../../../src/runtime/http-client.ts';
 import { someSettings } from '../../resources/resolved-spec-fixture.ts';
+import { authClientOf, issuerOf } from './authentication.ts';
 import { addressOf } from './member-objects.ts';
 import { type Connection, objectApiOf } from './object-api.ts';
 import type { Json } from './object-store.ts';
@@ -38,14 +40,19 @@ export function startOperator(stage: Stage): void {
       world.failure ??= err;
     }
   };
-  const unused: Json = undefined;
   const logger: Json = { info: () => undefined, warn: log, error: log };
   const deps = {
     ...{ clock, logger, metrics, random: world.random.next, settings: someSettings() },
     api: objectApiOf(stage.store, connectionOf(stage, stop.signal)),
     http: agentClientOf(stage, stop.signal),
+    openSecureHttp: () => agentClientOf(stage, stop.signal),
     ...{ agentPort: 2382, agentTlsPort: 2383, workers: 2, instance: 'sim', onReady: () => undefined },
-    ...{ namespaces: undefined, secretsAccess: undefined, issuer: unused, openAuthClient: unused },
+    ...{
+      namespaces: undefined,
+      secretsAccess: undefined,
+      issuer: issuerOf(stage),
+      openAuthClient: authClientOf(stage),
+    },
   };
   runControllers(deps, stop.signal).catch((error: unknown) => {
     world.failure ??= error;

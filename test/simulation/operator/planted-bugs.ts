@@ -1,6 +1,6 @@
 /** Known bugs of restores, each as an edit of the production source text. The simulator must catch all of them. */
+import type { Focus } from './create-run.ts';
 import type { Invariant } from './invariant-checker.ts';
-import type { Focus } from './run-stage.ts';
 
 export type PlantedBug = {
   readonly name: string;
@@ -74,6 +74,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     ],
     breaks: 'checksComeFirst',
     focus: { ...RUNNING, hasSchedule: true, first: 'recover', actions: ['recover'] },
+  },
+  {
+    name: 'the authentication state of the replaced data is believed',
+    edit: ['operator/cluster/plan/desired-auth-state.ts', 'return isRestored &&', 'return false &&'],
+    breaks: 'authIsReadAgain',
+    focus: { ...RUNNING, hasTls: true, first: 'replace', actions: [] },
   },
   {
     name: 'the seed starts etcd before it commits',

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { PLANTED_BUGS } from './planted-bugs.ts';
 import { runBatch, violationsIn } from './run-batch.ts';
 
 describe('the simulated operator and agents', { concurrency: 2 }, () => {
@@ -35,11 +34,8 @@ describe('the simulated operator and agents', { concurrency: 2 }, () => {
     assert.deepEqual(await runBatch(batch), await runBatch(batch));
   });
 
-  for (const bug of PLANTED_BUGS) {
-    it(`break ${bug.breaks} if ${bug.name}`, async (t) => {
-      const results = await runBatch({ firstSeed: 1, runs: 60, bug });
-      assert.equal(results.at(-1)?.violation?.invariant, bug.breaks, violationsIn(results).join('\n'));
-      t.diagnostic(`found in run ${results.length}`);
-    });
-  }
+  it('disable the authentication that a restored backup brings with it', async () => {
+    const focus = { start: 'running', hasTls: true, first: 'replace', actions: ['killOperator'] } as const;
+    assert.deepEqual(violationsIn(await runBatch({ firstSeed: 1, runs: 2, focus })), []);
+  });
 });

@@ -1,15 +1,22 @@
 /** Runs seeds in a separate thread, which has virtual timers and may have a bug planted in its modules. */
+
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
+import type { Focus } from './create-run.ts';
 import type { PlantedBug } from './planted-bugs.ts';
 import type { RunResult } from './run-stage.ts';
 
-export type Batch = { readonly firstSeed: number; readonly runs: number; readonly bug?: PlantedBug };
+export type Batch = {
+  readonly firstSeed: number;
+  readonly runs: number;
+  readonly bug?: PlantedBug;
+  readonly focus?: Focus;
+};
 export type SeedResult = RunResult & { readonly seed: number };
 
-const { firstSeed, runs, bug }: Batch = workerData;
+const { firstSeed, runs, bug, focus = bug?.focus }: Batch = workerData;
 if (bug !== undefined) {
   const [file, text, replacement] = bug.edit;
   assert.ok(existsSync(new URL(`../../../src/${file}`, import.meta.url)), `src/${file} does not exist`);
@@ -28,7 +35,7 @@ if (bug !== undefined) {
 const { runStage } = await import('./run-stage.ts');
 const results: SeedResult[] = [];
 for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
-  const result = await runStage(seed, bug?.focus);
+  const result = await runStage(seed, focus);
   results.push({ ...result, seed });
   if (bug !== undefined && result.violation?.invariant === bug.breaks) {
     break;

@@ -34,6 +34,11 @@ export type Stage = {
   readonly copies: Map<EtcdId, Copy>;
   /** Data that was copied from another namespace. */
   readonly copiedData: Set<DataDir>;
+  readonly hasTls: boolean;
+  /** The cluster IDs whose data has authentication enabled. */
+  readonly withAuth: Set<EtcdId>;
+  /** Work outside the simulation that the next step must wait for. */
+  realWork: Promise<unknown> | undefined;
   /** Pods whose node is down, and since when. */
   readonly downSinceMs: Map<Pod, number>;
   /** The current faults. Healing resets them. */

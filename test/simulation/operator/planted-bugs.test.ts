@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { PLANTED_BUGS } from './planted-bugs.ts';
+import { runBatch, violationsIn } from './run-batch.ts';
+
+describe('the simulated operator and agents', { concurrency: 2 }, () => {
+  for (const bug of PLANTED_BUGS) {
+    it(`break ${bug.breaks} if ${bug.name}`, async (t) => {
+      const results = await runBatch({ firstSeed: 1, runs: 60, bug });
+      assert.equal(results.at(-1)?.violation?.invariant, bug.breaks, violationsIn(results).join('\n'));
+      t.diagnostic(`found in run ${results.length}`);
+    });
+  }
+});
