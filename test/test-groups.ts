@@ -10,8 +10,8 @@ const AUTH = { QUORATE_E2E_SECURITY: 'auth' };
 const PLAIN = { QUORATE_E2E_SECURITY: 'plain' };
 
 const CORE_SCENARIOS = [
-  ...['forming', 'joining', 'leaving', 'identity', 'restoring', 'rolled-back', 'demo'],
-  ...['unusable-data', 'histories', 'histories/check-history'],
+  ...['forming', 'joining', 'leaving', 'identity', 'restoring', 'demo'],
+  ...['histories', 'histories/check-history'],
 ];
 
 const OTHER_SCENARIOS = [
@@ -28,6 +28,8 @@ const OTHER_SCENARIOS = [
   ...[
     'outages',
     'resizing',
+    'rolled-back',
+    'unusable-data',
     'scaling',
     'scaling-in-at-risk',
     'slow-disk',
@@ -62,7 +64,7 @@ export const GATE: readonly TestGroup[] = [
       { command: ['make', '--no-print-directory', 'check'] },
       { suite: 'unit' },
       { suite: 'contract', except: ['old-etcd-patches', 'minio'], env: etcd('3.6') },
-      { suite: 'simulation', except: ['operator/million-steps'] },
+      { suite: 'simulation', except: ['operator/million-steps', 'operator/planted-bugs'] },
       { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
       smokeTest('3.5'),
       smokeTest('3.7'),
@@ -180,9 +182,9 @@ export const SHARDS: readonly TestGroup[] = [
     ['exclusive/restore-kills'],
     PLAIN,
   ),
-  shard('restore-simulation', 'a million steps of the simulated operator', {
+  shard('restore-simulation', 'a million steps of the simulated operator, and its planted bugs', {
     suite: 'simulation',
-    files: ['operator/million-steps'],
+    files: ['operator/million-steps', 'operator/planted-bugs'],
   }),
   e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
     ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'related-objects', 'standalone'],

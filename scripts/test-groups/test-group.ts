@@ -28,7 +28,7 @@ export type TestGroup = {
 };
 
 /** A group fails if it exceeds its budget by this factor. The margin is for slow machines. */
-const TIMEOUT_FACTOR = 1.5;
+const TIMEOUT_FACTOR = 2;
 
 export function timeoutMinutesOf({ budgetMinutes }: TestGroup): number {
   return budgetMinutes * TIMEOUT_FACTOR;
