@@ -43,9 +43,9 @@ describe('a test group', () => {
       [1, 1],
     );
     for (const { problems } of results) {
-      assert.match(problems.join(), /\bsample\b.*\b0\.015 minutes/);
+      assert.match(problems.join(), /\bsample\b.*\b0\.02 minutes/);
     }
-    assert.match(summary, /^FAILED sample: .*\b0\.015 minutes/m);
+    assert.match(summary, /^FAILED sample: .*\b0\.02 minutes/m);
   });
 
   it('names the suites that did not run without a cluster in its closing lines', async () => {
