@@ -25,6 +25,8 @@ export function compressStream(bytes: ByteStream): ByteStream {
   // An error in either stream destroys both streams.
   source.on('error', (error) => zstd.destroy(error));
   zstd.on('close', () => source.destroy());
+  // The stream keeps an error for its reader, which may start later.
+  zstd.on('error', () => {});
   return source.pipe(zstd);
 }
 

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { zstdCompressSync } from 'node:zlib';
-import { decompressStream, isDecompressionError } from '../../../src/jobs/backup-format/compression.ts';
+import {
+  compressStream,
+  decompressStream,
+  isDecompressionError,
+} from '../../../src/jobs/backup-format/compression.ts';
 import { allOf } from '../byte-fixtures.ts';
 
 const PLAIN = Buffer.alloc(200_000, 'etcd');
@@ -51,5 +55,20 @@ describe('decompression', () => {
       break;
     }
     assert.ok((await released.promise) < 100);
+  });
+});
+
+describe('compression', () => {
+  it('passes an error to a reader that starts after its source has failed', async () => {
+    const failed = Promise.withResolvers<void>();
+    const compressed = compressStream(
+      endingLate([], () => {
+        failed.resolve();
+        assert.fail('denied');
+      }),
+    );
+    await failed.promise;
+    await new Promise((resolve) => setImmediate(resolve));
+    await assert.rejects(allOf(compressed), /denied/);
   });
 });
