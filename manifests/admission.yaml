@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:5d7c1418a9b1738fd5a8b3c1dab8f5242ea358beca3dee217e78e36d3e53f963
+# Sources: sha256:75ea96a91749ba03f4d151a3ade39b83157846adca9dc937c6f91c03d9c3f67c
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:5d7c1418a9b1738fd5a8b3c1dab8f5242ea358beca3dee217e78e36d3e53f963
+# Sources: sha256:75ea96a91749ba03f4d151a3ade39b83157846adca9dc937c6f91c03d9c3f67c
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

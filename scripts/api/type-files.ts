@@ -8,6 +8,7 @@ export const API_FILES = [
   'pod-template-spec',
   'storage-spec',
   'security-spec',
+  'migration',
   'cluster-status',
   'etcd-backup',
   'etcd-restore',

@@ -2,13 +2,11 @@
  * Parses the agent's environment variables into a frozen configuration, or reports all problems at once. In a Pod, the
  * operator sets the variables; in the playground, the local cluster does.
  */
+
 import * as v from 'valibot';
-import { type NameServer, parseServers } from '../adapters/dns/resolv-conf.ts';
-import { type EtcdOptions, parseEtcdOptions } from '../model/etcd-options.ts';
-import { type EtcdVersion, isSupported, parseEtcdVersion, SUPPORTED_MINORS } from '../model/etcd-version.ts';
-import { type ClusterNames, ORDINAL_MAX, ordinalOfPodName } from '../model/member-names-and-urls.ts';
-import { urlHostOf } from '../runtime/ip-address.ts';
+import type { ClusterNames } from '../model/member-names-and-urls.ts';
 import { LOG_LEVELS, type LogLevel } from '../runtime/log-level.ts';
+import { type Derived, deriveSettings, type Environment } from './derived-settings.ts';
 import { type PodAddresses, podAddresses } from './pod-addresses.ts';
 import {
   findMissingTlsDirectories,
@@ -17,9 +15,8 @@ import {
   tlsSettingsOf,
 } from './tls/tls-settings.ts';
 
-export type AgentConfig = {
+export type AgentConfig = Derived & {
   readonly names: ClusterNames;
-  readonly ordinal: number;
   readonly podUid: string;
   /** The metadata.uid of the cluster that this Pod was created for, if it was provided. */
   readonly clusterUid: string | undefined;
@@ -34,15 +31,12 @@ export type AgentConfig = {
   /** The port for the agent's own metrics. `metricsPort` is for etcd's metrics. */
   readonly agentMetricsPort: number;
   readonly tls: TlsSettings;
+  /** The directory with the credentials for a migration's source. Undefined if no migration is in progress. */
+  readonly sourceCredentials?: string | undefined;
   readonly volume: string;
   /** The requested size of the volume. If undefined, the size of its file system is used. */
   readonly volumeBytes: number | undefined;
   readonly gate: string;
-  readonly etcdVersion: EtcdVersion;
-  readonly etcdOptions: EtcdOptions;
-  /** If undefined, the servers in /etc/resolv.conf are used. */
-  readonly dnsServers: readonly NameServer[] | undefined;
-  readonly apiUrl: string;
   readonly apiTokenFile: string | undefined;
   readonly apiCaFile: string | undefined;
   readonly recordConfigMap: string;
@@ -58,8 +52,6 @@ export type AgentConfig = {
 type ConfigResult =
   | { readonly ok: true; readonly config: AgentConfig }
   | { readonly ok: false; readonly problems: readonly string[] };
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 const PORT_REQUIREMENT = 'must be a port number from 1 to 65535';
 const port = v.pipe(
@@ -111,6 +103,7 @@ const environmentSchema = v.object({
   ...TLS_ENVIRONMENT,
   QUORATE_AGENT_TLS_PORT: v.optional(port, '2383'),
   QUORATE_AGENT_METRICS_PORT: v.optional(port, '2386'),
+  QUORATE_SOURCE_CREDENTIALS: v.optional(required),
   QUORATE_VOLUME: v.optional(required, '/var/lib/etcd'),
   QUORATE_VOLUME_BYTES: v.optional(bytes),
   QUORATE_GATE: v.optional(required, '/run/quorate/etcd.yaml'),
@@ -146,31 +139,6 @@ export function readAgentConfig(environment: Environment): ConfigResult {
     : { ok: false, problems };
 }
 
-/** Settings that depend on several variables, or need more than a pattern to parse. */
-type Derived = Pick<AgentConfig, 'ordinal' | 'etcdVersion' | 'etcdOptions' | 'dnsServers' | 'apiUrl'>;
-
-/** Parses the derived settings even if some variables are invalid, so that all problems are reported at once. */
-function deriveSettings(environment: Environment, report: Report): Derived | undefined {
-  const ordinal = readOrdinal(environment, report);
-  const etcdVersion = readVersion(environment, report);
-  const etcdOptions = readOptions(environment, etcdVersion, report);
-  const dnsServers = readServers(environment, report);
-  const apiUrl = environment['QUORATE_API_URL'] ?? inClusterUrl(environment);
-  if (apiUrl === undefined) {
-    report(
-      'QUORATE_API_URL is not set, and the agent is not running in a Pod (KUBERNETES_SERVICE_HOST is not set); set QUORATE_API_URL to the URL of the API server.',
-    );
-  }
-  return ordinal === undefined ||
-    etcdVersion === undefined ||
-    etcdOptions === undefined ||
-    apiUrl === undefined
-    ? undefined
-    : { ordinal, etcdVersion, etcdOptions, dnsServers, apiUrl };
-}
-
-type Report = (problem: string) => void;
-
 function assembleConfig(variables: Variables, derived: Derived): AgentConfig {
   return {
     ...derived,
@@ -184,6 +152,7 @@ function assembleConfig(variables: Variables, derived: Derived): AgentConfig {
     agentPort: variables.QUORATE_AGENT_PORT,
     agentMetricsPort: variables.QUORATE_AGENT_METRICS_PORT,
     tls: tlsSettingsOf(variables, variables.QUORATE_AGENT_TLS_PORT),
+    sourceCredentials: variables.QUORATE_SOURCE_CREDENTIALS,
     volume: variables.QUORATE_VOLUME,
     volumeBytes: variables.QUORATE_VOLUME_BYTES,
     gate: variables.QUORATE_GATE,
@@ -209,83 +178,6 @@ function namesOf(variables: Variables): ClusterNames {
     peerPort: variables.QUORATE_PEER_PORT,
     clientPort: variables.QUORATE_CLIENT_PORT,
   };
-}
-
-/** Returns undefined without a report if the cluster or Pod name is missing; the schema reports that. */
-function readOrdinal(environment: Environment, report: Report): number | undefined {
-  const { QUORATE_CLUSTER: cluster = '', QUORATE_POD_NAME: podName = '' } = environment;
-  if (cluster === '' || podName === '') {
-    return undefined;
-  }
-  const ordinal = ordinalOfPodName(cluster, podName);
-  if (ordinal === undefined) {
-    report(`QUORATE_POD_NAME is "${podName}"; it must be ${cluster}-0 to ${cluster}-${ORDINAL_MAX}.`);
-  }
-  return ordinal;
-}
-
-function readVersion(environment: Environment, report: Report): EtcdVersion | undefined {
-  const text = environment['QUORATE_ETCD_VERSION'] ?? '';
-  const version = parseEtcdVersion(text);
-  if (version !== undefined && isSupported(version)) {
-    return version;
-  }
-  if (text !== '') {
-    const supported = SUPPORTED_MINORS.map((minor) => `3.${minor}`).join(', ');
-    report(`QUORATE_ETCD_VERSION is "${text}"; it must be a release of etcd ${supported}, such as 3.6.16.`);
-  }
-  return undefined;
-}
-
-function readOptions(
-  environment: Environment,
-  version: EtcdVersion | undefined,
-  report: Report,
-): EtcdOptions | undefined {
-  const json = parseJsonObject(environment['QUORATE_ETCD_OPTIONS'] ?? '{}');
-  if (json === undefined) {
-    report(`QUORATE_ETCD_OPTIONS is "${environment['QUORATE_ETCD_OPTIONS']}"; it must be a JSON object.`);
-  }
-  if (version === undefined || json === undefined) {
-    return undefined;
-  }
-  const options = parseEtcdOptions(json, version);
-  if (!('invalid' in options)) {
-    return options;
-  }
-  for (const problem of options.invalid) {
-    report(`QUORATE_ETCD_OPTIONS is invalid: ${problem}.`);
-  }
-  return undefined;
-}
-
-function parseJsonObject(text: string): unknown {
-  try {
-    const json: unknown = JSON.parse(text);
-    return Array.isArray(json) ? undefined : json;
-  } catch {
-    return undefined;
-  }
-}
-
-function readServers(environment: Environment, report: Report): readonly NameServer[] | undefined {
-  const text = environment['QUORATE_DNS_SERVERS'];
-  const servers = text === undefined ? undefined : parseServers(text);
-  if (servers !== undefined && 'invalid' in servers) {
-    report(`QUORATE_DNS_SERVERS is "${text}": ${servers.invalid}.`);
-    return undefined;
-  }
-  return servers;
-}
-
-/** Returns the API server URL from the variables that Kubernetes sets in every Pod ("Accessing the API from a Pod"). */
-function inClusterUrl(environment: Environment): string | undefined {
-  const host = environment['KUBERNETES_SERVICE_HOST'];
-  const apiPort = environment['KUBERNETES_SERVICE_PORT'] ?? '443';
-  if (host === undefined || host === '') {
-    return undefined;
-  }
-  return `https://${urlHostOf(host)}:${apiPort}`;
 }
 
 function describeIssue(issue: v.BaseIssue<unknown>, environment: Environment): string {

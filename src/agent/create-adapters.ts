@@ -6,15 +6,24 @@ import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
 import { type NameServer, parseResolvConf } from '../adapters/dns/resolv-conf.ts';
 import { resolveUrlHost } from '../adapters/dns/resolve-url-host.ts';
 import type { Resolver } from '../adapters/dns/resolver.ts';
-import { createEtcd3Clients, type DialUrlResolver } from '../adapters/etcd/etcd3-clients.ts';
+import { withSearchDomains } from '../adapters/dns/search-domains.ts';
+import type { Etcd3Clients } from '../adapters/etcd/etcd3-clients.ts';
+import { createEtcd3Clients, type DialUrlResolver, dialingTls } from '../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../adapters/etcd/etcd3-member-api.ts';
+import { createEtcd3SourceApi } from '../adapters/etcd/etcd3-source-api.ts';
+import {
+  createSourceClients,
+  readSourceCredentials,
+  routeClients,
+} from '../adapters/etcd/etcd3-source-clients.ts';
 import type { MaintenanceApi, MemberApi } from '../adapters/etcd/member-api.ts';
 import { createPeerHttp, type PeerHttp } from '../adapters/etcd/peer-http.ts';
 import {
   createEtcdPerformanceApi,
   type EtcdPerformanceApi,
 } from '../adapters/etcd/read-performance-metrics.ts';
+import type { SourceApi } from '../adapters/etcd/source-api.ts';
 import { type BootStatusApi, createBootStatusApi } from '../adapters/etcd/startup-status-reader.ts';
 import { createFileVolumeStore } from '../adapters/volume/filesystem-member-volume.ts';
 import type { VolumeStore } from '../adapters/volume/member-volume-interface.ts';
@@ -46,6 +55,7 @@ export type AgentAdapters = {
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;
   readonly peers: PeerHttp;
+  readonly source: SourceApi;
   readonly boot: BootStatusApi;
   readonly etcdPace: EtcdPerformanceApi;
   readonly volume: VolumeStore;
@@ -63,15 +73,14 @@ export async function createAgentAdapters(
   signal: AbortSignal,
 ): Promise<AgentAdapters> {
   const sockets = trackOutboundSockets();
-  const servers: readonly NameServer[] =
-    config.dnsServers ?? parseResolvConf(await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
   const [ownAddress] = config.podAddresses;
-  const resolver = dnsPacketResolver({ servers, ownAddress, nowMs: () => clock.nowMs() });
+  const resolver = await openResolver(config, clock);
   const own = { host: hostOf(config.names, config.ordinal), address: ownAddress };
   const addresses = createAddressBook(resolver, own, signal);
   const peerHttp = createHttpClient({
     lookup: addresses.lookup,
     identity: () => certificates.materialOf('peer'),
+    acceptsSelfSigned: config.tls.hasPeerAutoTls === true,
   });
   const http = createHttpClient({
     lookup: addresses.lookup,
@@ -79,10 +88,7 @@ export async function createAgentAdapters(
   });
   const apiHttp = createHttpClient({ connectionsMax: API_CONNECTIONS_MAX });
   const ownUrl = clientUrlOf(config.names, config.ordinal);
-  const clients = createEtcd3Clients(
-    createUrlResolver(resolver, own, ownUrl),
-    () => certificates.etcdClientMaterial,
-  );
+  const { clients, source } = await openEtcd(config, createUrlResolver(resolver, own, ownUrl), certificates);
   const peers = createPeerHttp(peerHttp);
   const metricsUrl = `http://${urlHostOf(ownAddress)}:${config.metricsPort}`;
   const volume = createFileVolumeStore(config.volume, clock, config.volumeBytes);
@@ -94,6 +100,7 @@ export async function createAgentAdapters(
     members: withReadLatency(createEtcd3MemberApi(clients), ownUrl, clock, metrics),
     maintenance: createEtcd3MaintenanceApi(clients),
     peers,
+    source,
     boot: createBootStatusApi(peerHttp, peers, metricsUrl, peerUrlOf(config.names, config.ordinal)),
     etcdPace: createEtcdPerformanceApi(peerHttp, metricsUrl),
     volume,
@@ -115,6 +122,34 @@ export async function createAgentAdapters(
       clients.close();
       await Promise.all([http.close(), peerHttp.close(), apiHttp.close()]);
     },
+  };
+}
+
+async function openResolver(
+  { dnsServers, podAddresses, sourceCredentials, names }: AgentConfig,
+  clock: Clock,
+): Promise<Resolver> {
+  const servers: readonly NameServer[] =
+    dnsServers ?? parseResolvConf(await readFile('/etc/resolv.conf', 'utf8').catch(() => ''));
+  const resolver = dnsPacketResolver({ servers, ownAddress: podAddresses[0], nowMs: () => clock.nowMs() });
+  return sourceCredentials === undefined
+    ? resolver
+    : withSearchDomains(resolver, names.namespace, names.clusterDomain);
+}
+
+/** Opens the connections to this cluster's members and, during a live migration, to the members of the source. */
+async function openEtcd(
+  config: AgentConfig,
+  find: DialUrlResolver,
+  certificates: MemberCertificates,
+): Promise<{ readonly clients: Etcd3Clients; readonly source: SourceApi }> {
+  const { names, tls, sourceCredentials, listenAddress } = config;
+  const identity = () => certificates.etcdClientMaterial;
+  const own = createEtcd3Clients(tls.dialsTls ? dialingTls(find) : find, identity);
+  const source = createSourceClients(await readSourceCredentials(sourceCredentials), find, identity);
+  return {
+    clients: sourceCredentials === undefined ? own : routeClients(names, own, source),
+    source: createEtcd3SourceApi(source, { host: listenAddress, port: names.peerPort }),
   };
 }
 

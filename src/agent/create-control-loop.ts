@@ -57,7 +57,15 @@ export type Loop = {
 };
 
 /** Returns the identity of the agent that `config` describes. */
-export function selfOf({ names, ordinal, podUid, etcdVersion, etcdOptions, canStopEtcd }: AgentConfig): Self {
+export function selfOf({
+  names,
+  ordinal,
+  podUid,
+  etcdVersion,
+  etcdOptions,
+  canStopEtcd,
+  sourceCredentials,
+}: AgentConfig): Self {
   const quotaBytes = etcdOptions.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const comparesHashes = etcdOptions.corruptionChecks !== 'AfterCompaction';
   return {
@@ -68,6 +76,7 @@ export function selfOf({ names, ordinal, podUid, etcdVersion, etcdOptions, canSt
     quotaBytes,
     comparesHashes,
     ...(canStopEtcd ? { canStopEtcd } : {}),
+    ...(sourceCredentials === undefined ? {} : { isMigrating: true }),
   };
 }
 

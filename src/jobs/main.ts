@@ -11,8 +11,10 @@ import { runBackupJob } from './backup/run-backup-job.ts';
 import { runArchive } from './continuous-backup/run-continuous-backup-pod.ts';
 import { runDefrag } from './defrag/run-defrag.ts';
 import { isPermanent, problemOf } from './job-runtime/job-errors.ts';
+import { runSourceCheck } from './migration/run-source-check.ts';
 import { runStoreCheck } from './restore/run-backup-store-check.ts';
 import { runRestoreJob } from './restore/run-restore-job.ts';
+import { receiveUpload } from './restore/uploaded-file.ts';
 import { runRestoreTest } from './verify/run-restore-test.ts';
 
 const TERMINATION_LOG = '/dev/termination-log';
@@ -22,6 +24,8 @@ const MESSAGE_CHARS_MAX = 1_000;
 
 const TASKS = {
   restore: runRestoreJob,
+  receive: receiveUpload,
+  'check-source': runSourceCheck,
   archive: runArchive,
   check: runStoreCheck,
   drill: runRestoreTest,

@@ -27,6 +27,7 @@ export const REASONS = [
   'EtcdStarting',
   'ClientPortShut',
   'EtcdUnresponsive',
+  'CredentialsMissing',
   'EtcdTooOld',
   'OutOfMemory',
   'EtcdFails',
@@ -51,6 +52,7 @@ export const REASONS = [
   'HeldForRecovery',
   'StoppingForRestore',
   'DataCopied',
+  'PeerUrlsForeign',
   // Joining
   'ScaledAway',
   'PeersUnreachable',
@@ -86,6 +88,16 @@ export const REASONS = [
   'LogClean',
   'AwaitingLearner',
   'MemberUnhealthy',
+  // Live migration
+  'MigrationPreparing',
+  'MigrationTurn',
+  'MigrationVersionWrong',
+  'SourceCannotReachMe',
+  'CutoverAwaited',
+  'TakingLeadership',
+  'SourceMemberStopped',
+  'LeavingSource',
+  'MigrationAborted',
   // Housekeeping by the leader's agent
   'OrphanedMember',
   'LearnerNeverStarted',

@@ -12,6 +12,7 @@ import type { EtcdId } from './member.ts';
 import type { VotersReport } from './member-list-query-result.ts';
 import type { ClusterNames } from './member-names-and-urls.ts';
 import type { Volume } from './member-volume-state.ts';
+import type { SourceReport } from './migration/source-report.ts';
 import type { CertificatesFinding } from './mounted-certificate-state.ts';
 import type { Sibling } from './peer-pod-state.ts';
 import type { LogTail } from './wal-v2-entry-scan-result.ts';
@@ -33,6 +34,8 @@ export type Self = {
   readonly formCommand?: string;
   /** Set if the agent shares its process namespace with etcd, and stops etcd for a restore. */
   readonly canStopEtcd?: true;
+  /** Set if the Pod was created for a live migration, whose state the agent must know before it gains a vote. */
+  readonly isMigrating?: true;
   /** The version of the etcd in this Pod. */
   readonly etcdVersion: EtcdVersion;
   /** The desired backend quota, in bytes. `quotaOn` returns the quota that etcd gets. */
@@ -86,8 +89,8 @@ export type History = {
   /** When `stage` was entered, in milliseconds of the view's clock. */
   readonly stageSinceMs: number;
   /**
-   * Since when each member has been idle, by ID. A member is idle if it has never started, or is a learner that does
-   * not respond.
+   * Since when each member has been idle, by ID. A member is idle if it has never started, or is a learner or a member
+   * of a migration's source that does not respond.
    */
   readonly idleSinceMs: ReadonlyMap<EtcdId, number>;
   readonly hashCheck: HashCheck;
@@ -143,6 +146,10 @@ export type MemberView = {
   readonly intent: Known<Intent>;
   readonly record: Known<VersionedRecord | 'absent'>;
   readonly voters: VotersReport;
+  /** The state of a migration's source. Present only while the source is being checked. */
+  readonly source?: SourceReport;
+  /** The number of connections from outside this cluster to the peer port. Counted only for a migrating learner. */
+  readonly sourceConnections?: number;
   readonly ownName: OwnName;
   /** The other ordinals below the desired size, plus higher ordinals that are still in the member list. */
   readonly siblings: readonly Sibling[];

@@ -3,9 +3,11 @@
  * users read it for reporting. IDs are hexadecimal strings, raft indexes are decimal strings because they have 64 bits,
  * and timestamps are in RFC 3339 format.
  */
+
 import * as v from 'valibot';
 import { STAGES } from './agent-decision.ts';
 import { etcdIdSchema } from './etcd-id-schema.ts';
+import { sourceReportSchema } from './migration/source-report.ts';
 import { SIDES } from './mounted-certificate-state.ts';
 
 const memberSchema = v.object({
@@ -41,6 +43,10 @@ const dataSchema = v.object({
   memberId: etcdIdSchema,
   generation: v.nullable(v.number()),
   maxLearners: v.nullable(v.number()),
+  /** Set if the data comes from an unmanaged etcd that had authentication enabled. */
+  hasUnmanagedAuth: v.exactOptional(v.boolean()),
+  /** The number of members that the data lists. Set only if their peer URLs do not lead to this cluster's Pods. */
+  foreignPeers: v.exactOptional(v.number()),
 });
 
 const certificateSchema = v.object({
@@ -112,6 +118,8 @@ const agentStatusSchema = v.object({
   canStopEtcd: v.exactOptional(v.boolean()),
   /** Whether the data was copied from a Pod of another namespace or cluster. */
   isCopy: v.exactOptional(v.boolean()),
+  /** The state of a migration's source, and the endpoints that were contacted. Present only during the checks. */
+  source: v.exactOptional(v.object({ endpoints: v.array(v.string()), report: sourceReportSchema })),
   /** The certificates in the Pod. Empty without TLS. Digests are the SHA-256 of the files, in hexadecimal. */
   certificates: v.optional(v.array(certificateSchema), []),
   /** The last known member list, which can be stale. Empty if no list was ever read. */

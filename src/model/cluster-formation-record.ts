@@ -13,10 +13,12 @@
  *
  * A missing record means unknown, never Unformed. The creator of the record must write `Unformed` explicitly.
  */
+
 import * as v from 'valibot';
 import type { AppliedIndexRecord } from './applied-index-record.ts';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
+import type { MigrationRecord } from './migration/migration-record.ts';
 import type { FenceRecord } from './recovery-fencing-record.ts';
 import type { RollbackRecord } from './restore-rollback-record.ts';
 import type { RestoreSource } from './restored-data-location.ts';
@@ -77,6 +79,8 @@ export type VersionedRecord = {
   readonly dataReturn?: RollbackRecord;
   /** Present during a recovery from quorum loss. */
   readonly hold?: FenceRecord;
+  /** Present if the cluster was created to take over another etcd cluster. */
+  readonly migration?: MigrationRecord;
   /** The applied index of each voter. */
   readonly applied?: AppliedIndexRecord;
 };

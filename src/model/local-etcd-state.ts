@@ -26,8 +26,11 @@ export type LocalEtcd =
   | { readonly kind: 'absent' }
   /** The named pipe of the gate is unusable, so the state of etcd is unknown. */
   | { readonly kind: 'gate-unusable'; readonly why: string }
-  /** etcd has served and its process exists, but it no longer responds. It is stopping or stuck. */
-  | { readonly kind: 'unresponsive' }
+  /**
+   * etcd has served and its process exists, but it no longer responds. It is stopping or stuck, unless `isDenied` is
+   * set: etcd then responds, but requires credentials that the agent does not have.
+   */
+  | { readonly kind: 'unresponsive'; readonly isDenied?: true }
   /** etcd waits at the gate. No etcd runs on this volume until the agent sends the configuration. */
   | {
       readonly kind: 'at-gate';

@@ -16,7 +16,7 @@ export type Wal =
 
 type Placed = {
   /**
-   * The data directory, relative to the volume. Set only for data of an unmanaged etcd that is not in `data/`. `.` is
+   * The data directory, relative to the volume. Set only for data of an unmanaged etcd that is not completely in `data/`. `.` is
    * the root of the volume.
    */
   readonly place?: string;
@@ -60,6 +60,8 @@ export type Volume =
       readonly wal: Wal;
       /** The peer URL of each member that the database lists. Absent if there is no readable database. */
       readonly peers?: ReadonlyMap<EtcdId, string>;
+      /** Set if the data comes from an unmanaged etcd that had authentication enabled. */
+      readonly hasUnmanagedAuth?: true;
       /**
        * The number of quarantined copies of the data of the marker's cluster. Foreign data is not counted and is never
        * pruned, because it may be the last copy of another cluster or of an earlier cluster on this volume.

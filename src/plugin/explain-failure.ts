@@ -8,7 +8,7 @@ import { CtlError } from './plugin-error.ts';
 const MINOR_MIN = 22;
 
 /** The request that failed, such as "list" on Pods. */
-type FailedApiRequest = { readonly verb: string; readonly type: ResourceType };
+export type FailedApiRequest = { readonly verb: string; readonly type: ResourceType };
 
 /** Converts an API failure into the error that the command prints before it exits. */
 export async function explainFailure(

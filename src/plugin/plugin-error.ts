@@ -8,11 +8,15 @@ type CtlCode =
   | 'CONFIRMATION_MISSING'
   | 'DEFINITIONS_MISSING'
   | 'ETCDCTL_FAILED'
+  | 'FILE_UNUSABLE'
   | 'KUBECONFIG_UNUSABLE'
   | 'KUBECTL_MISSING'
   | 'MEMBER_MISSING'
+  | 'MIGRATION_MISSING'
   | 'OPERATOR_SILENT'
   | 'REQUEST_REFUSED'
+  | 'SOURCE_UNCHECKED'
+  | 'UPLOAD_FAILED'
   | 'VERSION_UNKNOWN';
 
 /** An error whose message says in one line what failed and what to do. */

@@ -13,6 +13,7 @@ import { tlsMountsOf } from './pod-tls-volumes.ts';
 import { API_ACCESS_VOLUME, GATE_VOLUME } from './pod-volumes.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
+import { migrationPartsOf } from './source-credentials.ts';
 
 export const AGENT_CONTAINER = 'agent';
 
@@ -96,6 +97,7 @@ function agent(
       { name: GATE_VOLUME, mountPath: GATE_DIRECTORY },
       { name: API_ACCESS_VOLUME, mountPath: API_ACCESS_PATH, readOnly: true },
       ...tlsMountsOf(resolved, 'agent'),
+      ...migrationPartsOf(resolved).mounts,
     ],
     lifecycle,
     livenessProbe: LIVENESS,

@@ -5,6 +5,7 @@ import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settin
 import { tlsEnvironmentOf } from './pod-tls-volumes.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
+import { migrationPartsOf } from './source-credentials.ts';
 import { agentVolumeBytes } from './volume-size-for-agent.ts';
 
 /** Returns the environment that configures the agent. It is the same for every Pod and every cluster size. */
@@ -29,6 +30,7 @@ export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVa
     value('QUORATE_METRICS_PORT', PORTS.metrics),
     value('QUORATE_AGENT_PORT', PORTS.agent),
     ...tlsEnvironmentOf(resolved),
+    ...migrationPartsOf(resolved).environment,
     value('QUORATE_VOLUME', VOLUME_PATH),
     ...(volumeBytes === undefined ? [] : [value('QUORATE_VOLUME_BYTES', volumeBytes)]),
     value('QUORATE_GATE', GATE_PATH),

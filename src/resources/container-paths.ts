@@ -14,6 +14,9 @@ export const GATE_PATH = `${GATE_DIRECTORY}/etcd.yaml`;
 /** The mount path of the certificates, with one subdirectory each for client, peer and agent. */
 export const TLS_PATH = '/etc/quorate/tls';
 
+/** The mount path of the credentials for the source of a live migration. */
+export const SOURCE_PATH = '/etc/quorate/source';
+
 /** The path at which client libraries expect the ServiceAccount token and the API server's CA certificate. */
 export const API_ACCESS_PATH = '/var/run/secrets/kubernetes.io/serviceaccount';
 

@@ -24,6 +24,7 @@ export const VOLUME: ResourceType = {
 };
 export const NODE: ResourceType = { apiVersion: 'v1', kind: 'Node', plural: 'nodes' };
 export const SECRET: ResourceType = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets' };
+export const SERVICE: ResourceType = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
 export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' };
 
 /**
@@ -32,7 +33,7 @@ export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', p
 export const APPLIED_KINDS: readonly ResourceType[] = [
   CONFIG_MAP,
   STATEFUL_SET,
-  { apiVersion: 'v1', kind: 'Service', plural: 'services' },
+  SERVICE,
   { apiVersion: 'v1', kind: 'ServiceAccount', plural: 'serviceaccounts' },
   { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', plural: 'roles' },
   { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'RoleBinding', plural: 'rolebindings' },

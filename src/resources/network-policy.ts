@@ -43,7 +43,8 @@ export function networkPolicy(resolved: ResolvedSpec): NetworkPolicy {
       podSelector,
       policyTypes: ['Ingress'],
       ingress: [
-        { from: [members], ports: [tcp(PORTS.peer)] },
+        // The members of a migration's source can run anywhere.
+        { ...(resolved.isMigrating ? {} : { from: [members] }), ports: [tcp(PORTS.peer)] },
         {
           from: [members, ...recoveries, ...operatorOf(settings.operator)],
           ports: [tcp(PORTS.agent), ...(resolved.tls === undefined ? [] : [tcp(PORTS.agentTls)])],

@@ -19,7 +19,7 @@ export type TlsVolume = {
 };
 
 /** Readable only by the file's owner and the Pod's group, which both containers belong to. */
-const FILE_MODE = 0o440;
+export const SECRET_FILE_MODE = 0o440;
 
 type Directory = 'client' | 'peer' | 'agent';
 
@@ -33,7 +33,7 @@ export function tlsVolumesOf(resolved: ResolvedSpec): readonly TlsVolume[] {
   return directoriesOf(tls).map((directory) => ({
     name: volumeNameOf(directory),
     projected: {
-      defaultMode: FILE_MODE,
+      defaultMode: SECRET_FILE_MODE,
       sources: [tlsSecretSource(mountedSecretOf(secrets[directory], tls))],
     },
   }));
@@ -52,7 +52,7 @@ export function tlsMountsOf({ tls }: ResolvedSpec, container: 'etcd' | 'agent'):
 }
 
 /** Returns the agent's TLS environment variables, or an empty list without TLS. */
-export function tlsEnvironmentOf({ tls }: ResolvedSpec): readonly EnvironmentVariable[] {
+export function tlsEnvironmentOf({ tls, isMigrating }: ResolvedSpec): readonly EnvironmentVariable[] {
   if (tls === undefined) {
     return [];
   }
@@ -62,10 +62,14 @@ export function tlsEnvironmentOf({ tls }: ResolvedSpec): readonly EnvironmentVar
   return [
     value('QUORATE_CLIENT_SCHEME', tls.client === 'tls' ? 'https' : 'http'),
     value('QUORATE_PEER_SCHEME', tls.peer === 'tls' ? 'https' : 'http'),
+    ...(tls.client === 'optional' ? [value('QUORATE_DIAL_TLS', 'true')] : []),
     ...directories,
     ...(tls.client === 'plain' ? [] : [value('QUORATE_TLS_CLIENT_TRUST', tls.trust.client)]),
     ...(tls.peer === 'plain' ? [] : [value('QUORATE_TLS_PEER_TRUST', tls.trust.peer)]),
-    ...(tls.isPeerNamed && tls.peer !== 'plain' ? [value('QUORATE_TLS_PEER_NAME', PEER_NAME)] : []),
+    // The members of a migration's source have other common names.
+    ...(tls.isPeerNamed && tls.peer !== 'plain' && !isMigrating
+      ? [value('QUORATE_TLS_PEER_NAME', PEER_NAME)]
+      : []),
     value('QUORATE_AGENT_CHANNEL', isTransitional(tls) ? 'either' : 'tls'),
     value('QUORATE_AGENT_TLS_PORT', PORTS.agentTls),
   ];
@@ -93,7 +97,7 @@ function volumeNameOf(directory: Directory): string {
   return `tls-${directory}`;
 }
 
-function tlsSecretSource(name: string): Source {
+export function tlsSecretSource(name: string): Source {
   return { secret: { name, items: [item('tls.crt'), item('tls.key'), item('ca.crt')] } };
 }
 

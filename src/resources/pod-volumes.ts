@@ -1,6 +1,7 @@
 import { DATA_VOLUME } from './object-names.ts';
 import { type TlsVolume, tlsVolumesOf } from './pod-tls-volumes.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
+import { migrationPartsOf } from './source-credentials.ts';
 import { emptyDirLimitOf } from './volume-size-for-agent.ts';
 
 /** The name of the volume that contains the gate. */
@@ -55,7 +56,12 @@ export const apiAccess = {
  */
 export function volumesOf(resolved: ResolvedSpec): readonly Volume[] {
   const { spec } = resolved;
-  const common: readonly Volume[] = [gateVolume, apiAccess, ...tlsVolumesOf(resolved)];
+  const common: readonly Volume[] = [
+    gateVolume,
+    apiAccess,
+    ...tlsVolumesOf(resolved),
+    ...migrationPartsOf(resolved).volumes,
+  ];
   return spec.storage?.medium === 'Ephemeral'
     ? [{ name: DATA_VOLUME, emptyDir: { sizeLimit: emptyDirLimitOf(spec) } }, ...common]
     : common;

@@ -50,6 +50,7 @@ export function resolveSpec(
     ownerUid,
     spec,
     volumeBytes: source.volumeBytes,
+    ...(source.isMigrating === true ? { isMigrating: true } : {}),
     version,
     image,
     options,

@@ -17,6 +17,8 @@ export type ClusterSource = {
    * spec.
    */
   readonly volumeBytes?: number | undefined;
+  /** Whether a live migration is in progress. */
+  readonly isMigrating?: boolean;
 };
 
 /** All inputs of the object builders: the validated spec with its defaults. */
@@ -27,6 +29,7 @@ export type ResolvedSpec = {
   readonly spec: EtcdClusterSpec;
   /** See `ClusterSource`. */
   readonly volumeBytes: number | undefined;
+  readonly isMigrating?: boolean;
   readonly version: EtcdVersion;
   /** The etcd image. */
   readonly image: string;

@@ -4,8 +4,11 @@ import { alternateSecretName } from './object-names.ts';
 
 /** `both` and `prepared` are intermediate modes for enabling and disabling TLS; see ADR 0012. */
 export type TlsMode = {
-  /** The protocols that clients can use: plain text, both, or TLS. */
-  readonly client: 'plain' | 'both' | 'tls';
+  /**
+   * The protocols that clients can use: plain text, both, or TLS. `optional` is the permanent mode for authentication
+   * without TLS: clients can use both, and agents and Jobs use TLS, because they authenticate with a certificate.
+   */
+  readonly client: 'plain' | 'both' | 'optional' | 'tls';
   /** With `prepared`, members accept plain text, and already have the certificates that TLS peers require. */
   readonly peer: 'plain' | 'prepared' | 'tls';
   /**
@@ -47,7 +50,7 @@ export function tlsAnnotationOf(mode: TlsMode): string {
 
 /** Parses the mode from the annotation value `text`. A missing annotation means plain text. */
 export function tlsModeIn(text: string | undefined): TlsMode {
-  const client = /\bclient=(both|tls)\b/.exec(text ?? '')?.[1] ?? 'plain';
+  const client = /\bclient=(both|optional|tls)\b/.exec(text ?? '')?.[1] ?? 'plain';
   const peer = /\bpeer=(prepared|tls)\b/.exec(text ?? '')?.[1] ?? 'plain';
   const aside = /\baside=([^,]+)/.exec(text ?? '')?.[1]?.split('+');
   return {

@@ -55,6 +55,8 @@ export type HttpClientOptions = {
   readonly lookup?: LookupFunction;
   /** The maximum number of connections to one server. Further requests are queued. */
   readonly connectionsMax?: number;
+  /** Accepts any server certificate, as the peers of an etcd with `--peer-auto-tls` do. */
+  readonly acceptsSelfSigned?: boolean;
 };
 
 /** Typical bodies are member lists, statuses and API objects of a few KiB; metrics are the largest. */
@@ -72,7 +74,10 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
   const { identity, lookup, connectionsMax = CONNECTIONS_PER_ORIGIN_MAX } = options;
   const pool = { keepAlive: true, maxSockets: connectionsMax, timeout: KEEP_ALIVE_MS };
   const plain = new HttpAgent(pool);
-  const secure = new SecurePool(pool, identity);
+  const secure = new SecurePool(
+    { ...pool, rejectUnauthorized: options.acceptsSelfSigned !== true },
+    identity,
+  );
   return {
     send: (request, signal) => {
       const isSecure = request.url.startsWith('https:');

@@ -6,3 +6,6 @@ export type TlsMaterial = {
   /** The trusted CAs. */
   readonly ca: string;
 };
+
+/** The file names that Secrets of type kubernetes.io/tls and cert-manager use. */
+export const TLS_FILES = { certificate: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;

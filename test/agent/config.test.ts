@@ -46,9 +46,11 @@ describe('the agent’s configuration', () => {
         metricsPort: 2381,
         agentPort: 2382,
         agentMetricsPort: 2386,
+        sourceCredentials: undefined,
         tls: {
           folders: {},
           takesPlainClients: false,
+          dialsTls: false,
           trust: {},
           peerName: undefined,
           channel: 'plain',
@@ -119,6 +121,7 @@ describe('the agent’s configuration', () => {
     assert.deepEqual(config.tls, {
       folders: { client: '/tls/client', peer: '/tls/peer', agent: '/tls/agent' },
       takesPlainClients: true,
+      dialsTls: false,
       trust: { client: 'ab'.repeat(32), peer: 'cd'.repeat(32) },
       peerName: 'etcd-peer',
       channel: 'either',

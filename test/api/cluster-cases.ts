@@ -3,6 +3,7 @@ import type { VolumeClaimSpec } from '../../src/api/types/storage-spec.ts';
 import { cronCases } from './cron-cases.ts';
 import { ETCD_OPTION_CASES } from './etcd-option-cases.ts';
 import { IMAGE_CASES } from './image-cases.ts';
+import { MIGRATION_CASES, MIGRATION_CHANGES } from './migration-cases.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
 import { AUTH_CASES, TLS_CASES } from './security-cases.ts';
 import { SERVICE_CASES } from './service-cases.ts';
@@ -37,6 +38,7 @@ export const CLUSTER_CASES: readonly RuleCase<EtcdClusterSpec>[] = [
     valid: [{ version: '3.5.9' }, { version: 'v3.5.21' }, { version: 'v3.6.16' }, { version: '3.7.0' }],
   }),
   ...IMAGE_CASES,
+  ...MIGRATION_CASES,
   ...casesOf<EtcdClusterSpec>('volume-holds-etcd', {
     invalid: [
       sized('256Mi'),
@@ -169,6 +171,7 @@ const balancedBy = (loadBalancerClass?: string): EtcdClusterSpec => ({
 });
 
 export const CLUSTER_CHANGES: readonly TransitionCase<EtcdClusterSpec>[] = [
+  ...MIGRATION_CHANGES,
   ...changesOf<EtcdClusterSpec>('load-balancer-class-stays', {
     invalid: [
       [balancedBy('internal'), balancedBy('external')],

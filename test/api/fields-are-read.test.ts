@@ -14,7 +14,6 @@ import { valueAt } from '../../src/api/validation/value-at-field-path.ts';
 
 /** The fields that no code reads, each with the reason why it exists. */
 const UNREAD: Readonly<Record<string, string>> = {
-  'EtcdRestoreSpec.skipHashCheck': 'It has no effect: the hash of a snapshot is always verified.',
   'EtcdRestoreSpec.dataDir': 'It exists so that validation can reject older manifests that set it.',
   'EtcdRestoreSpec.walDir': 'It exists so that validation can reject older manifests that set it.',
   'EtcdRestoreSpec.backupNamespace':
@@ -32,6 +31,8 @@ const RETENTION_PERIODS = /Object\.entries\(keep\)/;
 const READ_INDIRECTLY: Readonly<Record<string, RegExp>> = {
   'TlsSpec.clientTLSEnabled': /\bisClientTlsOn\(/,
   'TlsSpec.peerTLSEnabled': /\bisPeerTlsOn\(/,
+  'StorageSpec.updateStrategy': /\breplacesVolumes\(/,
+  'RestoreUpload.sha256': /sha256 !== pick\.sha256/,
   'ClientServiceSpec.loadBalancerClass': CLIENT_SERVICE_REST,
   'ClientServiceSpec.loadBalancerSourceRanges': CLIENT_SERVICE_REST,
   'KeptBackups.hourly': RETENTION_PERIODS,

@@ -4,6 +4,7 @@ import { storeCases } from './store-cases.ts';
 
 const PLAIN: EtcdRestoreSpec = { clusterName: 'demo', backupName: 'nightly' };
 const clusterName = 'demo';
+const UPLOADED: EtcdRestoreSpec = { clusterName, upload: { sha256: 'a'.repeat(64), bytes: 20_512 } };
 
 export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
   ...namesOf('name-is-short', PLAIN, { invalid: ['n'.repeat(53)], valid: ['n'.repeat(52)] }),
@@ -16,6 +17,17 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
       PLAIN,
       { clusterName, source: { storageType: 'S3', s3: { bucket: 'backups' }, path: 'nightly/1.db' } },
     ],
+  }),
+  ...casesOf<EtcdRestoreSpec>('upload-is-one-state', {
+    invalid: [
+      { ...UPLOADED, pointInTime: { revision: 7 } },
+      { ...UPLOADED, history: 'a1' },
+    ],
+    valid: [UPLOADED],
+  }),
+  ...casesOf<EtcdRestoreSpec>('template-has-no-migration', {
+    invalid: [{ ...PLAIN, clusterTemplate: { migration: { endpoints: ['http://etcd:2379'] } } }],
+    valid: [],
   }),
   ...casesOf<EtcdRestoreSpec>('survivor-replaces', {
     invalid: [

@@ -1,12 +1,13 @@
 /** Runs the usual IPv4 life cycle with IPv6-only Pods, and with dual-stack Pods in either address order. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { TLS_FILES } from '../../src/adapters/pki/read-mounted-tls-secret.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import { type AddressBlock, podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { urlHostOf } from '../../src/runtime/ip-address.ts';
+import { TLS_FILES } from '../../src/runtime/tls-material.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';

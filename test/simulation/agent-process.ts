@@ -14,7 +14,7 @@ import type { Pod } from './kube-state.ts';
 import { killEtcd } from './kubelet.ts';
 import { createClusterApi } from './port-api.ts';
 import { createResolver } from './port-dns.ts';
-import { createBootStatusApi, createMaintenanceApi, createPeerHttp } from './port-etcd.ts';
+import { createBootStatusApi, createMaintenanceApi, createPeerHttp, createSourceApi } from './port-etcd.ts';
 import { createGate } from './port-gate.ts';
 import { createMemberApi, type SimulatedMemberApi } from './port-membership.ts';
 import { createAgentHttp } from './port-siblings.ts';
@@ -53,6 +53,7 @@ export function runAgent(world: World, pod: Pod): void {
     members: createMemberApi(world, agent),
     maintenance: createMaintenanceApi(world, agent),
     peers: createPeerHttp(world, agent),
+    source: createSourceApi(world, agent),
     boot: createBootStatusApi(world, agent),
     etcdPace: { read: async () => undefined },
     agents: createAgentHttp(world, agent),
@@ -131,11 +132,13 @@ function configOf(world: World, { ordinal, uid, clusterUid, address }: Pod): Age
     tls: {
       folders: {},
       takesPlainClients: false,
+      dialsTls: false,
       trust: {},
       peerName: undefined,
       channel: 'plain',
       port: 2383,
     },
+    sourceCredentials: world.kube.api.migration === undefined ? undefined : '/source',
     volume: '/var/lib/etcd',
     volumeBytes: undefined,
     gate: '/run/quorate/etcd.yaml',

@@ -60,7 +60,7 @@ function createSingleMemberData(
   return dir;
 }
 
-function entryAt(index: number): Entry {
+export function entryAt(index: number): Entry {
   return {
     term: 1,
     index,

@@ -1,10 +1,12 @@
 /** A model of Kubernetes that covers the StatefulSet, its Pods, its volumes and three API calls. */
+
 import type { AppliedIndexRecord } from '../../src/model/applied-index-record.ts';
 import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import type { ContainerTermination } from '../../src/model/container-termination.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { ORDINAL_MAX } from '../../src/model/member-names-and-urls.ts';
 import type { DiscardedCopy } from '../../src/model/member-volume-state.ts';
+import type { MigrationRecord } from '../../src/model/migration/migration-record.ts';
 import type { FenceRecord } from '../../src/model/recovery-fencing-record.ts';
 import type { RollbackRecord } from '../../src/model/restore-rollback-record.ts';
 import type { RestoreSource } from '../../src/model/restored-data-location.ts';
@@ -78,6 +80,7 @@ export type ApiState = {
   readonly dataReturn?: RollbackRecord;
   readonly hold?: FenceRecord | undefined;
   readonly applied?: AppliedIndexRecord;
+  readonly migration?: MigrationRecord | undefined;
   /** By ordinal. */
   readonly pods: readonly (ApiPod | null)[];
 };

@@ -76,6 +76,7 @@ function recordOf({
   dataReturn,
   hold,
   applied,
+  migration,
 }: ApiState): VersionedRecord | 'absent' {
   return record === null
     ? 'absent'
@@ -86,6 +87,7 @@ function recordOf({
         ...(dataReturn === undefined ? {} : { dataReturn }),
         ...(hold === undefined ? {} : { hold }),
         ...(applied === undefined ? {} : { applied }),
+        ...(migration === undefined ? {} : { migration }),
       };
 }
 

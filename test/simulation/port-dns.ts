@@ -1,10 +1,11 @@
 /** The simulated DNS resolver of one agent. */
+
 import type { Lookup, Resolver } from '../../src/adapters/dns/resolver.ts';
-import { dnsNameOf, hostOf, ORDINAL_MAX } from '../../src/model/member-names-and-urls.ts';
+import { dnsNameOf, hostOf } from '../../src/model/member-names-and-urls.ts';
 import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';
-import { NAMES, type World } from './world.ts';
+import { NAMES, ORDINALS, type World } from './world.ts';
 
 /** The real resolver's timeout for servers that do not respond. */
 const DNS_MS_MAX = 1_000;
@@ -13,7 +14,7 @@ const TIMED_OUT: Lookup = { kind: 'unknown', why: 'no response in time' };
 const NO_SUCH_NAME: Lookup = { kind: 'no-such-name' };
 
 const ORDINAL_OF_NAME = new Map(
-  Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal).flatMap((ordinal) => [
+  ORDINALS.flatMap((ordinal) => [
     [hostOf(NAMES, ordinal), ordinal],
     [dnsNameOf(NAMES, ordinal), ordinal],
   ]),

@@ -2,6 +2,7 @@
 
 import type { Answer, MaintenanceApi, MemberApi, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
+import type { SourceApi } from '../../src/adapters/etcd/source-api.ts';
 import type { BootStatus, BootStatusApi } from '../../src/adapters/etcd/startup-status-reader.ts';
 import type { PeerContact } from '../../src/model/member-list-query-result.ts';
 import { sendRequest } from './agent-requests.ts';
@@ -9,8 +10,9 @@ import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';
 import { linearizableList } from './etcd-calls.ts';
 import type { EtcdProc } from './etcd-state.ts';
+import { canDial } from './network.ts';
 import { contactAt, type Reached, reachEtcd, statusOf } from './reach-etcd.ts';
-import { ordinalOf, type World } from './world.ts';
+import { ordinalOf, SOURCE_ORDINALS, type World } from './world.ts';
 
 /** The timeouts of the real adapters. */
 const LIST_MS_MAX = 1_000;
@@ -132,5 +134,18 @@ export function createBootStatusApi(world: World, agent: Agent): BootStatusApi {
   };
   return {
     read: (signal) => sendRequest<BootStatus>(world, agent, signal, read, { kind: 'silent' }, METRICS_MS_MAX),
+  };
+}
+
+/** The source of a migration has no authentication, and keeps two streams open to each peer that it can dial. */
+export function createSourceApi(world: World, agent: Agent): SourceApi {
+  const canReachAgent = (proc: EtcdProc): boolean =>
+    SOURCE_ORDINALS.includes(proc.ordinal) &&
+    !proc.isPaused &&
+    canDial(world.network, proc.node, agent.pod.node);
+  return {
+    checkAccess: async () => ({ kind: 'granted', isAuthEnabled: false }),
+    confirmQuorum: async () => ({ kind: 'answered', value: undefined }),
+    countPeerConnections: async () => 2 * world.etcd.procs.filter(canReachAgent).length,
   };
 }

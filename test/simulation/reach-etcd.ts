@@ -1,4 +1,5 @@
 /** The result of an agent's connection to an etcd: client ports, peer ports and the local process. */
+
 import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import type { PeerContact } from '../../src/model/member-list-query-result.ts';
 import type { Agent } from './agent-state.ts';
@@ -6,7 +7,7 @@ import { resolve } from './dns-model.ts';
 import { memberOf } from './etcd-log.ts';
 import { type EtcdProc, indexAt, procAt } from './etcd-state.ts';
 import { canDial } from './network.ts';
-import { ordinalOf, podOfAddress, type World } from './world.ts';
+import { ordinalOf, podOfAddress, SOURCE_ORDINALS, type World } from './world.ts';
 
 /** The process that was reached, or the kind of failure. */
 export type Reached = EtcdProc | 'refuses' | 'silent' | 'unresolved';
@@ -73,6 +74,7 @@ export function statusOf(world: World, proc: EtcdProc): EtcdStatus {
     raftTerm: BigInt(dir.term),
     raftIndex: index,
     raftAppliedIndex: index,
+    ...(SOURCE_ORDINALS.includes(proc.ordinal) ? { revision: index } : {}),
     dbSizeBytes: 0,
     dbSizeInUseBytes: 0,
     errors: [],

@@ -112,8 +112,15 @@ export const NAMES: ClusterNames = {
   clientPort: 2379,
 };
 
-const ORDINALS = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);
-const PEER_URLS = ORDINALS.map((ordinal) => peerUrlOf(NAMES, ordinal));
+/** The members of a migration's source have the host names and nodes of these ordinals, which no Pod can have. */
+export const SOURCE_ORDINALS = [20, 21, 22];
+
+/** Every ordinal that has a host name. */
+export const ORDINALS = [
+  ...Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal),
+  ...SOURCE_ORDINALS,
+];
+const PEER_URLS = new Map(ORDINALS.map((ordinal) => [ordinal, peerUrlOf(NAMES, ordinal)]));
 const ORDINAL_OF_URL = new Map<string, number>([
   ...ORDINALS.map((ordinal) => [peerUrlOf(NAMES, ordinal), ordinal] as const),
   ...ORDINALS.map((ordinal) => [clientUrlOf(NAMES, ordinal), ordinal] as const),
@@ -121,7 +128,7 @@ const ORDINAL_OF_URL = new Map<string, number>([
 
 /** Returns the peer URL of `ordinal`. */
 export function peerUrl(ordinal: number): string {
-  return PEER_URLS[ordinal] ?? '';
+  return PEER_URLS.get(ordinal) ?? '';
 }
 
 /** Returns the ordinal of a peer or client URL. */

@@ -3,7 +3,7 @@ import { isServing, write } from './etcd-calls.ts';
 import type { EtcdProc } from './etcd-state.ts';
 import { isCurrent } from './kubelet.ts';
 import { CLIENT_NODE, canDial } from './network.ts';
-import { podOfAddress, type World } from './world.ts';
+import { podOfAddress, SOURCE_ORDINALS, type World } from './world.ts';
 
 /** Starts a client that writes repeatedly to any member that it can reach. Acknowledged writes must survive. */
 export function startWriter(world: World, everyMs: number): void {
@@ -31,5 +31,6 @@ function writeOnce(world: World): void {
 /** Returns whether the client can reach `proc`. The client Service routes only to Pods that exist in the API. */
 function isEndpoint(world: World, proc: EtcdProc): boolean {
   const pod = podOfAddress(world, proc.address);
-  return pod !== undefined && isCurrent(world, pod) && canDial(world.network, CLIENT_NODE, proc.node);
+  const isRouted = SOURCE_ORDINALS.includes(proc.ordinal) || (pod !== undefined && isCurrent(world, pod));
+  return isRouted && canDial(world.network, CLIENT_NODE, proc.node);
 }

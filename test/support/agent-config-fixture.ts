@@ -18,6 +18,7 @@ export function anAgentConfig(fields: Partial<AgentConfig> = {}): AgentConfig {
     tls: {
       folders: {},
       takesPlainClients: false,
+      dialsTls: false,
       trust: {},
       peerName: undefined,
       channel: 'plain',

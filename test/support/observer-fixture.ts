@@ -8,6 +8,7 @@ import { aFakeClusterApi } from './fake-cluster-api.ts';
 import { aFakeEtcd } from './fake-etcd.ts';
 import { aFakeGate } from './fake-gate.ts';
 import { aFakeResolver } from './fake-resolver.ts';
+import { NO_SOURCE } from './fake-source-api.ts';
 import { aFakeVolume } from './fake-volume-store.ts';
 import { aManualClock } from './manual-clock.ts';
 import { aSelf, NAMES } from './member-view-fixture.ts';
@@ -57,6 +58,7 @@ export function anObservedAgent(ordinal: number, voters: number, fields: Partial
     volume: volume.store,
     certificates: noCertificates(),
     etcd: probe,
+    source: NO_SOURCE,
     api: cluster.api,
     members: etcd.members,
     maintenance: etcd.maintenance,

@@ -18,6 +18,7 @@ export type Schema = {
   readonly minLength?: number;
   readonly maxLength?: number;
   readonly maxItems?: number;
+  readonly minItems?: number;
   readonly 'x-kubernetes-int-or-string'?: boolean;
   readonly 'x-kubernetes-preserve-unknown-fields'?: boolean;
 };
@@ -30,7 +31,7 @@ export function installedSchema(plural: string): Schema {
 
 /** Small limits, because each property is tested hundreds of times. */
 const ITEMS_MAX = 3;
-const CHARACTERS_MAX = 40;
+const CHARACTERS_MAX = 64;
 
 /** Generates any value that the API server accepts for this schema without CEL rules (before Kubernetes 1.25). */
 export function anyOf(schema: Schema): fc.Arbitrary<unknown> {
@@ -42,6 +43,7 @@ export function anyOf(schema: Schema): fc.Arbitrary<unknown> {
       return anObject(schema);
     case 'array':
       return fc.array(anyOf(schema.items ?? {}), {
+        minLength: schema.minItems ?? 0,
         maxLength: Math.min(schema.maxItems ?? ITEMS_MAX, ITEMS_MAX),
       });
     case 'boolean':

@@ -19,7 +19,7 @@ export async function inspectData(
 ): Promise<EtcdId> {
   if (!isSecure && (await isAuthEnabledIn(dataDirectory))) {
     throw new NeedsTlsError(
-      'the data has authentication enabled, and the operator needs TLS to manage authentication; restore it with TLS enabled on the cluster (you can disable TLS afterwards)',
+      'the data has authentication enabled, which the agents can use only with certificates; restore it into a cluster that has TLS enabled, or that has authentication enabled with security.auth.allowPlainText',
     );
   }
   const wal = await readWal(dataDirectory, signal);

@@ -50,3 +50,13 @@ export function passwordVerdictIn(text: string): PasswordVerdict | undefined {
 export function isUserOrRoleNotFound(text: string): boolean {
   return /\b(?:user|role) name not found\b/.test(text);
 }
+
+/** Returns whether etcd rejected a call because the caller is anonymous or lacks the role root. */
+export function isAccessDenied(text: string): boolean {
+  return /etcdserver: (user name is empty|permission denied|user name not found)/.test(text);
+}
+
+/** Returns whether etcd rejected a password because it has authentication disabled. */
+export function isAuthDisabled(text: string): boolean {
+  return text.includes('authentication is not enabled');
+}

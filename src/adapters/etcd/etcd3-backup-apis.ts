@@ -1,3 +1,4 @@
+import type { Etcd3Clients } from './etcd3-clients.ts';
 import { createEtcd3Clients, SNAPSHOT_WINDOW } from './etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from './etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from './etcd3-member-api.ts';
@@ -22,7 +23,11 @@ const JOB_DEADLINE_MS = 10_000;
 
 /** Opens the APIs that backups and continuous backup use. See `createEtcd3Clients` for `find` and `identity`. */
 export function openBackupApis(find?: ClientOptions[0], identity?: ClientOptions[1]): BackupApis {
-  const clients = createEtcd3Clients(find, identity, SNAPSHOT_WINDOW);
+  return backupApisOf(createEtcd3Clients(find, identity, SNAPSHOT_WINDOW));
+}
+
+/** Returns the same APIs for existing clients, which must have been created with `SNAPSHOT_WINDOW`. */
+export function backupApisOf(clients: Etcd3Clients): BackupApis {
   const maintenance = createEtcd3MaintenanceApi(clients, JOB_DEADLINE_MS);
   return {
     members: createEtcd3MemberApi(clients, JOB_DEADLINE_MS),

@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream';
 import type { CallOptions, ChannelOptions, Metadata } from '@grpc/grpc-js';
 import { noop } from 'cockatiel';
 import {
@@ -28,8 +29,16 @@ type WatchStream = AsyncIterable<IWatchResponse> & {
   cancel(): void;
 };
 
-/** The client that gRPC generates from etcd's service definition. */
+/** The clients that gRPC generates from etcd's service definitions. */
 type WatchClient = { watch(metadata: Metadata): WatchStream };
+type MaintenanceClient = { snapshot(request: object, metadata: Metadata): SnapshotStream };
+
+export type SnapshotStream = Readable & { cancel(): void };
+
+export type TokenSource = { get(): Promise<string | undefined>; invalidate(): void };
+
+/** The private part of etcd3 1.1.2 that provides the metadata of each call. */
+type Authenticator = { getMetadata(): Promise<Metadata>; invalidateMetadata(): void };
 
 /** Works around etcd3 1.1.2, which calls `hashKV` although gRPC names the method `hashKv`. */
 export class HashingEtcd3 extends Etcd3 {
@@ -38,8 +47,32 @@ export class HashingEtcd3 extends Etcd3 {
     return this.pool.exec('Maintenance', 'hashKv', { revision: revision.toString() }, options);
   }
 
+  /** Sends a token with every call. etcd3's own authentication would dial without the TLS and proxy settings. */
+  useTokens(tokens: TokenSource): void {
+    const pool = this.pool as unknown as { authenticator: Authenticator };
+    const empty = pool.authenticator;
+    pool.authenticator = {
+      getMetadata: async () => {
+        const [metadata, token] = await Promise.all([empty.getMetadata(), tokens.get()]);
+        if (token !== undefined) {
+          metadata.set('token', token);
+        }
+        return metadata;
+      },
+      invalidateMetadata: () => tokens.invalidate(),
+    };
+  }
+
   leaseTimeToLive(lease: bigint, options: CallOptions): Promise<ILeaseTimeToLiveResponse> {
     return this.pool.exec('Lease', 'leaseTimeToLive', { ID: lease.toString() }, options);
+  }
+
+  /** etcd3's own method passes its arguments in the wrong order, so it sends no token. */
+  openSnapshot(): Promise<SnapshotStream> {
+    return this.pool.withConnection('Maintenance', ({ client, metadata }) =>
+      // The stream keeps an error for its reader, which may start later.
+      (client as unknown as MaintenanceClient).snapshot({}, metadata).on('error', () => {}),
+    );
   }
 
   /** Opens a raw watch stream. etcd3's own watcher reconnects automatically, without reporting what it missed. */
@@ -157,4 +190,9 @@ function evictOldest(clients: Map<string, HashingEtcd3>): void {
     client.close();
     clients.delete(clientUrl);
   }
+}
+
+/** Returns a resolver that dials every URL with TLS, for members that accept TLS on their plain text port. */
+export function dialingTls(find: DialUrlResolver): DialUrlResolver {
+  return async (clientUrl, signal) => (await find(clientUrl, signal)).replace(/^http:/, 'https:');
 }

@@ -1,7 +1,6 @@
-import type { Readable } from 'node:stream';
 import { errorText } from '../../runtime/error-text.ts';
 import { callOnce } from './etcd3-call.ts';
-import type { Etcd3Clients } from './etcd3-clients.ts';
+import type { Etcd3Clients, SnapshotStream } from './etcd3-clients.ts';
 import type { MaintenanceApi } from './member-api.ts';
 import type { SnapshotApi } from './snapshot-api.ts';
 
@@ -27,7 +26,7 @@ export function createEtcd3SnapshotApi(
       }
       try {
         const client = await clients.reach(clientUrl, signal);
-        const messages = (await client.maintenance.snapshot()) as unknown as Messages;
+        const messages = await client.openSnapshot();
         const revision = BigInt(status.value.header.revision);
         return { kind: 'answered', value: { revision, bytes: blobsOf(messages, signal) } };
       } catch (error) {
@@ -37,14 +36,12 @@ export function createEtcd3SnapshotApi(
   };
 }
 
-type Messages = Readable & { cancel(): void };
-
 /**
  * Yields the snapshot's bytes, and always cancels the call. Otherwise the call would continue without a reader, and pin
  * the member's database pages.
  */
 async function* blobsOf(
-  messages: Messages,
+  messages: SnapshotStream,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const cancel = (): void => messages.cancel();

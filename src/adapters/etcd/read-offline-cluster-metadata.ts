@@ -24,5 +24,15 @@ export async function readStoredPeers(dataDirectory: string): Promise<ReadonlyMa
 
 /** @throws Error if the database cannot be read */
 export async function isAuthEnabledIn(dataDirectory: string): Promise<boolean> {
-  return (await readBoltBucket(databaseOf(dataDirectory), 'auth')).get('authEnabled')?.[0] === 1;
+  return (await readDatabaseFacts(databaseOf(dataDirectory))).isAuthEnabled;
+}
+
+/** Reads a database or a snapshot. The version is empty if etcd never stored one. @throws Error if the file is damaged */
+export async function readDatabaseFacts(
+  file: string,
+): Promise<{ readonly clusterVersion: string; readonly isAuthEnabled: boolean }> {
+  return {
+    clusterVersion: (await readBoltBucket(file, 'cluster')).get('clusterVersion')?.toString() ?? '',
+    isAuthEnabled: (await readBoltBucket(file, 'auth')).get('authEnabled')?.[0] === 1,
+  };
 }

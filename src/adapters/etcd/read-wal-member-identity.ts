@@ -24,8 +24,12 @@ const SEGMENT_NAME = /^[0-9a-f]{1,16}-[0-9a-f]{1,16}\.wal$/i;
  * another segment is readable. Safe while etcd is running.
  * @throws {VolumeUnreadableError} if the directory or a file in it cannot be read at all
  */
-export async function readWal(dataDirectory: string, signal: AbortSignal): Promise<Wal> {
-  const directory = join(dataDirectory, 'member', 'wal');
+export function readWal(dataDirectory: string, signal: AbortSignal): Promise<Wal> {
+  return readWalDirectory(join(dataDirectory, 'member', 'wal'), signal);
+}
+
+/** Like `readWal`, for the directory that holds the segments. */
+export async function readWalDirectory(directory: string, signal: AbortSignal): Promise<Wal> {
   const names = (await listDirectory(directory, signal)).filter((name) => name.endsWith('.wal')).sort();
   const segmentNames = names.filter((name) => SEGMENT_NAME.test(name));
   const [firstName] = names;

@@ -63,6 +63,8 @@ export type EtcdTls = {
    * host names, including client certificates (`checkCertSAN`; tested on 3.5.35, 3.6.16 and 3.7.3).
    */
   readonly peerName?: string;
+  /** Dials https peers with a self-signed certificate, and accepts theirs. The member itself listens in plain text. */
+  readonly hasPeerAutoTls?: true;
 };
 
 export type RenderInput = {
@@ -179,12 +181,17 @@ function corruptionChecks({ start, options, etcdVersion }: RenderInput): ConfigF
       };
 }
 
-function security({ names, etcdVersion, tls: { client, peer, peerName } }: RenderInput): ConfigFile {
+function security({
+  names,
+  etcdVersion,
+  tls: { client, peer, peerName, hasPeerAutoTls },
+}: RenderInput): ConfigFile {
   if ((names.clientScheme === 'https' && !client) || (names.peerScheme === 'https' && !peer)) {
     throw new TypeError('the client or peer scheme is https, but its TLS files are missing');
   }
   return {
     ...(client === undefined ? {} : { 'client-transport-security': securityOf(client) }),
+    ...(hasPeerAutoTls ? { 'peer-transport-security': { 'auto-tls': true } } : {}),
     ...(peer === undefined
       ? {}
       : { 'peer-transport-security': { ...securityOf(peer), ...allowedCommonName(peerName, etcdVersion) } }),

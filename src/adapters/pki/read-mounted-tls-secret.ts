@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { TLS_FILES } from '../../runtime/tls-material.ts';
 import { certificatesIn, isKeyOf } from './read-certificate.ts';
 
 /** The files of a mounted Secret, all from the same version of the Secret. */
@@ -15,9 +16,6 @@ export type MountedTls = TlsMaterial & {
 export type TlsReading =
   | { readonly kind: 'read'; readonly material: MountedTls }
   | { readonly kind: 'unreadable'; readonly why: string };
-
-/** The file names that Secrets of type kubernetes.io/tls and cert-manager use. */
-export const TLS_FILES = { certificate: 'tls.crt', key: 'tls.key', ca: 'ca.crt' } as const;
 
 /** A chain and a key take a few KiB, and a CA bundle a few more. */
 const FILE_BYTES_MAX = 256 * 1024;

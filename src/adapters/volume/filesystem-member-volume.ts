@@ -8,7 +8,7 @@ import { formatMarker, MARKER_FILE, type Marker } from '../../model/volume-ident
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { readLastEntry } from '../etcd/read-last-wal-entry.ts';
-import { readStoredPeers } from '../etcd/read-offline-cluster-metadata.ts';
+import { isAuthEnabledIn, readStoredPeers } from '../etcd/read-offline-cluster-metadata.ts';
 import { readWal } from '../etcd/read-wal-member-identity.ts';
 import { readLogTail } from '../etcd/read-wal-since-snapshot.ts';
 import { findUnmanagedData, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
@@ -85,7 +85,7 @@ async function readVolume(
       wal,
       prunable,
       ...discardedField,
-      ...(await peersOf(root, wal)),
+      ...(await readDatabase(root, wal, marker)),
       space: await measure(),
     };
   } catch (error) {
@@ -94,16 +94,22 @@ async function readVolume(
   }
 }
 
-/** Reads the stored peer URLs. Ignores errors, because etcd detects a corrupt database itself and reports it better. */
-async function peersOf(root: string, wal: Wal): Promise<{ readonly peers?: ReadonlyMap<EtcdId, string> }> {
+/** Reads metadata from the database. Ignores errors, because etcd detects a corrupt database and reports it better. */
+async function readDatabase(
+  root: string,
+  wal: Wal,
+  marker: MarkerFinding,
+): Promise<Pick<Extract<Volume, { kind: 'readable' }>, 'peers' | 'hasUnmanagedAuth'>> {
   if (wal.kind !== 'present') {
     return {};
   }
   const directory = wal.place === undefined ? dataDirectoryOf(root) : join(root, wal.place);
-  return readStoredPeers(directory).then(
-    (peers) => ({ peers }),
-    () => ({}),
-  );
+  try {
+    const hasUnmanagedAuth = marker.kind === 'none' && (await isAuthEnabledIn(directory));
+    return { peers: await readStoredPeers(directory), ...(hasUnmanagedAuth ? { hasUnmanagedAuth } : {}) };
+  } catch {
+    return {};
+  }
 }
 
 /**

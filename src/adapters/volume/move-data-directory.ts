@@ -1,25 +1,25 @@
 /**
  * Moves data within a volume. Every move is a rename, so after a crash the data is at either the source or the target.
  */
+
 import { access, mkdir, readdir, readFile, rename, rm, rmdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import type { Reason } from '../../model/agent-decision-reasons.ts';
 import { MARKER_FILE } from '../../model/volume-identity-marker.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { FETCHED_PLACE, ROOT_PLACE } from './find-unmanaged-etcd-data.ts';
+import { DATA_PLACE, FETCHED_PLACE, findSeparateWal, ROOT_PLACE } from './find-unmanaged-etcd-data.ts';
 import { NOTE_FILE } from './list-quarantined-data.ts';
 import { readMarker } from './read-volume-identity-marker.ts';
 import { flushDirectory, writeFileDurably } from './write-file-durably.ts';
 
-const DATA = 'data';
 export const QUARANTINE = 'quarantine';
 /** etcd warns if other users can read its data directory (`TouchDirAll`, 3.5–3.7). */
 const DATA_MODE = 0o700;
 
 /** Returns the path of etcd's data directory on the volume at `root`. */
 export function dataDirectoryOf(root: string): string {
-  return join(root, DATA);
+  return join(root, DATA_PLACE);
 }
 
 /** `generation` is the restored generation that replaces the data. If it is set, the marker is saved with the data. */
@@ -39,7 +39,7 @@ export async function quarantineData(
   if (cause.generation !== undefined) {
     await copyMarker(root, place);
   }
-  await moveDataDirectory(join(root, from ?? DATA), join(place, DATA), from === ROOT_PLACE);
+  await moveDataDirectory(root, from, join(place, DATA_PLACE));
   await flushDirectory(place);
   await flushDirectory(dirname(place));
   await flushDirectory(root);
@@ -56,16 +56,16 @@ async function copyMarker(root: string, place: string): Promise<void> {
 
 /** Moves the data at `place` to `data/`. */
 export async function moveToDataDirectory(root: string, place: string): Promise<void> {
-  await moveDataDirectory(join(root, place), dataDirectoryOf(root), place === ROOT_PLACE);
+  await moveDataDirectory(root, place, dataDirectoryOf(root));
   await flushDirectory(root);
 }
 
 /** Moves the quarantined copy at `place` back to `data/`, and removes the rest of its directory. */
 export async function restoreQuarantinedData(root: string, clock: Clock, place: string): Promise<void> {
   const copyDirectory = join(root, place);
-  await access(join(copyDirectory, DATA));
+  await access(join(copyDirectory, DATA_PLACE));
   await quarantineLeftovers(root, clock);
-  await rename(join(copyDirectory, DATA), dataDirectoryOf(root));
+  await rename(join(copyDirectory, DATA_PLACE), dataDirectoryOf(root));
   await flushDirectory(copyDirectory);
   await flushDirectory(root);
   await rm(join(copyDirectory, NOTE_FILE), { force: true });
@@ -94,17 +94,35 @@ async function quarantineLeftovers(root: string, clock: Clock): Promise<void> {
 }
 
 /**
- * Moves a data directory. If it is the volume root, only `member/` moves; a crash in between leaves an empty directory
- * at `to`.
+ * Moves the data directory at `place`, or at `data/` if there is no place. A directory that can contain its target is
+ * moved by moving only `member/`; a crash in between leaves an empty directory at `to`.
  */
-async function moveDataDirectory(from: string, to: string, isRoot: boolean): Promise<void> {
-  if (!isRoot) {
+async function moveDataDirectory(root: string, place: string | undefined, to: string): Promise<void> {
+  const from = join(root, place ?? DATA_PLACE);
+  if (place !== undefined) {
+    await attachSeparateWal(root, from);
+  }
+  if (from === to) {
+    return;
+  }
+  if (place !== ROOT_PLACE && place?.includes(sep) !== true) {
     await rename(from, to);
     return;
   }
   await makeDirectory(to, DATA_MODE);
   await rename(join(from, 'member'), join(to, 'member'));
   await flushDirectory(to);
+}
+
+/** Moves a WAL that etcd kept outside its data directory (`--wal-dir`) to its default location. */
+async function attachSeparateWal(root: string, dataDirectory: string): Promise<void> {
+  const member = join(dataDirectory, 'member');
+  const names: readonly string[] = await readdir(member).catch(() => []);
+  const separate = names.includes('snap') && !names.includes('wal') ? await findSeparateWal(root) : undefined;
+  if (separate !== undefined) {
+    await rename(join(root, separate), join(member, 'wal'));
+    await flushDirectory(member);
+  }
 }
 
 /**

@@ -27,6 +27,8 @@ import type { FormationRecord } from '../../model/cluster-formation-record.ts';
 import type { LocalEtcd } from '../../model/local-etcd-state.ts';
 import type { Denial, Volume } from '../../model/member-volume-state.ts';
 import type { Marker } from '../../model/volume-identity-marker.ts';
+import { guardVersion, waitForPreparation } from './migration/join-source.ts';
+import { decideAbort } from './migration/leave-source.ts';
 import { decideRestoreRollback } from './restore/restore-rollback.ts';
 import { stopForRestore } from './restore/switch-to-restored-data.ts';
 import { decideRunning } from './running/decide-while-etcd-runs.ts';
@@ -65,11 +67,7 @@ export function decide(view: MemberView): Decision {
     );
   }
   if (etcd.kind === 'unresponsive') {
-    return wait(
-      'gated',
-      'EtcdUnresponsive',
-      'etcd is running, but no longer responds to its agent. It may be busy, stopping or stuck.',
-    );
+    return waitForResponse(etcd);
   }
   if (etcd.kind === 'starting') {
     return decideStarting(view, etcd);
@@ -78,8 +76,22 @@ export function decide(view: MemberView): Decision {
     waitIfSuperseded(view) ??
     waitIfPortTaken(etcd) ??
     waitIfCertificatesUnusable(view) ??
-    decideAtGate(view, volume)
+    guardVersion(view, decideAtGate(view, volume))
   );
+}
+
+function waitForResponse({ isDenied }: Extract<LocalEtcd, { kind: 'unresponsive' }>): Decision {
+  return isDenied
+    ? wait(
+        'gated',
+        'CredentialsMissing',
+        'etcd is running, but has authentication enabled and rejects its agent, which has no credentials for the role root. The member cannot be monitored or repaired. Run `etcdctl --user root auth disable`, and enable authentication with spec.security.auth instead.',
+      )
+    : wait(
+        'gated',
+        'EtcdUnresponsive',
+        'etcd is running, but no longer responds to its agent. It may be busy, stopping or stuck.',
+      );
 }
 
 function waitForVolume(
@@ -170,9 +182,9 @@ function decideEmpty(view: MemberView): Decision {
   if (record.phase === 'Blocked') {
     return wait('gated', 'FormationBlocked', record.message);
   }
-  const rollback = decideRestoreRollback(view);
-  if (rollback !== undefined) {
-    return rollback;
+  const first = waitForPreparation(view) ?? decideAbort(view, 'gated') ?? decideRestoreRollback(view);
+  if (first !== undefined) {
+    return first;
   }
   if (!view.intent.known) {
     return wait(

@@ -8,9 +8,10 @@ import { isQuotaTooLarge } from './disk-space/check-quota-fits-volume.ts';
 import { lacksFreeSpace } from './disk-space/low-disk-space-protection.ts';
 import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { isListedElsewhere } from './membership/correct-peer-url.ts';
+import { migrationOf } from './migration/join-source.ts';
 import { needsHealthierLeader } from './running/move-leader-on-late-heartbeats.ts';
 import { needsFasterLeaderDisk } from './running/move-leader-on-slow-disk.ts';
-import { isOwnWithoutRecord, markerOf } from './startup/volume-data-ownership.ts';
+import { isOwnWithoutRecord, markerOf, versionedRecordOf } from './startup/volume-data-ownership.ts';
 
 /**
  * What the agent must query for the next view. Every query causes load, so a settled member queries only its local
@@ -66,8 +67,18 @@ export function planObservation(view: MemberView, confirming: boolean): Observat
     case 'at-gate':
       return planAtGate(view, confirming);
     case 'running':
-      return view.etcd.status.isLearner ? planForLearner() : planForVoter(view, confirming);
+      return {
+        ...(view.etcd.status.isLearner ? planForLearner() : planForVoter(view, confirming)),
+        ...(mayBeMigrating(view) ? { api: true, contacts: true } : {}),
+      };
   }
+}
+
+/** Returns whether a live migration runs, or may run because the record has not been read yet. */
+function mayBeMigrating(view: MemberView): boolean {
+  return versionedRecordOf(view) === undefined
+    ? view.self.isMigrating === true
+    : migrationOf(view) !== undefined;
 }
 
 function planAtGate(view: MemberView, confirming: boolean): ObservationPlan {

@@ -2,6 +2,7 @@ import type { Decision } from '../../model/agent-decision.ts';
 import { type History, isLocalEtcdLeader, type MemberView } from '../../model/agent-observed-state.ts';
 import { type EtcdId, isStarted } from '../../model/member.ts';
 import type { ContactedMember } from '../../model/member-list-query-result.ts';
+import { hasSourceMark } from '../../model/migration/source-members.ts';
 import { isCorrupt, membershipKeyOf } from './data/inconsistent-data.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
 import { isFirstStartAfter } from './startup/wait-while-etcd-starts.ts';
@@ -73,7 +74,7 @@ function idleSince(view: MemberView): ReadonlyMap<EtcdId, number> {
   }
   const since = new Map<EtcdId, number>();
   for (const member of view.voters.members) {
-    if (!isStarted(member) || isUnresponsiveLearner(view, member)) {
+    if (!isStarted(member) || isUnresponsive(view, member)) {
       since.set(member.id, view.history.idleSinceMs.get(member.id) ?? view.nowMs);
     }
   }
@@ -81,6 +82,7 @@ function idleSince(view: MemberView): ReadonlyMap<EtcdId, number> {
 }
 
 /** Only the leader's agent probes the members. To any other agent, all members appear unresponsive. */
-function isUnresponsiveLearner(view: MemberView, member: ContactedMember): boolean {
-  return isLocalEtcdLeader(view) && member.isLearner && member.contact.kind !== 'answers';
+function isUnresponsive(view: MemberView, member: ContactedMember): boolean {
+  const isRemovable = member.isLearner || hasSourceMark(member.name);
+  return isLocalEtcdLeader(view) && isRemovable && member.contact.kind !== 'answers';
 }

@@ -9,9 +9,10 @@ import type { Volume } from '../../model/member-volume-state.ts';
 import { CONVERTS_MINOR } from '../../model/wal-v2-entry-scan-result.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { originOfCopy } from '../decide/data/detect-copied-volume.ts';
+import { foreignPeerUrlOf, listsOtherPods } from '../decide/data/detect-copied-volume.ts';
 import { isLogMarkedClean } from '../decide/data/record-wal-free-of-v2-entries.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
+import { migrationOf } from '../decide/migration/join-source.ts';
 import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
 
 /** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
@@ -120,6 +121,7 @@ function statusOf(
     diskPace: _diskPace,
     lastEntry: _lastEntry,
     isCopy: _isCopy,
+    source: _source,
     ...earlier
   } = before;
   const room = reportedFreeSpace(view);
@@ -137,7 +139,8 @@ function statusOf(
     generation: record?.generation ?? marker?.generation ?? before.generation,
     ...logOf(view),
     ...lastEntryOf(view),
-    ...(originOfCopy(view) === undefined ? {} : { isCopy: true }),
+    ...(listsOtherPods(view) ? { isCopy: true } : {}),
+    ...(view.source && { source: { endpoints: migrationOf(view)?.endpoints ?? [], report: view.source } }),
     ...(room === undefined ? {} : { room }),
     ...(view.diskPace === undefined ? {} : { diskPace: view.diskPace }),
     members: membersOf(view) ?? before.members,
@@ -155,16 +158,19 @@ function holdsData(volume: Volume): boolean {
 }
 
 function dataOf(view: MemberView): AgentStatus['data'] {
-  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
-  if (wal?.kind !== 'present') {
+  const { volume } = view;
+  if (volume.kind !== 'readable' || volume.wal.kind !== 'present') {
     return null;
   }
+  const { wal } = volume;
   const marker = markerOf(view);
   return {
     clusterId: wal.clusterId,
     memberId: wal.memberId,
     generation: marker?.generation ?? null,
     maxLearners: marker?.maxLearners ?? null,
+    ...(volume.hasUnmanagedAuth ? { hasUnmanagedAuth: true } : {}),
+    ...(foreignPeerUrlOf(view) === undefined ? {} : { foreignPeers: volume.peers?.size ?? 0 }),
   };
 }
 

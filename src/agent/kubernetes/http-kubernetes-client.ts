@@ -9,6 +9,7 @@ import {
 } from '../../model/cluster-formation-record.ts';
 import { DEFRAG_ANNOTATION, freeRatioIn } from '../../model/defrag-at-startup.ts';
 import { type Known, known, unknown } from '../../model/known-or-unknown-value.ts';
+import { MIGRATION_KEY, parseMigrationRecord } from '../../model/migration/migration-record.ts';
 import type { SiblingPod } from '../../model/peer-pod-state.ts';
 import { HOLD_KEY, parseFenceRecord } from '../../model/recovery-fencing-record.ts';
 import { parseRollbackRecord, RETURN_KEY } from '../../model/restore-rollback-record.ts';
@@ -45,6 +46,7 @@ const recordMapSchema = v.object({
       [RETURN_KEY]: v.optional(v.string()),
       [HOLD_KEY]: v.optional(v.string()),
       [APPLIED_KEY]: v.optional(v.string()),
+      [MIGRATION_KEY]: v.optional(v.string()),
     }),
     {},
   ),
@@ -160,27 +162,27 @@ function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRe
   if ('invalid' in record) {
     return unknown(`the formation record cannot be parsed (${record.invalid})`);
   }
-  const restoreText = data[RESTORE_KEY];
-  const restore = restoreText === undefined ? undefined : parseRestoreSource(restoreText);
-  if (restore !== undefined && 'invalid' in restore) {
-    // Ignoring this entry would let the seed start empty instead of from the backup.
-    return unknown(
-      `the "${RESTORE_KEY}" entry in the formation ConfigMap cannot be parsed (${restore.invalid})`,
-    );
-  }
-  const returnText = data[RETURN_KEY];
-  const dataReturn = returnText === undefined ? undefined : parseRollbackRecord(returnText);
-  if (dataReturn !== undefined && 'invalid' in dataReturn) {
-    // Ignoring this entry would let the members quarantine the only valid data.
-    return unknown(
-      `the "${RETURN_KEY}" entry in the formation ConfigMap cannot be parsed (${dataReturn.invalid})`,
-    );
-  }
-  const holdText = data[HOLD_KEY];
-  const hold = holdText === undefined ? undefined : parseFenceRecord(holdText);
-  if (hold !== undefined && 'invalid' in hold) {
-    // Ignoring this entry would let etcd write to data that is being read.
-    return unknown(`the "${HOLD_KEY}" entry in the formation ConfigMap cannot be parsed (${hold.invalid})`);
+  // None of these entries may be ignored. The seed would start empty instead of from a backup or next to a migration's
+  // source, members would quarantine the only valid data, or etcd would write to data that a recovery is reading.
+  const invalid: string[] = [];
+  const entry = <T extends object>(
+    key: keyof typeof data,
+    parse: (value: string) => T | { readonly invalid: string },
+  ): T | undefined => {
+    const value = data[key];
+    const result = value === undefined ? undefined : parse(value);
+    if (result === undefined || !('invalid' in result)) {
+      return result;
+    }
+    invalid.push(`the "${key}" entry in the formation ConfigMap cannot be parsed (${result.invalid})`);
+    return undefined;
+  };
+  const restore = entry(RESTORE_KEY, parseRestoreSource);
+  const dataReturn = entry(RETURN_KEY, parseRollbackRecord);
+  const hold = entry(HOLD_KEY, parseFenceRecord);
+  const migration = entry(MIGRATION_KEY, parseMigrationRecord);
+  if (invalid[0] !== undefined) {
+    return unknown(invalid[0]);
   }
   const formWithout = parseFormWithout(data[FORM_WITHOUT_KEY] ?? '');
   const { resourceVersion } = metadata;
@@ -192,6 +194,7 @@ function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRe
       ...(restore === undefined ? {} : { restore }),
       ...(dataReturn === undefined ? {} : { dataReturn }),
       ...(hold === undefined ? {} : { hold }),
+      ...(migration === undefined ? {} : { migration }),
       ...parseAppliedIndexRecord(data[APPLIED_KEY]),
     },
     nowMs,

@@ -15,6 +15,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { AgentConfig } from '../config.ts';
 import type { Rules } from '../decide/decision-functions.ts';
 import { listedOrdinals, peerOrdinalsToQuery } from '../decide/membership/peers-to-query.ts';
+import { migrationOf } from '../decide/migration/join-source.ts';
 import type { ObservationPlan } from '../decide/plan-next-queries.ts';
 import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
 import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
@@ -26,10 +27,13 @@ import { EtcdPerformanceMonitor } from './performance-monitor.ts';
 import { type SiblingSurveyDeps, surveySiblings } from './query-other-pods.ts';
 import { surveyVoters, type VotersSurveyDeps } from './query-voters-for-membership.ts';
 import { readIntent } from './read-desired-state.ts';
+import type { SourceMonitorDeps } from './source-monitor.ts';
+import { SourceMonitor } from './source-monitor.ts';
 import { statusesOfVoters } from './voter-statuses.ts';
 import { WalMonitor } from './wal-v2-entry-monitor.ts';
 
 export type ObserverDeps = VotersSurveyDeps &
+  SourceMonitorDeps &
   SiblingSurveyDeps & {
     readonly rules: Pick<Rules, 'planObservation'>;
     readonly clock: Clock;
@@ -66,6 +70,7 @@ export class Observer {
   readonly #logs: WalMonitor;
   readonly #logEnds: WalEndMonitor;
   readonly #pace: EtcdPerformanceMonitor;
+  readonly #source: SourceMonitor;
   /** The cached formation record. Only a formed record is cached, because it never changes within a generation. */
   #formed: Known<VersionedRecord> = NOT_QUERIED;
   #last: MemberView | undefined;
@@ -76,6 +81,7 @@ export class Observer {
     this.#logs = new WalMonitor(deps);
     this.#logEnds = new WalEndMonitor(deps);
     this.#pace = new EtcdPerformanceMonitor(deps);
+    this.#source = new SourceMonitor(deps);
     const { clusterUid, formCommand } = deps.config;
     this.#self = {
       ...deps.self,
@@ -100,7 +106,11 @@ export class Observer {
     );
     // On a slow disk, this read can exceed the query timeout. The remote results are then outdated, and are queried
     // again.
-    const view = { ...remote, ...(await this.#logEnds.observe(remote, signal)) };
+    const view = {
+      ...remote,
+      ...(await this.#logEnds.observe(remote, signal)),
+      ...(await this.#source.observe(remote, signal)),
+    };
     this.#last = view;
     return view;
   }
@@ -222,7 +232,11 @@ export class Observer {
     }
     const ordinals =
       queries.voters === 'own' ? [view.self.ordinal] : peerOrdinalsToQuery(view, this.#last?.voters);
-    return surveyVoters(this.#deps, { ordinals, clusterId, contacts: queries.contacts }, signal);
+    return surveyVoters(
+      this.#deps,
+      { ordinals, clusterId, contacts: queries.contacts, migration: migrationOf(view) },
+      signal,
+    );
   }
 
   /**

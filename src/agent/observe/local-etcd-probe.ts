@@ -1,3 +1,4 @@
+import { isAccessDenied } from '../../adapters/etcd/classify-error.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { EtcdGate } from '../../adapters/etcd/startup-gate-interface.ts';
 import type { BootStatus, BootStatusApi } from '../../adapters/etcd/startup-status-reader.ts';
@@ -17,7 +18,11 @@ type LocalEtcdProbeDeps = {
   readonly takenPort: () => Promise<string | undefined>;
 };
 
-type ProbeResult = { readonly status: EtcdStatus | undefined; readonly boot: BootStatus | undefined };
+type ProbeResult = {
+  readonly status: EtcdStatus | undefined;
+  readonly boot: BootStatus | undefined;
+  readonly isDenied?: true;
+};
 type AtGate = Extract<LocalEtcd, { kind: 'at-gate' }>;
 
 /**
@@ -59,7 +64,7 @@ export class LocalEtcdProbe {
     if (before !== undefined) {
       return this.#withTakenPort(before);
     }
-    const { status, boot } = await this.#query(signal);
+    const { status, boot, isDenied } = await this.#query(signal);
     // etcd may have exited and returned to the gate during the request.
     const after = this.#atGate();
     if (after !== undefined) {
@@ -68,6 +73,11 @@ export class LocalEtcdProbe {
     if (status !== undefined) {
       this.#served = true;
       return this.#running(status);
+    }
+    if (isDenied) {
+      // etcd has started, so its next request at the gate is not a failed start.
+      this.#answeredAtMs = undefined;
+      return { kind: 'unresponsive', isDenied };
     }
     this.#wasLearnerNotServing = boot?.kind === 'learner';
     return boot?.kind === 'learner' ? this.#running(boot.status) : this.#notServing(boot);
@@ -90,6 +100,9 @@ export class LocalEtcdProbe {
       const answer = await Promise.race([statusRequest, clock.pause(STATUS_LATE_MS, querySignal)]);
       if (answer?.kind === 'answered') {
         return { status: answer.value, boot: undefined };
+      }
+      if (answer?.kind === 'unknown' && isAccessDenied(answer.why)) {
+        return { status: undefined, boot: undefined, isDenied: true };
       }
       const boot = await this.#readBoot(signal);
       // Report a promotion immediately, even if the client port is not open yet.

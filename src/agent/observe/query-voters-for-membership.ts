@@ -1,22 +1,24 @@
 import type { MaintenanceApi, MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
+import type { SourceApi } from '../../adapters/etcd/source-api.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import type { EtcdId, Member } from '../../model/member.ts';
-import type {
-  ContactedMember,
-  LeaderReport,
-  PeerContact,
-  VotersReport,
-} from '../../model/member-list-query-result.ts';
+import type { LeaderReport, VotersReport } from '../../model/member-list-query-result.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
+import type { MigrationRecord } from '../../model/migration/migration-record.ts';
+import { trustedSourceUrls } from '../../model/migration/migration-record.ts';
+import { withSourceMembers } from '../../model/migration/source-members.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { contactAll } from './contact-members.ts';
 import type { AddressBook } from './host-name-resolver.ts';
 
 export type VotersSurveyDeps = {
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;
   readonly peers: PeerHttp;
+  /** Needed only for queries during a live migration. */
+  readonly source?: Pick<SourceApi, 'confirmQuorum'>;
   readonly addresses: AddressBook;
   readonly clock: Clock;
   readonly names: ClusterNames;
@@ -31,6 +33,8 @@ export type VotersQuery = {
   readonly clusterId: EtcdId | null;
   /** Whether to also connect to the peer port of every listed member. */
   readonly contacts: boolean;
+  /** The live migration in progress. Its source is queried too, unless only the local etcd is. */
+  readonly migration?: MigrationRecord | undefined;
 };
 
 /** Queries the voters for the cluster's membership. */
@@ -46,7 +50,8 @@ export async function surveyVoters(
   if (trusted?.list === undefined) {
     return localReport(deps, query, answers, signal);
   }
-  const { clusterId, members } = trusted.list;
+  const { clusterId } = trusted.list;
+  const members = markSource(deps, query, trusted.list.members);
   const statuses = answers.flatMap((answer) =>
     answer.status?.clusterId === clusterId ? [answer.status] : [],
   );
@@ -59,7 +64,16 @@ export async function surveyVoters(
   };
 }
 
+function markSource(
+  { names }: VotersSurveyDeps,
+  { migration }: VotersQuery,
+  members: readonly Member[],
+): readonly Member[] {
+  return migration === undefined ? members : withSourceMembers(names, migration.members, members);
+}
+
 type MemberAnswer = {
+  /** Negative for a member of a migration's source. */
   readonly ordinal: number;
   readonly list: MemberList | undefined;
   readonly status: EtcdStatus | undefined;
@@ -77,8 +91,14 @@ function queryMembers(
 ): Promise<readonly MemberAnswer[]> {
   return withAbortScope(signal, async (querySignal, stop) => {
     const answers: MemberAnswer[] = [];
-    const requests = query.ordinals.map(async (ordinal) => {
-      const answer = await queryMember(deps, ordinal, querySignal);
+    const queries = [
+      ...query.ordinals.map((ordinal) =>
+        queryMember(deps, ordinal, clientUrlOf(deps.names, ordinal), querySignal),
+      ),
+      ...querySource(deps, query, querySignal),
+    ];
+    const requests = queries.map(async (pending) => {
+      const answer = await pending;
       answers.push(answer);
       if (isConclusive(answer, query) && answers.length < requests.length) {
         stop();
@@ -89,12 +109,45 @@ function queryMembers(
   });
 }
 
+function querySource(
+  deps: VotersSurveyDeps,
+  { migration, ordinals }: VotersQuery,
+  signal: AbortSignal,
+): readonly Promise<MemberAnswer>[] {
+  if (migration === undefined || ordinals.includes(deps.ordinal)) {
+    return [];
+  }
+  return trustedSourceUrls(migration).map(async (clientUrl) => {
+    const rejected = (why: string): MemberAnswer => ({
+      ordinal: -1,
+      list: undefined,
+      status: undefined,
+      why,
+    });
+    // etcd 3.4 always returns its local member list, which is current only after a linearizable read.
+    const read = migration.minor === 4 ? await deps.source?.confirmQuorum(clientUrl, signal) : undefined;
+    if (read?.kind === 'unknown') {
+      return rejected(read.why);
+    }
+    const answer = await queryMember(deps, -1, clientUrl, signal);
+    const { revision } = answer.status ?? {};
+    if (revision === undefined) {
+      return rejected(answer.why || `${clientUrl} did not report its status`);
+    }
+    return revision >= migration.revision
+      ? answer
+      : rejected(
+          `${clientUrl} is at revision ${revision}, but the source had reached ${migration.revision}, so it has lost its data`,
+        );
+  });
+}
+
 async function queryMember(
   deps: VotersSurveyDeps,
   ordinal: number,
+  clientUrl: string,
   signal: AbortSignal,
 ): Promise<MemberAnswer> {
-  const clientUrl = clientUrlOf(deps.names, ordinal);
   const [list, status] = await Promise.all([
     deps.members.listMembers(clientUrl, true, signal),
     deps.maintenance.status(clientUrl, signal),
@@ -141,7 +194,7 @@ async function localReport(
       continue;
     }
     if (isTrusted(answer.value, query)) {
-      const members = await contactAll(deps, answer.value.members, false, signal);
+      const members = await contactAll(deps, markSource(deps, query, answer.value.members), false, signal);
       return { kind: 'local-list', clusterId: answer.value.clusterId, members, why };
     }
     foreign ??= { kind: 'foreign', clusterId: answer.value.clusterId, from: peerUrl };
@@ -160,60 +213,4 @@ function leaderAmong(members: readonly Member[], statuses: readonly EtcdStatus[]
   }
   const raftIndex = statuses.map((status) => status.raftIndex).toSorted((a, b) => Number(b - a))[0] ?? 0n;
   return { id: leader.id, clientUrl, raftIndex, raftTerm: latest.raftTerm };
-}
-
-/** The contact of a member that was not dialed. `silent` prevents any decision that depends on contacts. */
-const NOT_DIALED: PeerContact = { kind: 'silent' };
-
-async function contactAll(
-  deps: VotersSurveyDeps,
-  members: readonly Member[],
-  dial: boolean,
-  signal: AbortSignal,
-): Promise<readonly ContactedMember[]> {
-  if (!dial) {
-    return members.map((member) => ({ ...member, contact: NOT_DIALED }));
-  }
-  const hosts = await Promise.all(members.map((member) => addressOfMember(deps, member, signal)));
-  return Promise.all(
-    members.map(async (member, position) => {
-      const contact = await contactMember(deps, member, position, hosts, signal);
-      return { ...member, contact };
-    }),
-  );
-}
-
-async function addressOfMember(
-  deps: VotersSurveyDeps,
-  member: Member,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const peerUrl = member.peerUrls[0];
-  return peerUrl === undefined ? undefined : deps.addresses.addressOf(new URL(peerUrl).hostname, signal);
-}
-
-/**
- * Connects to a member's peer port. Peer names must resolve to distinct addresses: 23 of 23 joins failed when one name
- * resolved to the wrong member (F34).
- */
-async function contactMember(
-  deps: VotersSurveyDeps,
-  member: Member,
-  position: number,
-  addresses: readonly (string | undefined)[],
-  signal: AbortSignal,
-): Promise<PeerContact> {
-  const address = addresses[position];
-  const peerUrl = member.peerUrls[0];
-  if (address === undefined || peerUrl === undefined) {
-    return { kind: 'unresolved' };
-  }
-  const duplicate = addresses.findIndex((other, index) => index !== position && other === address);
-  if (duplicate >= 0) {
-    return {
-      kind: 'misdirected',
-      why: `the URL resolves to ${address}, the same address as another member's peer URL`,
-    };
-  }
-  return deps.peers.contact(peerUrl, signal);
 }

@@ -7,10 +7,14 @@ export type TlsSettings = {
   readonly folders: Readonly<Partial<Record<Side, string>>>;
   /** Whether clients may use plain text in addition to TLS. */
   readonly takesPlainClients: boolean;
+  /** Whether the agent connects to etcd with TLS although the members advertise plain text URLs. */
+  readonly dialsTls: boolean;
   /** The digests of the CAs that etcd in this Pod is expected to trust. Sides without an expectation are omitted. */
   readonly trust: Readonly<Partial<Record<EtcdSide, string>>>;
   /** The common name that peers must present. Undefined for user-provided certificates. */
   readonly peerName: string | undefined;
+  /** Set if the source of a live migration uses self-signed peer certificates. */
+  readonly hasPeerAutoTls?: true;
   /** How agents communicate with each other. `either` is used while TLS is being enabled or disabled. */
   readonly channel: 'plain' | 'either' | 'tls';
   /** The port of the agent's endpoints that require a client certificate. */
@@ -28,6 +32,8 @@ export const TLS_ENVIRONMENT = {
   QUORATE_PEER_SCHEME: scheme,
   QUORATE_CLIENT_SCHEME: scheme,
   QUORATE_PLAIN_CLIENTS: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
+  QUORATE_DIAL_TLS: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
+  QUORATE_PEER_AUTO_TLS: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
   QUORATE_TLS_CLIENT: notEmpty,
   QUORATE_TLS_PEER: notEmpty,
   QUORATE_TLS_AGENT: notEmpty,
@@ -52,11 +58,13 @@ export function tlsSettingsOf(variables: TlsVariables, port: number): TlsSetting
       ...(agent === undefined ? {} : { agent }),
     },
     takesPlainClients: variables.QUORATE_PLAIN_CLIENTS === 'true',
+    dialsTls: variables.QUORATE_DIAL_TLS === 'true',
     trust: {
       ...(clientTrust === undefined ? {} : { client: clientTrust }),
       ...(peerTrust === undefined ? {} : { peer: peerTrust }),
     },
     peerName: variables.QUORATE_TLS_PEER_NAME,
+    ...(variables.QUORATE_PEER_AUTO_TLS === 'true' ? { hasPeerAutoTls: true } : {}),
     channel: variables.QUORATE_AGENT_CHANNEL,
     port,
   };
@@ -67,6 +75,7 @@ type Requirement = { readonly variable: string; readonly values: readonly string
 const REQUIREMENTS: readonly Requirement[] = [
   { variable: 'QUORATE_PEER_SCHEME', values: ['https'], folder: 'QUORATE_TLS_PEER' },
   { variable: 'QUORATE_CLIENT_SCHEME', values: ['https'], folder: 'QUORATE_TLS_CLIENT' },
+  { variable: 'QUORATE_DIAL_TLS', values: ['true'], folder: 'QUORATE_TLS_CLIENT' },
   { variable: 'QUORATE_AGENT_CHANNEL', values: ['either', 'tls'], folder: 'QUORATE_TLS_AGENT' },
 ];
 

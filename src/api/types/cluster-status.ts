@@ -1,5 +1,7 @@
 /** The status of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
+
 import type { Condition } from './kubernetes.ts';
+import type { MigrationStatus } from './migration.ts';
 
 /**
  * The observed state of an etcd cluster. No value is estimated: if a member cannot be queried, its entry shows when it
@@ -44,6 +46,8 @@ export interface EtcdClusterStatus {
   readonly conditions?: readonly Condition[];
   /** Details of a lost quorum. Present while the condition QuorumLost is `True` or `Unknown`. */
   readonly quorumLoss?: QuorumLossStatus;
+  /** The progress of the live migration in `spec.migration`. */
+  readonly migration?: MigrationStatus;
   /** The message of the most severe condition. `kubectl get -o wide` shows this message. */
   readonly message?: string;
   /** The lowest etcd version that any member runs. */
@@ -83,6 +87,7 @@ export type ClusterPhase =
   | 'Upgrading'
   | 'Recovering'
   | 'Restoring'
+  | 'Migrating'
   | 'Failed'
   | 'Deleting'
   | 'Stopped';

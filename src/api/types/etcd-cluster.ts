@@ -8,6 +8,7 @@ import type { EtcdClusterStatus } from './cluster-status.ts';
 import type { EtcdOptionsSpec } from './etcd-options-spec.ts';
 import type { JobPodTemplate } from './job-pod-template.ts';
 import type { ObjectMeta, ResourceRequirements, SubdomainName } from './kubernetes.ts';
+import type { MigrationSpec } from './migration.ts';
 import type { PodTemplateSpec } from './pod-template-spec.ts';
 import type { SecuritySpec } from './security-spec.ts';
 import type { StorageSpec } from './storage-spec.ts';
@@ -118,6 +119,11 @@ export interface EtcdClusterSpec {
   readonly maintenance?: MaintenanceSpec;
   /** Takes a final backup before the cluster is deleted. Deletion waits up to 15 minutes for the backup. */
   readonly backupBeforeDelete?: LastBackupSpec;
+  /**
+   * Takes over a running etcd cluster without downtime. This field can be set only when the EtcdCluster is created.
+   * Remove it after the migration has completed.
+   */
+  readonly migration?: MigrationSpec;
   /** Requests a recovery from quorum loss. The operator never starts such a recovery automatically. */
   readonly recovery?: RecoverySpec;
   /**

@@ -29,7 +29,7 @@ export interface EtcdRestore {
 
 /** The data to restore and the target cluster. */
 export interface EtcdRestoreSpec {
-  /** The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source` and `survivor`. */
+  /** The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source`, `upload` and `survivor`. */
   readonly backupName?: SubdomainName;
   /**
    * Accepted for compatibility. If set, the value must be the namespace of this EtcdRestore, because cross-namespace
@@ -37,8 +37,10 @@ export interface EtcdRestoreSpec {
    * @maxLength 63
    */
   readonly backupNamespace?: string;
-  /** The storage location of the backup to restore. Use this field for a backup that has no EtcdBackup object. */
+  /** The storage location of the backup to restore. Use this field for a backup that has no EtcdBackup object, and for the snapshot file of another tool. */
   readonly source?: RestoreSource;
+  /** A snapshot file that `kubectl etcd restore --from-file` uploads to the restore Pod. */
+  readonly upload?: RestoreUpload;
   /**
    * Restores the data of a member that survived a quorum loss, instead of a backup. Set it to `Newest` or to the name
    * of a member, such as `demo-2`. Requires `restoreType: Replace`.
@@ -102,8 +104,8 @@ export interface EtcdRestoreSpec {
    */
   readonly dryRun?: boolean;
   /**
-   * This field has no effect. The integrity hash of a snapshot is always verified, so a snapshot without a hash, such
-   * as a copied database file, cannot be restored.
+   * Allows a snapshot file without an integrity hash, such as a copy of `member/snap/db`. Damage to such a file can go
+   * unnoticed. The backups of an EtcdBackup are always verified, regardless of this field.
    * @default false
    */
   readonly skipHashCheck?: boolean;
@@ -132,13 +134,30 @@ export interface RestoreSource extends BackupStore {
   /**
    * The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to the `path` of the
    * backup store. A directory, such as `NAMESPACE/CLUSTER/`, selects the newest backup in that directory. With
-   * `pointInTime`, the path must be a directory.
+   * `pointInTime`, the path must be a directory. The path can also name a file from `etcdctl snapshot save` or a copied
+   * database file, either as it is or packed with gzip, zstd or zip.
    * @minLength 1
    * @maxLength 1024
    */
   readonly path: string;
   /** The encryption settings of the backup. Omit this field if the backup is not encrypted. */
   readonly encryption?: BackupEncryption;
+}
+
+/** The identity of a file to upload. The restore accepts no other file. */
+export interface RestoreUpload {
+  /**
+   * The SHA-256 of the file, in lowercase hexadecimal.
+   * @pattern ^[0-9a-f]{64}$
+   * @maxLength 64
+   */
+  readonly sha256: string;
+  /**
+   * The size of the file, in bytes.
+   * @format int64
+   * @minimum 1
+   */
+  readonly bytes: number;
 }
 
 /** The phase of a restore. `Verifying` is unused: the operator never sets it. */

@@ -107,16 +107,28 @@ export interface AuthSpec {
    */
   readonly enabled?: boolean;
   /**
+   * Allows authentication without client TLS. Passwords and tokens then cross the network unencrypted, and the TLSReady
+   * condition shows a warning. Use this field only until existing clients have switched to TLS.
+   * @assumed false
+   */
+  readonly allowPlainText?: boolean;
+  /**
    * What to do with users and roles that are not listed in `users` and `roles`, regardless of how they were created.
    * `Remove` deletes them within a minute. `Keep` leaves them unchanged.
    * @default "Remove"
    */
   readonly unmanaged?: 'Remove' | 'Keep';
   /**
-   * The Secret with the password of the etcd root user in the key `password`. If not set, the operator generates a
-   * password and stores it in the Secret `NAME-root`.
+   * The Secret with the password of the etcd root user. If not set, the operator generates a password and stores it in
+   * the Secret `NAME-root`, unless `keepRootPassword` is true.
    */
-  readonly rootPasswordSecret?: LocalReference;
+  readonly rootPasswordSecret?: PasswordReference;
+  /**
+   * Leaves the existing root user as it is, with its current password or without one, instead of generating a
+   * password. Cannot be combined with `rootPasswordSecret`.
+   * @assumed false
+   */
+  readonly keepRootPassword?: boolean;
   /**
    * The etcd users, in addition to root.
    * @listMapKey name
@@ -129,6 +141,17 @@ export interface AuthSpec {
    * @maxItems 64
    */
   readonly roles?: readonly AuthRole[];
+}
+
+/** A password in a Secret in the same namespace. */
+export interface PasswordReference extends LocalReference {
+  /**
+   * The key of the password in the Secret.
+   * @assumed password
+   * @pattern ^[-._a-zA-Z0-9]+$
+   * @maxLength 253
+   */
+  readonly key?: string;
 }
 
 /** An etcd user. */

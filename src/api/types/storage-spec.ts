@@ -5,13 +5,13 @@ import type { LabelSelector, Quantity, ResourceRequirements, TemplateMetadata } 
 export interface StorageSpec {
   /**
    * The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The size cannot be
-   * decreased after the cluster has formed. With `medium: Ephemeral`, etcd is configured to stay within this size, and
+   * decreased after the cluster has formed, unless `updateStrategy` is `Replace`. With `medium: Ephemeral`, etcd is configured to stay within this size, and
    * the emptyDir size limit is 4Gi higher.
    * @assumed the size that `volumeClaimTemplate` requests, or 10Gi
    */
   readonly size?: Quantity;
   /**
-   * The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has formed.
+   * The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has formed, unless `updateStrategy` is `Replace`.
    * @assumed the class in `volumeClaimTemplate`, or the default class of the Kubernetes cluster
    * @maxLength 253
    */
@@ -23,6 +23,13 @@ export interface StorageSpec {
    * @default "Persistent"
    */
   readonly medium?: 'Persistent' | 'Ephemeral';
+  /**
+   * With `Replace`, you can change `storageClassName` and decrease `size`. The operator then deletes the volumes that
+   * do not match, one at a time, and each member rejoins on a new volume. This requires at least three healthy members.
+   * With `InPlace`, existing volumes are only expanded.
+   * @assumed InPlace
+   */
+  readonly updateStrategy?: 'InPlace' | 'Replace';
   /** What happens to the volumes of removed members. Hibernation never deletes volumes. */
   readonly retentionPolicy?: VolumeRetentionPolicy;
   /**

@@ -6,6 +6,7 @@ import { celMatches, celStringList } from './cel.ts';
 import { cronRules } from './cron-and-duration-rules.ts';
 import { ETCD_OPTION_RULES } from './etcd-option-rules.ts';
 import { IMAGE_RULES } from './image-rules.ts';
+import { MIGRATION_RULES, MIGRATION_TRANSITIONS } from './migration-rules.ts';
 import { nameLengthRule, serviceNameRule } from './name-rules.ts';
 import { POD_RULES } from './pod-rules.ts';
 import { requestsWithinLimits } from './requests-and-limits-rules.ts';
@@ -44,6 +45,7 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
   ...IMAGE_RULES,
   ...STORAGE_RULES,
   ...SECURITY_RULES,
+  ...MIGRATION_RULES,
   ...requestsWithinLimits<EtcdClusterSpec>('resources', ({ resources }) => resources),
   ...requestsWithinLimits<EtcdClusterSpec>('agent.resources', ({ agent }) => agent?.resources, 'agent-'),
   ...SERVICE_RULES,
@@ -72,6 +74,7 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
 export const CLUSTER_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   ...STORAGE_TRANSITIONS,
   ...SERVICE_TRANSITIONS,
+  ...MIGRATION_TRANSITIONS,
   {
     name: 'recovery-only-grows',
     field: 'spec.recovery',

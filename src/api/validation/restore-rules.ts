@@ -1,9 +1,11 @@
 /** The validation rules for an EtcdRestore. */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../types/etcd-restore.ts';
 import { storeRules } from './backup-store-rules.ts';
 import { CLUSTER_RULES } from './cluster-rules.ts';
+import { MIGRATION_RULES } from './migration-rules.ts';
 import { nameLengthRule, sameNamespaceRule } from './name-rules.ts';
 import { requestsWithinLimits } from './requests-and-limits-rules.ts';
 import type { Rule, Transition } from './rule-definition.ts';
@@ -14,11 +16,11 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
   {
     name: 'one-backup',
     field: 'spec',
-    cel: '[has(self.backupName), has(self.source), has(self.survivor)].filter(given, given).size() == 1',
-    isSatisfied: ({ spec: { backupName, source, survivor } }) =>
-      [backupName, source, survivor].filter((value) => value !== undefined).length === 1,
+    cel: '[has(self.backupName), has(self.source), has(self.upload), has(self.survivor)].filter(given, given).size() == 1',
+    isSatisfied: ({ spec: { backupName, source, upload, survivor } }) =>
+      [backupName, source, upload, survivor].filter((value) => value !== undefined).length === 1,
     message:
-      'a restore needs exactly one data source: set backupName (an EtcdBackup), source (a storage location) or survivor (a surviving member)',
+      'a restore needs exactly one data source: set backupName (an EtcdBackup), source (a storage location), upload (a local file) or survivor (a surviving member)',
   },
   {
     name: 'survivor-replaces',
@@ -40,6 +42,14 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     isSatisfied: ({ spec }) => spec.survivor === undefined || spec.history === undefined,
     message:
       'history and survivor must not both be set, because history selects which backups to use, and survivor restores from a surviving member instead of a backup: remove one of them',
+  },
+  {
+    name: 'upload-is-one-state',
+    field: 'spec',
+    cel: '!has(self.upload) || !(has(self.pointInTime) || has(self.history))',
+    isSatisfied: ({ spec }) => spec.upload === undefined || (spec.pointInTime ?? spec.history) === undefined,
+    message:
+      'an uploaded file holds a single state, so pointInTime and history cannot select another: remove them',
   },
   {
     name: 'one-point-in-time',
@@ -82,7 +92,15 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
     message:
       'dataDir and walDir are not supported, because the agent chooses the directories on the volume: remove them',
   },
-  ...CLUSTER_RULES.flatMap(forTemplate),
+  {
+    name: 'template-has-no-migration',
+    field: 'spec.clusterTemplate',
+    cel: '!has(self.migration)',
+    isSatisfied: ({ spec }) => spec.clusterTemplate?.migration === undefined,
+    message:
+      'clusterTemplate.migration cannot be used, because a cluster gets its data either from a restore or from a migration: remove it',
+  },
+  ...CLUSTER_RULES.filter((rule) => !MIGRATION_RULES.includes(rule)).flatMap(forTemplate),
 ];
 
 export const RESTORE_TRANSITIONS: readonly Transition<EtcdRestoreSpec>[] = [

@@ -119,10 +119,20 @@ const AUTH_RULES: readonly Rule<EtcdClusterSpec>[] = [
   {
     name: 'auth-over-tls',
     field: 'spec.security',
-    cel: `!(${celHas('self.auth.enabled')}) || !self.auth.enabled || (has(self.tls) && (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled) || self.tls.clientTLSEnabled))`,
-    isSatisfied: ({ spec: { security } }) => security?.auth?.enabled !== true || isClientTlsOn(security),
+    cel: `!(${celHas('self.auth.enabled')}) || !self.auth.enabled || (has(self.auth.allowPlainText) && self.auth.allowPlainText) || (has(self.tls) && (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled) || self.tls.clientTLSEnabled))`,
+    isSatisfied: ({ spec: { security } }) =>
+      security?.auth?.enabled !== true || security.auth.allowPlainText === true || isClientTlsOn(security),
     message:
-      'security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents authenticate as root with a certificate: set security.tls (autoTLS: true issues all certificates), or set security.auth.enabled to false',
+      'security.auth.enabled requires client TLS, because passwords would be sent in plain text: set security.tls (autoTLS: true issues all certificates), or accept that risk with security.auth.allowPlainText: true',
+  },
+  {
+    name: 'one-root-password',
+    field: 'spec.security.auth',
+    cel: '!has(self.rootPasswordSecret) || !has(self.keepRootPassword) || !self.keepRootPassword',
+    isSatisfied: ({ spec: { security } }) =>
+      security?.auth?.rootPasswordSecret === undefined || security.auth.keepRootPassword !== true,
+    message:
+      'security.auth.keepRootPassword leaves the password of root unchanged, but rootPasswordSecret sets that password: remove one of the two fields',
   },
   {
     name: 'root-has-its-own-secret',

@@ -137,6 +137,13 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   },
 ];
 
+const REPLACES = `(${celHas('self.storage.updateStrategy')} && self.storage.updateStrategy == 'Replace')`;
+
+/** Returns whether the user allows the operator to replace volumes that do not match the spec. */
+export function replacesVolumes({ storage }: EtcdClusterSpec): boolean {
+  return storage?.updateStrategy === 'Replace';
+}
+
 export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'quota-stays-fitting',
@@ -153,11 +160,12 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'volumes-only-grow',
     field: 'spec',
     afterFormationOnly: true,
-    cel: `${celVolumeSize('self')} >= ${celVolumeSize('oldSelf')}`,
+    cel: `${REPLACES} || ${celVolumeSize('self')} >= ${celVolumeSize('oldSelf')}`,
     isSatisfied: (next, before) =>
+      replacesVolumes(next.spec) ||
       bytesOf(volumeSizeOf(next.spec.storage)) >= bytesOf(volumeSizeOf(before.spec.storage)),
     message:
-      'storage.size (default 10Gi) cannot be decreased, because volumes cannot shrink: keep the current size, or restore a backup into a new cluster with smaller volumes',
+      'storage.size (default 10Gi) cannot be decreased, because volumes cannot shrink: keep the current size, or set storage.updateStrategy to Replace to replace the volumes one at a time',
   },
   {
     name: 'medium-stays',
@@ -173,10 +181,11 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'storage-class-stays',
     field: 'spec',
     afterFormationOnly: true,
-    cel: `${celStorageClass('self')} == ${celStorageClass('oldSelf')}`,
-    isSatisfied: (next, before) => storageClassOf(next.spec.storage) === storageClassOf(before.spec.storage),
+    cel: `${REPLACES} || ${celStorageClass('self')} == ${celStorageClass('oldSelf')}`,
+    isSatisfied: (next, before) =>
+      replacesVolumes(next.spec) || storageClassOf(next.spec.storage) === storageClassOf(before.spec.storage),
     message:
-      'storage.storageClassName cannot be changed after the cluster has formed, because existing volumes keep their class: restore a backup into a new cluster that uses the other class',
+      'storage.storageClassName cannot be changed after the cluster has formed, because existing volumes keep their class: set storage.updateStrategy to Replace to replace the volumes one at a time',
   },
   {
     name: 'claim-template-stays',

@@ -1,19 +1,31 @@
 /** Connects a Job to the members of its cluster. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { dnsPacketResolver } from '../../adapters/dns/dns-packet-resolver.ts';
 import { parseResolvConf } from '../../adapters/dns/resolv-conf.ts';
 import { resolveUrlHost } from '../../adapters/dns/resolve-url-host.ts';
-import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
+import type { Resolver } from '../../adapters/dns/resolver.ts';
+import { withSearchDomains } from '../../adapters/dns/search-domains.ts';
+import { backupApisOf } from '../../adapters/etcd/etcd3-backup-apis.ts';
+import type { DialUrlResolver } from '../../adapters/etcd/etcd3-clients.ts';
+import { createEtcd3Clients, dialingTls, SNAPSHOT_WINDOW } from '../../adapters/etcd/etcd3-clients.ts';
+import {
+  createSourceClients,
+  readSourceCredentials,
+  routeClients,
+} from '../../adapters/etcd/etcd3-source-clients.ts';
 import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
 import type { ChangesApi } from '../../adapters/etcd/watch-changes-api.ts';
-import { TLS_FILES } from '../../adapters/pki/read-mounted-tls-secret.ts';
 import { type ClusterNames, clientUrlOf, ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import type { SourceMember } from '../../model/migration/migration-record.ts';
+import { withSourceMembers } from '../../model/migration/source-members.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
-import { TLS_PATH } from '../../resources/container-paths.ts';
+import { SOURCE_PATH, TLS_PATH } from '../../resources/container-paths.ts';
 import { PORTS } from '../../resources/ports.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { TLS_FILES } from '../../runtime/tls-material.ts';
 import type { TakeBackupDeps } from '../backup/take-backup.ts';
 
 export type ClusterAccess = Pick<TakeBackupDeps, 'snapshots'> & {
@@ -36,19 +48,52 @@ export type ClusterAddress = {
 
 export async function openCluster(config: ClusterAddress): Promise<ClusterAccess> {
   const names = namesOf(config);
-  const servers = parseResolvConf(await readFile('/etc/resolv.conf', 'utf8'));
-  const resolver = dnsPacketResolver({ servers, nowMs: () => performance.now() });
+  const { dialsTls, source } = config.members;
+  const resolver = await openResolver(names);
+  const find: DialUrlResolver = (url, signal) => resolveUrlHost(resolver, url, signal);
   let material = names.clientScheme === 'https' ? await readTlsMaterial() : undefined;
-  const apis = openBackupApis(
-    (url, signal) => resolveUrlHost(resolver, url, signal),
-    () => material,
-  );
+  const own = createEtcd3Clients(dialsTls ? dialingTls(find) : find, () => material, SNAPSHOT_WINDOW);
+  const toSource =
+    source &&
+    createSourceClients(await readSourceCredentials(SOURCE_PATH), find, () => material, SNAPSHOT_WINDOW);
+  const apis = backupApisOf(toSource === undefined ? own : routeClients(names, own, toSource));
+  const ownUrls = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => clientUrlOf(names, ordinal));
   return {
     ...apis,
-    clientUrls: Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => clientUrlOf(names, ordinal)),
+    ...(source === undefined ? {} : { members: withSourceUrls(apis.members, names, source) }),
+    clientUrls: [...(source ?? []).map(({ clientUrl }) => clientUrl), ...ownUrls],
     reloadCertificates: async () => {
       const current = material === undefined ? undefined : await readTlsMaterial();
       material = isDeepStrictEqual(current, material) ? material : current;
+    },
+  };
+}
+
+/** Returns a resolver that treats names as the Pod's own resolver does. */
+export async function openResolver({
+  namespace,
+  clusterDomain,
+}: Pick<ClusterNames, 'namespace' | 'clusterDomain'>): Promise<Resolver> {
+  const servers = parseResolvConf(await readFile('/etc/resolv.conf', 'utf8'));
+  return withSearchDomains(
+    dnsPacketResolver({ servers, nowMs: () => performance.now() }),
+    namespace,
+    clusterDomain,
+  );
+}
+
+/** Replaces the URLs that the members of a migration's source advertise with URLs that are known to work. */
+function withSourceUrls(api: MemberApi, names: ClusterNames, source: readonly SourceMember[]): MemberApi {
+  return {
+    ...api,
+    listMembers: async (...args) => {
+      const answer = await api.listMembers(...args);
+      return answer.kind === 'unknown'
+        ? answer
+        : {
+            ...answer,
+            value: { ...answer.value, members: withSourceMembers(names, source, answer.value.members) },
+          };
     },
   };
 }

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TLS_FILES } from '../../adapters/pki/read-mounted-tls-secret.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { TLS_FILES } from '../../runtime/tls-material.ts';
 
 /** Loads the agents' TLS certificate, which the restore Job also uses to serve data to them. */
 export async function readAgentTlsIdentity(folder: string): Promise<TlsMaterial> {

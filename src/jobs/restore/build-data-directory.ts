@@ -48,14 +48,9 @@ export async function buildData(
 ): Promise<void> {
   const { version, ...data } = options;
   rejectNewerVersion(manifest, version);
-  // Remove the files of a killed process. Its child processes might still write there, so this run uses a new
-  // subdirectory.
-  await rm(workFolder, { recursive: true, force: true });
-  await mkdir(workFolder, { recursive: true });
-  const folder = await mkdtemp(join(workFolder, 'run-'));
-  const file = join(folder, 'snapshot.db');
-  const restored = join(folder, 'data');
-  try {
+  await inWorkFolder(workFolder, async (folder) => {
+    const file = join(folder, 'snapshot.db');
+    const restored = join(folder, 'data');
     const snapshot = await readSnapshot(deps.store, manifest, deps.key, signal);
     await pipeline(snapshot, createWriteStream(file), { signal });
     const source =
@@ -66,6 +61,18 @@ export async function buildData(
     await restoreSnapshot(deps.etcdutl, { ...data, ...source, revision, dataDirectory: restored }, signal);
     await compareHash(deps, manifest, file, signal);
     await rename(restored, options.dataDirectory);
+  });
+}
+
+/** Runs `work` in a new subdirectory of `workFolder`, and removes that subdirectory afterward. */
+export async function inWorkFolder<T>(workFolder: string, work: (folder: string) => Promise<T>): Promise<T> {
+  // Remove the files of a killed process. Its child processes might still write there, so this run uses a new
+  // subdirectory.
+  await rm(workFolder, { recursive: true, force: true });
+  await mkdir(workFolder, { recursive: true });
+  const folder = await mkdtemp(join(workFolder, 'run-'));
+  try {
+    return await work(folder);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

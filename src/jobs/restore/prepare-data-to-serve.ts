@@ -18,13 +18,16 @@ import { openJobStore } from '../job-runtime/open-job-store.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
 import type { BuiltData } from './build-from-restore-point.ts';
 import { buildSelectedData } from './build-from-restore-point.ts';
+import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
 import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from './spawn-temporary-etcd.ts';
+import { tooLargeError } from './unpack-snapshot.ts';
+import { readUpload } from './uploaded-file.ts';
 
 export type PreparedCopy = {
-  /** Undefined if the source is a surviving member. */
-  readonly manifest: BuiltData['manifest'] | undefined;
+  /** Undefined if the source is a surviving member, or the snapshot of another tool. */
+  readonly manifest: BuiltData['manifest'];
   /** The revision of the source. */
   readonly revision: number;
   /** The first revision that clients see. */
@@ -49,13 +52,7 @@ export async function prepareCopy(
   await rm(dataDirectory, { recursive: true, force: true });
   const binaries = await findEtcdContainerBinaries(signal);
   const data = { ...target, token, version, dataDirectory };
-  const built =
-    config.pick.kind === 'survivor'
-      ? {
-          manifest: undefined,
-          revision: await prepareFromSurvivor(binaries, config.pick, data, identity, signal),
-        }
-      : await prepareFromBackup(binaries, { ...config, pick: config.pick }, data, signal);
+  const built = await build(binaries, config, data, identity, signal);
   const revision = Number(built.revision);
   const startRevision = target.bumpsRevision ? startRevisionOf(revision, target.revisionFloor) : revision;
   const clusterId = await inspectData(dataDirectory, config.isSecure, signal);
@@ -63,7 +60,43 @@ export async function prepareCopy(
 }
 
 type Binaries = Awaited<ReturnType<typeof findEtcdContainerBinaries>>;
-type SurvivorPick = Exclude<RestoreJobConfig['pick'], BackupPick>;
+type SurvivorPick = Extract<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
+
+async function build(
+  binaries: Binaries,
+  config: RestoreJobConfig,
+  data: BuildDataOptions,
+  identity: TlsMaterial | undefined,
+  signal: AbortSignal,
+): Promise<BuiltData> {
+  const { pick, snapshot: rules = { skipsHashCheck: false, bytesMax: 0 } } = config;
+  switch (pick.kind) {
+    case 'survivor':
+      return {
+        manifest: undefined,
+        revision: await prepareFromSurvivor(binaries, pick, data, identity, signal),
+      };
+    case 'upload': {
+      const title = 'the uploaded file';
+      if (pick.bytes > rules.bytesMax) {
+        throw tooLargeError(title, rules.bytesMax);
+      }
+      const file = { title, bytes: readUpload(signal), rules };
+      return {
+        manifest: undefined,
+        revision: await buildFromSnapshotFile(
+          binaries.etcdutl,
+          file,
+          data,
+          join(WORK_PATH, 'fetched'),
+          signal,
+        ),
+      };
+    }
+    default:
+      return prepareFromBackup(binaries, { ...config, pick }, data, signal);
+  }
+}
 
 async function prepareFromBackup(
   { etcd, etcdutl }: Binaries,
@@ -75,7 +108,13 @@ async function prepareFromBackup(
     throw new Error('the job config from the operator does not specify a backup store');
   }
   await using opened = await openJobStore({ ...config, store: config.store });
-  const deps = { ...opened, etcdutl, hasher: hasherOf(etcdutl, data.version), etcd: createPrivateEtcd(etcd) };
+  const deps = {
+    ...opened,
+    etcdutl,
+    hasher: hasherOf(etcdutl, data.version),
+    etcd: createPrivateEtcd(etcd),
+    snapshot: config.snapshot,
+  };
   return await buildSelectedData(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
 }
 

@@ -23,6 +23,10 @@ const FIELDS: Readonly<Record<string, string>> = {
   BACKUP_KEY_WRONG: KEY,
   BACKUP_KEY_UNUSABLE: KEY,
   BACKUP_UNDECIPHERABLE: KEY,
+  SNAPSHOT_FORMAT_UNKNOWN: 'spec.source.path or the uploaded file',
+  SNAPSHOT_WITHOUT_HASH: 'spec.skipHashCheck',
+  SNAPSHOT_TOO_LARGE: '.storage.size',
+  SNAPSHOT_HAS_USERS: '.security.auth',
   BACKUP_TOO_NEW: '.version',
   BACKUP_NEEDS_TLS: '.security.tls',
 };

@@ -29,6 +29,15 @@ import { describeDataLoss } from './describe-data-loss.ts';
 import { type PreparedCopy, prepareCopy } from './prepare-data-to-serve.ts';
 import { errorReportOf } from './restore-errors.ts';
 
+const DOWNLOADING: RestoreJobReport = {
+  reason: 'Downloading',
+  message: 'Downloading and verifying the data to restore.',
+};
+const AWAITING_UPLOAD: RestoreJobReport = {
+  reason: 'Downloading',
+  message: 'Receiving and verifying the file that `kubectl etcd restore --from-file` uploads.',
+};
+
 /**
  * Runs the Job, and never resolves: the operator deletes the Job when the data is no longer needed. An evicted Pod must
  * fail, so that Kubernetes replaces it.
@@ -45,12 +54,8 @@ export async function runRestoreJob(
   const api = createHttpObjectApi({ transport, fieldManager: 'quorate-restore' });
   const nowMs = (): number => performance.now();
   const status = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger, nowMs });
-  const downloading: RestoreJobReport = {
-    reason: 'Downloading',
-    message: 'Downloading and verifying the data to restore.',
-  };
   try {
-    await status.writeResult({ job: downloading }, signal);
+    await status.writeResult({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING }, signal);
     const identity = config.isSecure ? await readAgentTlsIdentity(`${TLS_PATH}/agent`) : undefined;
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
     const copy = await prepareCopy(config, `${config.target.token}-${podUID}`, identity, signal);
@@ -92,7 +97,9 @@ async function summaryOf(
   const source =
     pick.kind === 'survivor'
       ? `the data of ${pick.member}`
-      : `the backup of ${manifest?.takenAt} in backup history ${manifest && historyIdOf(manifest.cluster)}`;
+      : manifest === undefined
+        ? 'the snapshot file'
+        : `the backup of ${manifest.takenAt} in backup history ${historyIdOf(manifest.cluster)}`;
   const ready = `Revision ${revision} was prepared from ${source}.`;
   if (replaces === null || manifest === undefined) {
     return ready;

@@ -84,7 +84,7 @@ async function testRestore(
   };
   const deps = { ...opened, programs, clock: systemClock };
   const { manifest, revision } = await verifyBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
-  const replayed = revision - BigInt(manifest.etcd.revision);
+  const replayed = revision - BigInt(manifest?.etcd.revision ?? revision);
   const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
-  return `The backup of ${manifest.takenAt} was restored into a separate etcd${changes}. That test instance served revision ${revision}.`;
+  return `The backup of ${manifest?.takenAt} was restored into a separate etcd${changes}. That test instance served revision ${revision}.`;
 }

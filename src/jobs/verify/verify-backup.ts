@@ -66,7 +66,9 @@ export async function verifyBackup(
     if (why !== undefined) {
       throw new RestoreTestFailedError(`failed to start etcd on the restored data: ${why}`);
     }
-    await compareHash(createEtcd3MaintenanceApi(clients), clientUrl, built.manifest, signal);
+    if (built.manifest !== undefined) {
+      await compareHash(createEtcd3MaintenanceApi(clients), clientUrl, built.manifest, signal);
+    }
     // The metrics are served even if the data requires authentication.
     await waitUntilApplied(http, clock, clientUrl, built.revision, signal);
     return built;

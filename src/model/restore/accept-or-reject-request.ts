@@ -92,8 +92,12 @@ function objectionTo(
 function checkTarget(
   { expectedClusterId, isDryRun }: RestoreRequest,
   { isHistoryIncomplete }: RestoreRecord,
-  { stored: { formation }, cluster: { name, size } }: RestoreFacts,
+  { stored: { formation }, cluster: { name, size, belongsToSource } }: RestoreFacts,
 ): Objection | undefined {
+  if (belongsToSource) {
+    const message = `${name} is in a migration whose cutover is not confirmed, so its data belongs to the source. Nothing was changed. Finish the migration first, or restore into a new cluster.`;
+    return { reason: 'ClusterMigrating', message, isFinal: true };
+  }
   if (formation.phase !== 'Formed') {
     return { reason: 'ClusterForming', message: `Waiting for ${name} to form before its data is replaced.` };
   }

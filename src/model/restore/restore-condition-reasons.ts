@@ -8,6 +8,7 @@ export const RESTORE_REASONS = [
   'ClusterMissing',
   'ClusterForming',
   'ClusterHibernated',
+  'ClusterMigrating',
   'BackupMissing',
   'MembersReady',
   'NobodyHeard',

@@ -66,6 +66,8 @@ export type ClusterFacts = {
   readonly size: number;
   /** Whether deleting a Pod deletes its data. */
   readonly isEphemeral: boolean;
+  /** Set while a live migration can still be aborted, or was aborted. The data then belongs to the source. */
+  readonly belongsToSource?: true;
   /** Pods that are not being deleted. */
   readonly members: readonly MemberFacts[];
   /** `serving` and `lost` need evidence. `unclear` covers members that start, and Pods that may still serve. */

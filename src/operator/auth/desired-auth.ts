@@ -5,7 +5,7 @@ import { type EtcdRole, type KeyRange, type Permission, ROOT } from '../../model
 export type DesiredUser = {
   readonly name: string;
   readonly roles: readonly string[];
-  /** How the user authenticates. `withheld` means with a password that cannot be read at the moment. */
+  /** How the user authenticates. `withheld` means that the password is unknown, and is left unchanged. */
   readonly credentials: 'password' | 'certificate' | 'withheld';
 };
 
@@ -22,7 +22,7 @@ const ALL_KEYS: KeyRange = { key: '00', rangeEnd: '00' };
 
 /** Returns the users and roles that the spec declares. `withheld` lists the users whose passwords cannot be read. */
 export function desiredAuthOf(
-  { users = [], roles = [], unmanaged = 'Remove' }: AuthSpec,
+  { users = [], roles = [], unmanaged = 'Remove', keepRootPassword }: AuthSpec,
   withheld: ReadonlySet<string>,
 ): DesiredAuth {
   const byPassword = (name: string): DesiredUser['credentials'] =>
@@ -31,7 +31,7 @@ export function desiredAuthOf(
     unmanaged,
     roles: roles.map(({ name, permissions = [] }) => ({ name, permissions: mergePermissions(permissions) })),
     users: [
-      { name: ROOT, roles: [ROOT], credentials: byPassword(ROOT) },
+      { name: ROOT, roles: [ROOT], credentials: keepRootPassword === true ? 'withheld' : byPassword(ROOT) },
       ...users.map((user) => ({
         name: user.name,
         roles: user.roles ?? [],

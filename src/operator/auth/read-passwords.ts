@@ -46,7 +46,15 @@ export async function readPasswords(
   const { users = [], rootPasswordSecret } = cluster.auth;
   const references = [{ name: ROOT, passwordSecret: rootPasswordSecret }, ...users].flatMap(
     ({ name: user, passwordSecret }) =>
-      passwordSecret === undefined ? [] : [{ user, secret: passwordSecret.name }],
+      passwordSecret === undefined
+        ? []
+        : [
+            {
+              user,
+              secret: passwordSecret.name,
+              key: (user === ROOT ? rootPasswordSecret?.key : undefined) ?? PASSWORD_KEY,
+            },
+          ],
   );
   const secretsByName = await readAll(
     secrets,
@@ -56,15 +64,15 @@ export async function readPasswords(
   );
   const byUser = new Map<string, string>();
   const problems: PasswordProblem[] = [];
-  for (const { user, secret } of references) {
-    const found = passwordIn(secretsByName.get(secret), `Secret ${secret} for user ${user}`);
+  for (const { user, secret, key } of references) {
+    const found = passwordIn(secretsByName.get(secret), `Secret ${secret} for user ${user}`, key);
     if (typeof found === 'string') {
       byUser.set(user, found);
     } else {
       problems.push({ ...found, user });
     }
   }
-  if (rootPasswordSecret === undefined) {
+  if (rootPasswordSecret === undefined && cluster.auth.keepRootPassword !== true) {
     byUser.set(ROOT, await ensureRootPassword(secrets, cluster, signal));
   }
   return { byUser, problems };
@@ -118,15 +126,18 @@ async function readAll(
 }
 
 /** Returns the password exactly as it is stored, including any trailing newline. */
-function passwordIn(secret: LiveObject | undefined, what: string): string | Omit<PasswordProblem, 'user'> {
+function passwordIn(
+  secret: LiveObject | undefined,
+  what: string,
+  key = PASSWORD_KEY,
+): string | Omit<PasswordProblem, 'user'> {
   if (secret === undefined) {
     return { reason: 'SecretMissing', message: `${what} does not exist` };
   }
   const { data } = secret;
-  const value: unknown =
-    typeof data === 'object' && data !== null ? Reflect.get(data, PASSWORD_KEY) : undefined;
+  const value: unknown = typeof data === 'object' && data !== null ? Reflect.get(data, key) : undefined;
   if (typeof value !== 'string') {
-    return { reason: 'SecretMissing', message: `${what} has no key "${PASSWORD_KEY}"` };
+    return { reason: 'SecretMissing', message: `${what} has no key "${key}"` };
   }
   const bytes = Buffer.from(value, 'base64');
   const why = whyUnusable(bytes);

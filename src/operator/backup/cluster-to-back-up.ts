@@ -1,9 +1,11 @@
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
+import { migrationInEffect, trustedSourceUrls } from '../../model/migration/migration-record.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
+import { sourceVolumeOf } from '../../resources/source-credentials.ts';
 import { specForVersion } from '../../resources/spec-for-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 
@@ -17,12 +19,14 @@ export function clusterToBackUp(
   }
   const { name, uid, record, statefulSet, cluster } = observed;
   const version = statefulSet.templateVersion ?? parseEtcdVersion(DEFAULT_ETCD_VERSION);
-  if (record.record.phase !== 'Formed' || version === undefined) {
+  if (record.record.phase !== 'Formed' || record.migration?.state === 'Aborted' || version === undefined) {
     return undefined;
   }
   const { namespace } = observed;
   const spec = specForVersion(cluster.spec, version, statefulSet.templateImage);
   const resolved = resolveSpec({ name, namespace, uid, spec }, settings, 'plain');
+  const migration = migrationInEffect(record);
+  const hasSource = migration !== undefined && trustedSourceUrls(migration).length > 0;
   return 'reason' in resolved
     ? undefined
     : {
@@ -36,6 +40,9 @@ export function clusterToBackUp(
         jobPodTemplate: cluster.spec.jobPodTemplate,
         version,
         tls: statefulSet.tls,
+        ...(hasSource
+          ? { source: { members: migration.members, volume: sourceVolumeOf(cluster.spec) } }
+          : {}),
         podTemplate: cluster.spec.podTemplate,
         resources: cluster.spec.resources,
         image: resolved.image,

@@ -7,13 +7,14 @@ import type { PointInTime } from '../../api/types/times.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { PodSettings } from '../../resources/backup/pod-cloud-identity.ts';
 import { podSettingsOf } from '../../resources/backup/pod-cloud-identity.ts';
-import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
+import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import { schedulePickOf } from '../../resources/restore/restore-job-config.ts';
 
 export type ChosenBackup = {
-  readonly store: BackupStore;
+  /** Undefined for an uploaded file. */
+  readonly store: BackupStore | undefined;
   readonly encryption: BackupEncryption | undefined;
-  readonly pick: BackupPick;
+  readonly pick: Exclude<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
   /** What the restore inherits from its EtcdBackup, so that it has the same cloud identity. */
   readonly inherited?: PodSettings;
 };
@@ -29,9 +30,12 @@ export type KnownBackup = {
 
 /** Returns the backup that `spec` selects, or why it cannot be used. `backup` is the object named by `backupName`. */
 export function chooseBackup(
-  { backupName, source, pointInTime, history }: EtcdRestoreSpec,
+  { backupName, source, pointInTime, history, upload }: EtcdRestoreSpec,
   backup: KnownBackup | undefined,
 ): ChosenBackup | Objection {
+  if (upload !== undefined) {
+    return { store: undefined, encryption: undefined, pick: { kind: 'upload', ...upload } };
+  }
   const selected = history === undefined ? {} : { history };
   if (source !== undefined) {
     const { path, encryption, ...store } = source;

@@ -1,5 +1,7 @@
 /** Derives the state machine's view of a cluster from its objects and its agents' reports. */
+
 import { quorumOf } from '../../model/member.ts';
+import { isCommitted } from '../../model/migration/migration-record.ts';
 import type { ClusterFacts, MemberFacts } from '../../model/restore/state-machine-types.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
@@ -16,17 +18,20 @@ import {
 } from '../cluster/members/member-health.ts';
 import { survivorsOf } from '../cluster/members/quorum-loss-survivors.ts';
 import { isAuthSettled } from '../cluster/plan/desired-auth-state.ts';
+import { migrationOfCluster } from '../cluster/plan/plan-migration.ts';
 import { desiredSizeOf } from '../cluster/plan/plan-replica-count.ts';
 import { isEphemeral } from '../cluster/plan/replace-pods-while-degraded.ts';
 
 export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
   const { cluster, pods, statefulSet } = observed;
   const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
+  const migration = migrationOfCluster(observed);
   const reports = pods.flatMap((pod) => lastStatus(pod) ?? []);
   return {
     name: cluster.metadata.name,
     size: Math.min(desiredSizeOf(observed), statefulSet?.replicas ?? 0),
     isEphemeral: isEphemeral(observed),
+    ...(migration === undefined || isCommitted(migration) ? {} : { belongsToSource: true }),
     members: pods.filter(({ deleting }) => !deleting).map((pod) => memberFactsOf(observed, pod)),
     quorum: quorumStateOf(observed),
     // Without a member list, the largest size that the cluster is known to have had is the safe guess.

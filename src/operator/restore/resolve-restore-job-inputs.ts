@@ -1,5 +1,11 @@
 /** Resolves the inputs from which the Job of a restore is built. */
+
+import { missingAuthSettings } from '../../api/existing-auth.ts';
+import { parseQuantity } from '../../api/quantity.ts';
+import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
+import { quotaFitting } from '../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
 import { podNameOf } from '../../model/member-names-and-urls.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
@@ -9,12 +15,11 @@ import { PORTS } from '../../resources/ports.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
+import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import { specForVersion } from '../../resources/spec-for-version.ts';
-import { PLAIN, type TlsMode } from '../../resources/tls-mode.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
 import type { ChosenBackup } from './choose-backup.ts';
-
-const ENCRYPTED: TlsMode = { client: 'tls', peer: 'tls' };
 
 type ResolveRestoreInput = {
   readonly restore: CachedRestore;
@@ -35,7 +40,7 @@ export function resolveRestore({
   const { name, namespace, uid, statefulSet, cluster } = observed;
   const { security, storage, podTemplate, version } = cluster.spec;
   // A new cluster has no Pods yet, so it uses the TLS mode from its spec.
-  const tls = statefulSet?.tls ?? (security?.tls?.enabled === true ? ENCRYPTED : PLAIN);
+  const tls = statefulSet?.tls ?? tlsGoalOf(security);
   const running = statefulSet?.templateVersion;
   const targetVersion =
     running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
@@ -77,6 +82,7 @@ export function resolveRestore({
       : chosen),
     serviceAccountName: spec.serviceAccountName ?? inherited?.serviceAccountName,
     templates: [cluster.spec.jobPodTemplate, inherited?.podTemplate, spec.podTemplate],
+    snapshot: snapshotRulesOf(spec, cluster.spec),
     isReplacing: spec.restoreType === 'Replace',
     resources: spec.resources,
     target: {
@@ -98,5 +104,22 @@ export function resolveRestore({
       storageClassName: storageClassOf(storage),
     },
     settings,
+  };
+}
+
+function snapshotRulesOf(
+  { skipHashCheck = false, restoreType }: EtcdRestoreSpec,
+  { storage, security }: EtcdClusterSpec,
+): RestoreJobConfig['snapshot'] {
+  const missing = missingAuthSettings(security);
+  const field =
+    restoreType === 'Replace'
+      ? 'spec.security.auth of the EtcdCluster'
+      : 'spec.clusterTemplate.security.auth';
+  return {
+    skipsHashCheck: skipHashCheck,
+    // A larger database would exceed the quota that fits the volume.
+    bytesMax: quotaFitting(parseQuantity(volumeSizeOf(storage)) ?? 0),
+    ...(missing === undefined ? {} : { missingAuth: `add ${JSON.stringify(missing)} to ${field}` }),
   };
 }

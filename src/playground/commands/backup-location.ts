@@ -9,6 +9,8 @@ type BackupLocation = {
   readonly settings: StoreSettings;
   /** The name of the backup in the store, without a file extension. */
   readonly name: string;
+  /** The name as it was given, which is needed for the snapshot of another tool. */
+  readonly file: string;
 };
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -19,7 +21,11 @@ const S3 = /^s3:\/\/([^/]+)\/(.+)$/;
 export function parseBackupLocation(text: string, environment: Environment): BackupLocation | undefined {
   const [, bucket, key] = S3.exec(text) ?? [];
   if (bucket !== undefined && key !== undefined) {
-    return { settings: s3SettingsOf(bucket, '', environment), name: key.replace(BACKUP_EXTENSIONS, '') };
+    return {
+      settings: s3SettingsOf(bucket, '', environment),
+      name: key.replace(BACKUP_EXTENSIONS, ''),
+      file: key,
+    };
   }
   const path = resolve(text);
   return /^\w+:\/\//.test(text) || text.endsWith('/')
@@ -27,5 +33,6 @@ export function parseBackupLocation(text: string, environment: Environment): Bac
     : {
         settings: { kind: 'folder', folder: dirname(path) },
         name: basename(path).replace(BACKUP_EXTENSIONS, ''),
+        file: basename(path),
       };
 }

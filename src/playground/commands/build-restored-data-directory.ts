@@ -5,6 +5,7 @@ import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import { buildSelectedData } from '../../jobs/restore/build-from-restore-point.ts';
 import { buildFromSurvivor } from '../../jobs/restore/build-from-surviving-member.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from '../../jobs/restore/spawn-temporary-etcd.ts';
+import { QUOTA_BYTES_DEFAULT } from '../../model/disk-space-budget.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import type { RestoreDataTarget } from '../local/restore-local-cluster.ts';
@@ -20,7 +21,13 @@ export async function buildLocalData(
     store,
     version,
     etcd,
-  }: { readonly store: BackupStore; readonly version: EtcdVersion; readonly etcd: EtcdBinaries },
+    skipsHashCheck = false,
+  }: {
+    readonly store: BackupStore;
+    readonly version: EtcdVersion;
+    readonly etcd: EtcdBinaries;
+    readonly skipsHashCheck?: boolean;
+  },
   pick: BackupPick,
   data: RestoreDataTarget,
   signal: AbortSignal,
@@ -31,6 +38,12 @@ export async function buildLocalData(
     etcdutl: etcd.etcdutl,
     hasher: hasherOf(etcd.etcdutl, version),
     etcd: createPrivateEtcd(etcd.etcd),
+    snapshot: {
+      skipsHashCheck,
+      bytesMax: QUOTA_BYTES_DEFAULT,
+      missingAuth:
+        'the local cluster has no authentication, so restore the file on Kubernetes with `kubectl etcd restore --from-file`',
+    },
   };
   const options = { ...data, version, bumpsRevision: true };
   const { revision } = await withWorkDirectory(data, (workFolder) =>

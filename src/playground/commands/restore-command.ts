@@ -8,6 +8,8 @@ Restarts the cluster with the data from the backup and the same members as befor
 generation: it has a new cluster ID, and a revision far higher than any that clients have seen. The current data
 is moved to quarantine/ on each volume.
 
+The location can also be a file from \`etcdctl snapshot save\`, either as it is or packed with gzip, zstd or zip.
+
 For point-in-time recovery, use --revision or --time with the location that you passed to
 \`quorate backup --continuous\`. Users and roles are restored from the last snapshot before that point, because
 etcd's change stream does not include them.
@@ -24,7 +26,10 @@ Exit status: 0 if all members are serving the restored data, 1 if they are not, 
 export function restoreCommand(): Command {
   return new Command('restore')
     .description('restore the local cluster from a backup')
-    .argument('<location>', 'the file path or s3://BUCKET/NAME that you passed to `quorate backup`')
+    .argument(
+      '<location>',
+      'the file path or s3://BUCKET/NAME of a backup, or of a snapshot from another tool',
+    )
     .addOption(
       new Option('--revision <number>', 'restore the state at this revision')
         .argParser(parseRevision)
@@ -38,6 +43,10 @@ export function restoreCommand(): Command {
     .option(
       '--history <id>',
       'the backup history to restore, if several match; `quorate ctl backups` lists them',
+    )
+    .option(
+      '--skip-hash-check',
+      'accept a snapshot without an integrity hash, such as a copied member/snap/db',
     )
     .addOption(stateOption())
     .addOption(outputOption())

@@ -24,6 +24,7 @@ export type RestoreArguments = {
   /** In milliseconds since the epoch. */
   readonly time?: number;
   readonly history?: string;
+  readonly skipHashCheck?: boolean;
   readonly state?: string;
   readonly output: OutputFormat;
 };
@@ -60,17 +61,27 @@ export async function runRestore(text: string, options: RestoreArguments, comman
           ...(time === undefined ? {} : { untilMs: time }),
           ...(history === undefined ? {} : { history }),
         }
-      : { kind: 'named', name: backup.name };
+      : { kind: 'named', name: backup.file };
   const isRestored = await interruptible((signal) =>
-    restore(folder, settings, pickFor, memberControls(folder, options, command, signal), signal),
+    restore(
+      folder,
+      { settings, pickFor, skipsHashCheck: options.skipHashCheck === true },
+      memberControls(folder, options, command, signal),
+      signal,
+    ),
   );
   return isRestored ? EXIT.ok : EXIT.failure;
 }
 
+type RestoreInput = {
+  readonly settings: StoreSettings;
+  readonly pickFor: (cluster: string) => BackupPick;
+  readonly skipsHashCheck: boolean;
+};
+
 async function restore(
   folder: string,
-  settings: StoreSettings,
-  pickFor: (cluster: string) => BackupPick,
+  { settings, pickFor, skipsHashCheck }: RestoreInput,
   controls: Pick<RestoreDataDeps, 'stop' | 'start'>,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -84,7 +95,12 @@ async function restore(
   const store = await openStore(settings);
   try {
     const build = async (data: RestoreDataTarget): Promise<bigint> => {
-      const revision = await buildLocalData({ store, version, etcd }, pickFor(file.name), data, signal);
+      const revision = await buildLocalData(
+        { store, version, etcd, skipsHashCheck },
+        pickFor(file.name),
+        data,
+        signal,
+      );
       process.stderr.write(`Prepared the data at revision ${revision}.\n`);
       return revision;
     };

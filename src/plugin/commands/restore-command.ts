@@ -11,6 +11,7 @@ Examples:
   kubectl etcd restore demo --time 2026-03-01T12:00:00Z
   kubectl etcd restore demo --backup s3://backups/default/demo/
   kubectl etcd restore copy --new --backup nightly
+  kubectl etcd restore imported --new --from-file snapshot.db.gz
   kubectl etcd restore demo --dry-run -o yaml
 
 Exit status: 0 the restored data is served, 1 the restore failed or was not confirmed, 2 usage error.`;
@@ -37,6 +38,17 @@ export function restoreCommand(): Command {
       '--history <id>',
       'backup history to restore, if several match; the `backups` command lists the histories',
     )
+    .addOption(
+      new Option(
+        '--from-file <file>',
+        'upload and restore a local file from `etcdctl snapshot save`, or a copied member/snap/db; it can be packed with gzip, zstd or zip',
+      ).conflicts(['backup', 'time', 'revision', 'history']),
+    )
+    .option(
+      '--skip-hash-check',
+      'accept a snapshot without an integrity hash, such as a copied member/snap/db',
+    )
+    .option('--template <file>', 'with --new: a manifest of an EtcdCluster whose spec the new cluster gets')
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (name: string, options: RestoreArguments, command: Command) => {

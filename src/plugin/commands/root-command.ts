@@ -1,9 +1,11 @@
 import { Command, Option } from 'commander';
+import { adoptCommand } from './adopt-command.ts';
 import { backupCommand } from './backup-command.ts';
 import { backupsCommand } from './backups-command.ts';
 import { defragCommand } from './defrag-command.ts';
 import { doctorCommand } from './doctor-command.ts';
 import { membersCommand } from './members-command.ts';
+import { migrateCommand } from './migrate-command.ts';
 import { moveLeaderCommand } from './move-leader-command.ts';
 import { recoverCommand } from './recover-command.ts';
 import { restoreCommand } from './restore-command.ts';
@@ -40,6 +42,8 @@ function commands(): readonly Command[] {
     backupsCommand(),
     restoreCommand(),
     recoverCommand(),
+    migrateCommand(),
+    adoptCommand(),
     upgradeCommand(),
     supportBundleCommand(),
   ];

@@ -1,16 +1,22 @@
 /** Implements `kubectl etcd restore`. */
+
+import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
-import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
+import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
+import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { errorText } from '../../runtime/error-text.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
-import { printResult } from '../../runtime/terminal/print-result.ts';
+import { parseYaml, printResult } from '../../runtime/terminal/print-result.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName, findClusters } from '../inspect/find-clusters.ts';
 import { chooseSource } from '../operations/resolve-backup-option.ts';
+import type { RestoreOrigin } from '../operations/restore-plan.ts';
 import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
 import { followRestore } from '../operations/show-restore-progress.ts';
+import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
 import { CtlError } from '../plugin-error.ts';
 import { requirePermission } from '../require-permission.ts';
 import { confirm } from './confirm.ts';
@@ -21,6 +27,9 @@ export type RestoreArguments = {
   readonly time?: string;
   readonly revision?: number;
   readonly history?: string;
+  readonly fromFile?: string;
+  readonly skipHashCheck?: boolean;
+  readonly template?: string;
   readonly new: boolean;
   readonly dryRun: boolean;
   readonly yes: boolean;
@@ -28,11 +37,21 @@ export type RestoreArguments = {
   readonly output: OutputFormat;
 };
 
+const CREATE_REQUEST = { verb: 'create', type: ETCD_RESTORE } as const;
+
 export function runRestore(name: string, options: RestoreArguments, command: Command): Promise<number> {
+  if (options.template !== undefined && !options.new) {
+    command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
+  }
   return withAccess(command, async (access, signal) => {
     const { kubectl } = commandPrefixesOf(command);
-    const { manifest, effects } = await planOf(access, name, options, kubectl, signal);
-    const request = { verb: 'create', type: ETCD_RESTORE } as const;
+    const { manifest, effects } = withHashOption(
+      await planOf(access, name, options, kubectl, signal),
+      options,
+    );
+    if (options.fromFile !== undefined) {
+      await requirePermission(access, { verb: 'create', group: '', resource: 'pods/exec' }, signal);
+    }
     await requirePermission(
       access,
       { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' },
@@ -40,7 +59,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
     );
     const dryRun = await access.api.dryRunCreate(ETCD_RESTORE, { ...manifest }, signal);
     if (dryRun.kind !== 'done') {
-      throw await explainFailure(access, request, dryRun, signal);
+      throw await explainFailure(access, CREATE_REQUEST, dryRun, signal);
     }
     if (options.dryRun) {
       const next =
@@ -56,21 +75,34 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
         signal,
       );
     }
-    const created = await access.api.create(ETCD_RESTORE, { ...manifest }, signal);
-    if (created.kind !== 'done') {
-      throw await explainFailure(access, request, created, signal);
-    }
-    const restore = manifest.metadata.name;
-    process.stderr.write(
-      `Created EtcdRestore ${restore}. To cancel it: ${kubectl} delete etcdrestore ${restore}\n`,
-    );
-    if (options.output !== 'text') {
-      printResult(options.output, created.value, '');
-    }
-    return options.wait
-      ? followRestore(access, restore, signal, options.output === 'text' ? process.stdout : process.stderr)
-      : EXIT.ok;
+    return startRestore(access, manifest, options, kubectl, signal);
   });
+}
+
+async function startRestore(
+  access: Access,
+  manifest: RestorePlan['manifest'],
+  options: RestoreArguments,
+  kubectl: string,
+  signal: AbortSignal,
+): Promise<number> {
+  const created = await access.api.create(ETCD_RESTORE, { ...manifest }, signal);
+  if (created.kind !== 'done') {
+    throw await explainFailure(access, CREATE_REQUEST, created, signal);
+  }
+  const restore = manifest.metadata.name;
+  process.stderr.write(
+    `Created EtcdRestore ${restore}. To cancel it: ${kubectl} delete etcdrestore ${restore}\n`,
+  );
+  if (options.output !== 'text') {
+    printResult(options.output, created.value, '');
+  }
+  if (options.fromFile !== undefined) {
+    await uploadSnapshot(access, restore, options.fromFile, signal);
+  }
+  return options.wait
+    ? followRestore(access, restore, signal, options.output === 'text' ? process.stdout : process.stderr)
+    : EXIT.ok;
 }
 
 async function planOf(
@@ -83,11 +115,14 @@ async function planOf(
   const { time, revision } = options;
   const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
   const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
-  const sourceOf = async () => ({
-    ...chooseSource(await findBackups(access, signal), name, options.backup, hint),
-    pointInTime,
-    history: options.history,
-  });
+  const sourceOf = async (): Promise<RestoreOrigin> =>
+    options.fromFile === undefined
+      ? {
+          ...chooseSource(await findBackups(access, signal), name, options.backup, hint),
+          pointInTime,
+          history: options.history,
+        }
+      : { file: options.fromFile, upload: await identifyFile(options.fromFile, signal) };
   if (!options.new) {
     const { cluster } = await findClusterByName(access, name, signal);
     return planRestore(cluster, await sourceOf(), Date.now());
@@ -100,6 +135,34 @@ async function planOf(
     );
   }
   const source = await sourceOf();
-  const original = clusters.find(({ metadata }) => metadata.name === source.backup.spec.clusterName);
+  const original =
+    options.template === undefined
+      ? clusters.find(
+          ({ metadata }) => 'backup' in source && metadata.name === source.backup.spec.clusterName,
+        )
+      : await readTemplate(options.template);
   return planNewCluster({ name, namespace: access.namespace }, original, source, Date.now());
+}
+
+function withHashOption(
+  { manifest, effects }: RestorePlan,
+  { skipHashCheck }: RestoreArguments,
+): RestorePlan {
+  return {
+    effects,
+    manifest: skipHashCheck === true ? { ...manifest, spec: { ...manifest.spec, skipHashCheck } } : manifest,
+  };
+}
+
+/** Reads an EtcdCluster from a file. The API server validates its spec. */
+async function readTemplate(path: string): Promise<EtcdCluster> {
+  const object = await readFile(path, 'utf8')
+    .then(parseYaml)
+    .catch((error: unknown) => {
+      throw new CtlError('FILE_UNUSABLE', `cannot read the template ${path}: ${errorText(error)}.`);
+    });
+  if (Object(object)['kind'] !== ETCD_CLUSTER.kind) {
+    throw new CtlError('FILE_UNUSABLE', `the template ${path} must contain one EtcdCluster.`);
+  }
+  return { ...(object as EtcdCluster), metadata: { name: path } };
 }

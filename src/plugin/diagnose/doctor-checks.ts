@@ -160,6 +160,10 @@ function checkCondition(conditionType: 'TLSReady' | 'AuthReady', pattern: RegExp
     }
     const isDisabled = found.reason === 'PlainText' || found.reason === 'AuthDisabled';
     const { reason, message } = found;
+    if (reason === 'PasswordsUnencrypted') {
+      const remedy = `${programs.kubectl} edit etcdcluster ${observation.cluster.metadata.name}`;
+      return { verdict: 'warning', message, remedy };
+    }
     if (isSetupInProgress(reason)) {
       const remedy = `${programs.program} status ${observation.cluster.metadata.name} --watch`;
       return { verdict: 'unknown', message, remedy };

@@ -7,6 +7,7 @@ const ACTIVITIES: Readonly<Partial<Record<ClusterPhase, string>>> = {
   Scaling: 'being scaled',
   Upgrading: 'being upgraded',
   Restoring: 'being restored',
+  Migrating: 'being migrated',
   Deleting: 'being deleted',
 };
 

@@ -7,7 +7,7 @@ import type { InspectedOperator } from './observed-cluster-state.ts';
 import { checkLease } from './operator-lease.ts';
 
 /** The labels that the chart and install.yaml set on the operator. */
-const OPERATOR_SELECTOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
+export const OPERATOR_SELECTOR = 'app.kubernetes.io/name=quorate,app.kubernetes.io/component=operator';
 
 const SECRETS_ROLE_FLAG = '--secrets-role=';
 

@@ -1,7 +1,7 @@
 /**
  * Builds the kubectl arguments that run etcdctl. Normally etcdctl runs in a member's container, which has the binary
- * and a certificate that is also valid for clients. If etcd requires authentication, that would put the password on a
- * command line and into audit logs, so etcdctl runs in a separate Pod that reads the password from the Secret.
+ * and a certificate that is also valid for clients. If etcd requires authentication, etcdctl runs in a separate Pod that
+ * authenticates as root with the agents' certificate, so that no password appears on a command line or in audit logs.
  */
 import { randomBytes } from 'node:crypto';
 import { TLS_PATH } from '../../resources/container-paths.ts';
@@ -24,14 +24,16 @@ export function etcdctlArguments(
     pod.tls.client === 'plain'
       ? []
       : [`--cacert=${directory}/ca.crt`, `--cert=${directory}/tls.crt`, `--key=${directory}/tls.key`];
-  const command = ['etcdctl', `--endpoints=${endpoints.join(',')}`, ...tls, ...args];
-  return requiresEtcdPassword({ cluster })
+  const urls =
+    pod.tls.client === 'optional' ? endpoints.map((url) => url.replace(/^http:/, 'https:')) : endpoints;
+  const command = ['etcdctl', `--endpoints=${urls.join(',')}`, ...tls, ...args];
+  return requiresAuthentication({ cluster })
     ? separatePodArguments({ cluster }, pod, directory, command)
     : ['exec', '-i', pod.name, '-c', ETCD_CONTAINER, '--', ...command];
 }
 
 /** Returns whether authentication is enabled, or is about to be enabled. */
-export function requiresEtcdPassword({ cluster }: Pick<InspectedCluster, 'cluster'>): boolean {
+export function requiresAuthentication({ cluster }: Pick<InspectedCluster, 'cluster'>): boolean {
   const auth = cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
   return cluster.spec.security?.auth?.enabled === true || auth?.status === 'True';
 }
@@ -46,29 +48,26 @@ function separatePodArguments(
   command: readonly string[],
 ): readonly string[] {
   const names = objectNamesOf(cluster.metadata.name);
-  const password = cluster.spec.security?.auth?.rootPasswordSecret?.name ?? names.rootSecret;
   const name = `${names.cluster}-etcdctl-${randomBytes(SUFFIX_BYTES).toString('hex')}`;
-  const env = [
-    { name: 'ETCDCTL_USER', value: 'root' },
-    { name: 'ETCDCTL_PASSWORD', valueFrom: { secretKeyRef: { name: password, key: 'password' } } },
-  ];
   const container = {
     name,
     image,
     command,
-    env,
     stdin: true,
     stdinOnce: true,
     securityContext: CONTAINER_SECURITY,
     volumeMounts: [{ name: 'tls', mountPath: directory, readOnly: true }],
   };
-  const secretName = mountedSecretOf(names.serverSecret, tls);
+  const filesOf = (secret: string, ...keys: readonly string[]) => ({
+    secret: { name: mountedSecretOf(secret, tls), items: keys.map((key) => ({ key, path: key })) },
+  });
+  const sources = [filesOf(names.agentSecret, 'tls.crt', 'tls.key'), filesOf(names.serverSecret, 'ca.crt')];
   const spec = {
     restartPolicy: 'Never',
     automountServiceAccountToken: false,
     securityContext: POD_SECURITY,
     containers: [container],
-    volumes: [{ name: 'tls', secret: { secretName, defaultMode: 0o440 } }],
+    volumes: [{ name: 'tls', projected: { sources, defaultMode: 0o440 } }],
   };
   const overrides = JSON.stringify({ apiVersion: 'v1', spec });
   return [

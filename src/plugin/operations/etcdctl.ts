@@ -6,7 +6,7 @@ import type { Access } from '../connect-to-kubernetes.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
 import { CtlError } from '../plugin-error.ts';
 import { requirePermission } from '../require-permission.ts';
-import { etcdctlArguments, requiresEtcdPassword } from './etcdctl-arguments.ts';
+import { etcdctlArguments, requiresAuthentication } from './etcdctl-arguments.ts';
 
 export type Etcdctl = {
   /** Runs etcdctl on this terminal and returns its exit code. `input` selects its stdin. */
@@ -29,7 +29,7 @@ export async function openEtcdctl(
   signal: AbortSignal,
 ): Promise<Etcdctl> {
   const pod = choosePod(inspected);
-  const resource = requiresEtcdPassword(inspected) ? 'pods' : 'pods/exec';
+  const resource = requiresAuthentication(inspected) ? 'pods' : 'pods/exec';
   await requirePermission(access, { verb: 'create', group: '', resource }, signal);
   const all = servingUrls(inspected);
   const flags = kubectlFlags(access);
@@ -69,7 +69,7 @@ export async function openEtcdctl(
 }
 
 /** Returns flags that point kubectl to the same server and namespace, even if its default namespace has changed. */
-function kubectlFlags({ connectOptions, namespace }: Access): readonly string[] {
+export function kubectlFlags({ connectOptions, namespace }: Access): readonly string[] {
   return [
     ...(connectOptions.kubeconfig === undefined ? [] : [`--kubeconfig=${connectOptions.kubeconfig}`]),
     ...(connectOptions.context === undefined ? [] : [`--context=${connectOptions.context}`]),
@@ -97,7 +97,7 @@ function servingUrls({ cluster, pods = [] }: InspectedCluster): readonly string[
   return (ready.length > 0 ? ready : rows).map(({ clientURL = '' }) => clientURL);
 }
 
-function kubectlMissingError(): CtlError {
+export function kubectlMissingError(): CtlError {
   return new CtlError(
     'KUBECTL_MISSING',
     'kubectl is required to run commands in Pods, but was not found on the PATH. Install kubectl.',

@@ -1,7 +1,7 @@
 /** Builds an EtcdRestore, and describes its effects without reading the store. */
 
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
-import type { EtcdRestore, EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
+import type { EtcdRestore, EtcdRestoreSpec, RestoreUpload } from '../../api/types/etcd-restore.ts';
 import type { PointInTime } from '../../api/types/times.ts';
 import { podSettingsOf, storeOf } from '../../resources/backup/pod-cloud-identity.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
@@ -22,11 +22,13 @@ type Source = {
   readonly history?: string | undefined;
 };
 
+export type RestoreOrigin = Source | { readonly file: string; readonly upload: RestoreUpload };
+
 type ClusterName = { readonly name: string; readonly namespace: string };
 
 export function planRestore(
   { metadata, status = {} }: EtcdCluster,
-  source: Source,
+  source: RestoreOrigin,
   nowMs: number,
 ): RestorePlan {
   const { name, namespace = 'default' } = metadata;
@@ -46,10 +48,10 @@ export function planRestore(
 export function planNewCluster(
   place: ClusterName,
   original: EtcdCluster | undefined,
-  source: Source,
+  source: RestoreOrigin,
   nowMs: number,
 ): RestorePlan {
-  const { recovery: _recovery, pause: _pause, size, ...spec } = original?.spec ?? {};
+  const { recovery: _recovery, migration: _migration, pause: _pause, size, ...spec } = original?.spec ?? {};
   const clusterTemplate = { ...spec, ...(size ? { size } : {}) };
   const specText = original === undefined ? 'the default spec' : `the spec of ${original.metadata.name}`;
   return {
@@ -60,32 +62,42 @@ export function planNewCluster(
 
 function manifestOf(
   { name, namespace }: ClusterName,
-  { backup, path, pointInTime, history }: Source,
+  source: RestoreOrigin,
   fields: Partial<EtcdRestoreSpec>,
   nowMs: number,
 ): EtcdRestore {
-  const { encryption } = backup.spec;
   return {
     apiVersion: 'etcd.etcd.io/v1alpha1',
     kind: 'EtcdRestore',
     // A restore runs at most once under one name.
     metadata: { name: nameEndingWith(name, `-restore-${compactTimestampOf(nowMs)}`), namespace },
     spec: {
-      ...(path === undefined
-        ? { backupName: backup.name }
-        : {
-            source: { ...storeOf(backup.spec), ...(encryption && { encryption }), path },
-            ...podSettingsOf(backup),
-          }),
+      ...('upload' in source ? { upload: source.upload } : backupFieldsOf(source)),
       clusterName: name,
       ...fields,
-      ...(history === undefined ? {} : { history }),
-      ...(pointInTime === undefined ? {} : { pointInTime }),
     },
   };
 }
 
-function sourceText({ backup, path, pointInTime, history }: Source): string {
+function backupFieldsOf({ backup, path, pointInTime, history }: Source): Partial<EtcdRestoreSpec> {
+  const { encryption } = backup.spec;
+  return {
+    ...(path === undefined
+      ? { backupName: backup.name }
+      : {
+          source: { ...storeOf(backup.spec), ...(encryption && { encryption }), path },
+          ...podSettingsOf(backup),
+        }),
+    ...(history === undefined ? {} : { history }),
+    ...(pointInTime === undefined ? {} : { pointInTime }),
+  };
+}
+
+function sourceText(source: RestoreOrigin): string {
+  if ('upload' in source) {
+    return `the data of the file ${source.file} (${source.upload.bytes} bytes)`;
+  }
+  const { backup, path, pointInTime, history } = source;
   if (history !== undefined) {
     return `the data of backup history ${history}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}`;
   }

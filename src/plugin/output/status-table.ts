@@ -12,6 +12,7 @@ const STYLES: Readonly<Record<ClusterPhase, Style>> = {
   Upgrading: 'busy',
   Recovering: 'busy',
   Restoring: 'busy',
+  Migrating: 'busy',
   Deleting: 'busy',
   Failed: 'bad',
 };

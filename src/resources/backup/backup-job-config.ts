@@ -3,6 +3,7 @@
 import * as v from 'valibot';
 import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import { SCHEMES } from '../../model/member-names-and-urls.ts';
+import { sourceMemberSchema } from '../../model/migration/migration-record.ts';
 import { SECRET_FILES } from './credential-mount-paths.ts';
 
 const text = v.string();
@@ -60,6 +61,10 @@ export const membersSchema = v.object({
   clusterDomain: text,
   clientScheme: v.picklist(SCHEMES),
   clientPort: count,
+  /** Set if the members advertise plain text URLs, but the Job must use TLS to authenticate. */
+  dialsTls: v.exactOptional(v.literal(true)),
+  /** The members of a migration's source, while their addresses can be trusted. */
+  source: v.exactOptional(v.array(sourceMemberSchema)),
 });
 
 const configSchema = v.object({

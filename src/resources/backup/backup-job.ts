@@ -4,6 +4,7 @@ import type { EtcdBackupSpec } from '../../api/types/etcd-backup.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import type { AppliedObject } from '../applied-object-types.ts';
+import { SOURCE_PATH } from '../container-paths.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
 import { objectNamesOf } from '../object-names.ts';
@@ -91,7 +92,13 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
     serviceAccount: serviceAccountOf(resolved),
     environment: [jsonVariable(BACKUP_CONFIG_VARIABLE, jobConfigOf(resolved))],
     // No work volume is needed, because the snapshot is streamed to the store.
-    volumes: [...storeVolumes(spec, spec.encryption), ...tlsVolumes(cluster.name, cluster.tls)],
+    volumes: [
+      ...storeVolumes(spec, spec.encryption),
+      ...tlsVolumes(cluster.name, cluster.tls),
+      ...(cluster.source?.volume === undefined
+        ? []
+        : [{ volume: cluster.source.volume, mountPath: SOURCE_PATH }]),
+    ],
     defaultResources: BACKUP_RESOURCES,
     configuredResources: { own: spec.resources, etcd: cluster.resources },
     podTemplate: cluster.podTemplate,
@@ -128,7 +135,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupJobCo
 
 /** Returns the settings that a Job needs to connect to the members of a cluster. */
 export function membersOf(
-  { name, tls }: Pick<ResolvedBackup['cluster'], 'name' | 'tls'>,
+  { name, tls, source }: Pick<ResolvedBackup['cluster'], 'name' | 'tls' | 'source'>,
   { clusterDomain }: Pick<ResolvedBackup['settings'], 'clusterDomain'>,
 ): BackupJobConfig['members'] {
   return {
@@ -136,6 +143,8 @@ export function membersOf(
     clusterDomain,
     clientScheme: tls.client === 'plain' ? 'http' : 'https',
     clientPort: PORTS.client,
+    ...(tls.client === 'optional' ? { dialsTls: true } : {}),
+    ...(source === undefined ? {} : { source: [...source.members] }),
   };
 }
 

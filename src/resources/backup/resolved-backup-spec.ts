@@ -3,9 +3,11 @@ import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import type { ResourceRequirements } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
+import type { SourceMember } from '../../model/migration/migration-record.ts';
 import type { AppliedMetadata } from '../applied-object-types.ts';
 import { CLUSTER_LABEL, MANAGED_BY } from '../labels.ts';
 import type { ResourceSettings } from '../operator-wide-settings.ts';
+import type { TlsVolume } from '../pod-tls-volumes.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
 /** All inputs for building the objects of one EtcdBackup. */
@@ -29,6 +31,8 @@ export type ResolvedBackup = {
     readonly isHibernated?: boolean;
     readonly version: EtcdVersion;
     readonly tls: TlsMode;
+    /** The source of a live migration, and the volume with its credentials. */
+    readonly source?: { readonly members: readonly SourceMember[]; readonly volume: TlsVolume | undefined };
     /** The etcd image. */
     readonly image: string;
     /** The size of the member volumes, such as `10Gi`. The cluster's data fits on a work volume of the same size. */

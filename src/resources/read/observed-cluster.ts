@@ -9,6 +9,7 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import type { AppliedIndexRecord } from '../../model/applied-index-record.ts';
 import type { FormationRecord } from '../../model/cluster-formation-record.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
+import type { MigrationRecord } from '../../model/migration/migration-record.ts';
 import type { FenceRecord } from '../../model/recovery-fencing-record.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
 import type { RollbackRecord } from '../../model/restore-rollback-record.ts';
@@ -131,6 +132,7 @@ export type ObservedClaim = {
   readonly problem?: PodProblem;
   /** Set if the PVC lacks the annotations that stop Argo CD from deleting it. */
   readonly isPrunable?: true;
+  readonly storageClassName?: string;
   readonly requestedBytes: number | undefined;
   readonly capacityBytes: number | undefined;
 };
@@ -151,6 +153,7 @@ export type ObservedRecord =
       readonly returned?: RollbackRecord;
       /** Set while members wait for a recovery; see `VersionedRecord`. */
       readonly hold?: FenceRecord;
+      readonly migration?: MigrationRecord;
       readonly applied?: AppliedIndexRecord;
       /** The running restore and the finished restores. */
       readonly restores?: RestoreRecord;

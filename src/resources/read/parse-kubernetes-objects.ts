@@ -13,6 +13,7 @@ import {
 } from '../../model/cluster-formation-record.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
+import { MIGRATION_KEY, parseMigrationRecord } from '../../model/migration/migration-record.ts';
 import { type FenceRecord, HOLD_KEY, parseFenceRecord } from '../../model/recovery-fencing-record.ts';
 import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../../model/restore-progress-record.ts';
 import { parseRollbackRecord, RETURN_KEY, type RollbackRecord } from '../../model/restore-rollback-record.ts';
@@ -149,6 +150,7 @@ const claimSchema = v.object({
   spec: maybe(
     v.looseObject({
       volumeName: text,
+      storageClassName: text,
       dataSource: maybe(v.object({})),
       dataSourceRef: maybe(v.object({})),
       resources: maybe(v.object({ requests: quantities })),
@@ -185,6 +187,7 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
         )
           ? {}
           : { isPrunable: true }),
+        ...(spec?.storageClassName == null ? {} : { storageClassName: spec.storageClassName }),
         requestedBytes: bytesIn(spec?.resources?.requests),
         capacityBytes: bytesIn(status?.capacity),
       };
@@ -210,6 +213,11 @@ export function readRecord(object: unknown): ObservedRecord {
   }
   const record = parseFormationRecord(recordText);
   const formWithout = parseFormWithout(notes[FORM_WITHOUT_KEY] ?? '');
+  const migrationText = notes[MIGRATION_KEY];
+  const migration = migrationText === undefined ? undefined : parseMigrationRecord(migrationText);
+  if (migration !== undefined && 'invalid' in migration) {
+    return { kind: 'unreadable', why: `the key "${MIGRATION_KEY}" is invalid: ${migration.invalid}` };
+  }
   return 'invalid' in record
     ? { kind: 'unreadable', why: record.invalid }
     : {
@@ -221,6 +229,7 @@ export function readRecord(object: unknown): ObservedRecord {
         ...restoreIn(notes[RESTORE_KEY]),
         ...returnIn(notes[RETURN_KEY]),
         ...holdIn(notes[HOLD_KEY]),
+        ...(migration === undefined ? {} : { migration }),
         ...parseAppliedIndexRecord(notes[APPLIED_KEY]),
         ...(formWithout.length === 0 ? {} : { formWithout }),
       };

@@ -15,7 +15,7 @@ const configSchema = v.object({
   isEncrypted: v.boolean(),
   /**
    * The data to restore: a backup by its name relative to the store path, the newest state in a directory up to an
-   * optional point in time, or the data of a surviving member, which its agent serves.
+   * optional point in time, an uploaded file, or the data of a surviving member, which its agent serves.
    */
   pick: v.variant('kind', [
     v.object({ kind: v.literal('named'), name: text, history: v.exactOptional(text) }),
@@ -31,6 +31,7 @@ const configSchema = v.object({
       /** The last report of the archive: it had stored `revision`, and no newer revision existed at `timeMs`. */
       archived: v.exactOptional(v.object({ history: text, revision: count, timeMs: v.exactOptional(count) })),
     }),
+    v.object({ kind: v.literal('upload'), sha256: text, bytes: count }),
     v.object({ kind: v.literal('survivor'), member: text, url: text, maxLearners: count }),
   ]),
   /** The member that the data is built for. It is initially the only member of the cluster. */
@@ -42,6 +43,10 @@ const configSchema = v.object({
     bumpsRevision: v.boolean(),
     revisionFloor: v.optional(v.number(), 0),
   }),
+  /** The limits for a snapshot of another tool. `missingAuth` is the remedy if such a snapshot has users. */
+  snapshot: v.exactOptional(
+    v.object({ skipsHashCheck: v.boolean(), bytesMax: count, missingAuth: v.exactOptional(text) }),
+  ),
   isSecure: v.boolean(),
   /** The cluster whose data is replaced. Null for a new cluster. */
   replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
@@ -50,7 +55,7 @@ const configSchema = v.object({
 export type RestoreJobConfig = v.InferOutput<typeof configSchema>;
 
 /** Selects a backup in a store. */
-export type BackupPick = Exclude<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
+export type BackupPick = Extract<RestoreJobConfig['pick'], { readonly kind: 'named' | 'newest' }>;
 
 /** Returns the selection for the latest state of a schedule. */
 export function schedulePickOf(

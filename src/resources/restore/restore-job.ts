@@ -29,6 +29,7 @@ export type ResolvedRestore = {
   readonly encryption: BackupEncryption | undefined;
   readonly pick: RestoreJobConfig['pick'];
   readonly target: RestoreJobConfig['target'];
+  readonly snapshot?: RestoreJobConfig['snapshot'];
   readonly isReplacing: boolean;
   /** If not set, a ServiceAccount is created for the Job. */
   readonly serviceAccountName?: string | undefined;
@@ -137,6 +138,7 @@ function jobOf(resolved: ResolvedRestore): Job {
     isEncrypted: encryption !== undefined,
     pick,
     target,
+    ...(resolved.snapshot === undefined ? {} : { snapshot: resolved.snapshot }),
     isSecure,
     replaces: resolved.isReplacing ? { cluster: cluster.name, members: membersOf(cluster, settings) } : null,
   };

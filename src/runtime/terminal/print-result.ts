@@ -1,4 +1,4 @@
-import { dump } from 'js-yaml';
+import { dump, load } from 'js-yaml';
 import type { OutputFormat } from './output-option.ts';
 
 /** Prints `result` as JSON or YAML, or prints `text`, depending on `format`. */
@@ -13,4 +13,9 @@ export function resultText(format: OutputFormat, result: unknown, text: string):
   }
   const json = JSON.stringify(result, null, 2);
   return format === 'json' ? `${json}\n` : dump(JSON.parse(json), { lineWidth: -1, noRefs: true });
+}
+
+/** Parses one YAML or JSON document. */
+export function parseYaml(text: string): unknown {
+  return load(text);
 }

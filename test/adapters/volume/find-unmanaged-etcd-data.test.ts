@@ -26,7 +26,7 @@ function aVolume(t: TestContext, files: Readonly<Record<string, string | Uint8Ar
 
 describe('the data of an unmanaged etcd', () => {
   it('is found at the root, or in a subdirectory with any name', async (t) => {
-    for (const place of ['.', 'default.etcd', 'etcd', '.hidden']) {
+    for (const place of ['.', 'default.etcd', 'etcd', '.hidden', 'data/new.etcd']) {
       const root = aVolume(t, {
         [`${place}/${SEGMENT}`]: HEAD,
         'lost+found': undefined,
@@ -41,7 +41,7 @@ describe('the data of an unmanaged etcd', () => {
       [`quarantine/${SEGMENT}`]: HEAD,
       [`restore/${SEGMENT}`]: HEAD,
       [`lost+found/${SEGMENT}`]: HEAD,
-      [`backups/monday/${SEGMENT}`]: HEAD,
+      [`backups/2026/monday/${SEGMENT}`]: HEAD,
     });
     assert.deepEqual(await findUnmanagedData(root, t.signal), { kind: 'none' });
   });

@@ -12,6 +12,7 @@ import { SPACE_CASES } from './disk-space/nospace-alarm-cases.ts';
 import { leaveCases } from './leave/leave-table.ts';
 import { PEER_URL_CASES } from './membership/correct-peer-url-cases.ts';
 import { PROMOTION_CASES } from './membership/promotion-cases.ts';
+import { MIGRATION_CASES } from './migration/migration-cases.ts';
 import { RESTORE_CASES } from './restore/restore-cases.ts';
 import { RESTORE_ROLLBACK_CASES } from './restore/restore-rollback-cases.ts';
 import { ROLLBACK_PEERS_CASES } from './restore/rollback-peers-cases.ts';
@@ -52,6 +53,7 @@ const CASES: readonly DecisionCase[] = [
   ...RESTORE_ROLLBACK_CASES,
   ...ROLLBACK_PEERS_CASES,
   ...RESTORE_CASES,
+  ...MIGRATION_CASES,
 ];
 
 /**

@@ -9,7 +9,11 @@ const ENVIRONMENT = { AWS_REGION: 'eu-central-1', AWS_ENDPOINT_URL: 'https://min
 describe('a backup location', () => {
   it('is a file or an object in a bucket, regardless of the file extension', () => {
     const file = parseBackupLocation('some/before.db.zst', {});
-    assert.deepEqual(file, { settings: { kind: 'folder', folder: resolve('some') }, name: 'before' });
+    assert.deepEqual(file, {
+      settings: { kind: 'folder', folder: resolve('some') },
+      name: 'before',
+      file: 'before.db.zst',
+    });
     const object = parseBackupLocation('s3://bucket/etcd/before.json', ENVIRONMENT);
     assert.ok(object?.settings.kind === 's3');
     assert.deepEqual(

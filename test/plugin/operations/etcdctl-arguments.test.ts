@@ -26,7 +26,7 @@ describe('etcdctl', () => {
     ]);
   });
 
-  it('reads the password from the Secret if authentication is enabled, so that it is not on a command line', () => {
+  it('uses the certificate of the agents if authentication is enabled, so that no password is on a command line', () => {
     const seen = anExamination({ status: { conditions: [aCondition('AuthReady', 'True', 'AuthEnabled')] } });
     const args = etcdctlArguments(
       seen,
@@ -37,8 +37,10 @@ describe('etcdctl', () => {
     assert.equal(args[0], 'run');
     const overrides =
       args.find((each) => each.startsWith('--overrides='))?.slice('--overrides='.length) ?? '';
-    const [container] = JSON.parse(overrides).spec.containers;
+    const { containers, volumes } = JSON.parse(overrides).spec;
+    const [container] = containers;
     assert.deepEqual(container.command.slice(-2), ['member', 'list']);
-    assert.deepEqual(container.env[1].valueFrom, { secretKeyRef: { name: 'demo-root', key: 'password' } });
+    assert.equal(container.env, undefined);
+    assert.match(volumes[0].projected.sources[0].secret.name, /^demo-agent/);
   });
 });

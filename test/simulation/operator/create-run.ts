@@ -1,10 +1,12 @@
 /** Creates the simulated world of one run, and steps through it. */
+
 import { nextTick } from 'node:process';
 import { RULES } from '../../../src/agent/decide/decision-functions.ts';
 import { step } from '../base-world.ts';
 import { createWorld } from '../create-world.ts';
 import { armTimers } from '../etcd-election.ts';
 import { changeApi } from '../kube-api.ts';
+import type { WorldFact } from '../world.ts';
 import type { ACTIONS } from './actions.ts';
 import { connectAgent } from './connect-agent.ts';
 import { type Invariant, InvariantChecker, Violation } from './invariant-checker.ts';
@@ -20,6 +22,8 @@ export type Focus = {
   readonly start?: 'running' | 'nothing' | 'adopt' | 'discard';
   readonly isEphemeral?: boolean;
   readonly hasTls?: boolean;
+  /** Set for a migration, which has its own invariants. */
+  readonly onFact?: (fact: WorldFact) => void;
   readonly hasSchedule?: boolean;
   readonly first?: keyof typeof ACTIONS;
   readonly actions?: readonly (keyof typeof ACTIONS)[];
@@ -47,7 +51,7 @@ export function createRun(seed: number, focus: Focus, trace: ((line: string) => 
       canStopEtcd: isEphemeral,
     },
     wrapAdapters: (ports, _world, agent) => connectAgent(stage, ports, agent),
-    onFact: (fact) => checker.onFact(fact),
+    onFact: focus.onFact ?? ((fact) => checker.onFact(fact)),
     // The other invariants of the agents assume that no restore replaces the cluster.
     checkedInvariants: ['newOnlyBySeed', 'noEmptyUnderOldId', 'writesSurvive'],
     ...(trace === undefined ? {} : { trace }),
@@ -85,7 +89,9 @@ export function createRun(seed: number, focus: Focus, trace: ((line: string) => 
       if (world.etcd.isDisturbed) {
         armTimers(world);
       }
-      checker.afterStep();
+      if (focus.onFact === undefined) {
+        checker.afterStep();
+      }
       if (world.failure !== undefined) {
         throw world.failure;
       }

@@ -56,13 +56,21 @@ export function mirrorMembers(stage: Stage): () => void {
 
 function copyRecordToWorld({ world }: Stage, configMap: Json): void {
   const read = readRecord(configMap);
-  const { record = null, restore, returned, hold, applied }: Json = read.kind === 'present' ? read : {};
+  const {
+    record = null,
+    restore,
+    returned,
+    hold,
+    applied,
+    migration,
+  }: Json = read.kind === 'present' ? read : {};
   changeApi(world, {
     record,
     restore,
     dataReturn: returned,
     hold,
     applied,
+    migration,
     recordVersion: world.kube.api.recordVersion + 1,
   });
 }

@@ -1,4 +1,5 @@
 /** Known bugs of restores, each as an edit of the production source text. The simulator must catch all of them. */
+import type { MigrationInvariant } from '../migration/source-cluster.ts';
 import type { Focus } from './create-run.ts';
 import type { Invariant } from './invariant-checker.ts';
 
@@ -6,8 +7,8 @@ export type PlantedBug = {
   readonly name: string;
   /** The file below `src/`, the text to replace, and its replacement. */
   readonly edit: readonly [file: string, text: string, replacement: string];
-  readonly breaks: Invariant;
-  readonly focus: Focus;
+  readonly breaks: Invariant | MigrationInvariant;
+  readonly focus?: Focus;
 };
 
 const RUNNING = { start: 'running', isEphemeral: false } as const;

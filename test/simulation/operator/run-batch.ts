@@ -11,10 +11,8 @@ export async function runBatch(batch: Batch): Promise<readonly SeedResult[]> {
   }
 }
 
-export function violationsIn(results: readonly SeedResult[]): string[] {
+export function violationsIn(results: readonly SeedResult[], replay = 'operator/replay.ts'): string[] {
   return results.flatMap(({ seed, violation }) =>
-    violation === undefined
-      ? []
-      : [`${violation.message}\nReplay: node test/simulation/operator/replay.ts ${seed}`],
+    violation === undefined ? [] : [`${violation.message}\nReplay: node test/simulation/${replay} ${seed}`],
   );
 }

@@ -11,12 +11,15 @@ import type { RunResult } from './run-stage.ts';
 export type Batch = {
   readonly firstSeed: number;
   readonly runs: number;
+
+  /** Runs migrations in one of the two simulators, instead of restores. */
+  readonly migration?: 'agents' | 'operator';
   readonly bug?: PlantedBug;
   readonly focus?: Focus;
 };
 export type SeedResult = RunResult & { readonly seed: number };
 
-const { firstSeed, runs, bug, focus = bug?.focus }: Batch = workerData;
+const { firstSeed, runs, migration, bug, focus = bug?.focus }: Batch = workerData;
 if (bug !== undefined) {
   const [file, text, replacement] = bug.edit;
   assert.ok(existsSync(new URL(`../../../src/${file}`, import.meta.url)), `src/${file} does not exist`);
@@ -33,9 +36,13 @@ if (bug !== undefined) {
   });
 }
 const { runStage } = await import('./run-stage.ts');
+const { runAgentMigration } = await import('../migration/run-agents.ts');
+const { runOperatorMigration } = await import('../migration/run-operator.ts');
+const runMigration = migration === 'agents' ? runAgentMigration : runOperatorMigration;
 const results: SeedResult[] = [];
 for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
-  const result = await runStage(seed, focus);
+  const result =
+    migration === undefined ? await runStage(seed, focus) : { commits: 0, ...(await runMigration(seed)) };
   results.push({ ...result, seed });
   if (bug !== undefined && result.violation?.invariant === bug.breaks) {
     break;

@@ -122,9 +122,10 @@ spec:
                   properties:
                     size:
                       description: "The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The
-                        size cannot be decreased after the cluster has formed. With `medium: Ephemeral`, etcd
-                        is configured to stay within this size, and the emptyDir size limit is 4Gi higher.
-                        When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
+                        size cannot be decreased after the cluster has formed, unless `updateStrategy` is
+                        `Replace`. With `medium: Ephemeral`, etcd is configured to stay within this size, and
+                        the emptyDir size limit is 4Gi higher. When absent: the size that
+                        `volumeClaimTemplate` requests, or 10Gi."
                       anyOf:
                         - type: integer
                         - type: string
@@ -132,8 +133,8 @@ spec:
                       x-kubernetes-int-or-string: true
                     storageClassName:
                       description: "The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has
-                        formed. When absent: the class in `volumeClaimTemplate`, or the default class of the
-                        Kubernetes cluster."
+                        formed, unless `updateStrategy` is `Replace`. When absent: the class in
+                        `volumeClaimTemplate`, or the default class of the Kubernetes cluster."
                       type: string
                       maxLength: 253
                     medium:
@@ -145,6 +146,15 @@ spec:
                         - Persistent
                         - Ephemeral
                       default: Persistent
+                    updateStrategy:
+                      description: "With `Replace`, you can change `storageClassName` and decrease `size`. The operator then deletes
+                        the volumes that do not match, one at a time, and each member rejoins on a new volume.
+                        This requires at least three healthy members. With `InPlace`, existing volumes are
+                        only expanded. When absent: InPlace."
+                      type: string
+                      enum:
+                        - InPlace
+                        - Replace
                     retentionPolicy:
                       description: What happens to the volumes of removed members. Hibernation never deletes volumes.
                       type: object
@@ -446,6 +456,11 @@ spec:
                             Disabling authentication does not delete users or roles.
                           type: boolean
                           default: false
+                        allowPlainText:
+                          description: "Allows authentication without client TLS. Passwords and tokens then cross the network
+                            unencrypted, and the TLSReady condition shows a warning. Use this field only until
+                            existing clients have switched to TLS. When absent: false."
+                          type: boolean
                         unmanaged:
                           description: What to do with users and roles that are not listed in `users` and `roles`, regardless of how
                             they were created. `Remove` deletes them within a minute. `Keep` leaves them
@@ -456,17 +471,27 @@ spec:
                             - Keep
                           default: Remove
                         rootPasswordSecret:
-                          description: The Secret with the password of the etcd root user in the key `password`. If not set, the
-                            operator generates a password and stores it in the Secret `NAME-root`.
+                          description: The Secret with the password of the etcd root user. If not set, the operator generates a password
+                            and stores it in the Secret `NAME-root`, unless `keepRootPassword` is true.
                           type: object
                           required:
                             - name
                           properties:
+                            key:
+                              description: "The key of the password in the Secret. When absent: password."
+                              type: string
+                              pattern: ^[-._a-zA-Z0-9]+$
+                              maxLength: 253
                             name:
                               description: The name of the object.
                               type: string
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               maxLength: 253
+                        keepRootPassword:
+                          description: "Leaves the existing root user as it is, with its current password or without one, instead of
+                            generating a password. Cannot be combined with `rootPasswordSecret`. When absent:
+                            false."
+                          type: boolean
                         users:
                           description: The etcd users, in addition to root.
                           type: array
@@ -556,6 +581,9 @@ spec:
                             - name
                           maxItems: 64
                       x-kubernetes-validations:
+                        - rule: "!has(self.rootPasswordSecret) || !has(self.keepRootPassword) || !self.keepRootPassword"
+                          message: "security.auth.keepRootPassword leaves the password of root unchanged, but rootPasswordSecret sets
+                            that password: remove one of the two fields"
                         - rule: "!has(self.users) || self.users.all(user, user.name != 'root')"
                           message: "security.auth.users must not include root, because that user always exists: remove the entry, and
                             use rootPasswordSecret to set its password"
@@ -580,12 +608,12 @@ spec:
                       type: boolean
                       default: false
                   x-kubernetes-validations:
-                    - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.tls) &&
-                        (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled) ||
-                        self.tls.clientTLSEnabled))"
-                      message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents
-                        authenticate as root with a certificate: set security.tls (autoTLS: true issues all
-                        certificates), or set security.auth.enabled to false"
+                    - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.auth.allowPlainText) &&
+                        self.auth.allowPlainText) || (has(self.tls) && (!has(self.tls.enabled) ||
+                        self.tls.enabled) && (!has(self.tls.clientTLSEnabled) || self.tls.clientTLSEnabled))"
+                      message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text: set
+                        security.tls (autoTLS: true issues all certificates), or accept that risk with
+                        security.auth.allowPlainText: true"
                 resources:
                   description: "The compute resources of the etcd containers. The values that you set replace the defaults
                     completely: if you set any request or limit, the values that you omit, such as the CPU
@@ -1235,6 +1263,62 @@ spec:
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
+                migration:
+                  description: Takes over a running etcd cluster without downtime. This field can be set only when the
+                    EtcdCluster is created. Remove it after the migration has completed.
+                  type: object
+                  required:
+                    - endpoints
+                  properties:
+                    endpoints:
+                      description: Client URLs of the source, such as `http://etcd.shop.svc:2379`. One URL is enough. If the source
+                        has authentication enabled, it is accessed as root, with
+                        `security.auth.rootPasswordSecret` or with a certificate.
+                      type: array
+                      items:
+                        description: The client URL of an etcd member or Service.
+                        type: string
+                        maxLength: 300
+                      x-kubernetes-list-type: atomic
+                      minItems: 1
+                      maxItems: 9
+                    action:
+                      description: "`Join` adds new members and pauses while the source still has a majority. `CutOver` confirms the
+                        migration, which can no longer be aborted once the state is `CuttingOver`. `Abort`
+                        removes the new members from the source."
+                      type: string
+                      enum:
+                        - Join
+                        - CutOver
+                        - Abort
+                      default: Join
+                    backupName:
+                      description: "The name of an EtcdBackup whose backup store receives a backup of the source before the first
+                        member joins. When absent: a scheduled EtcdBackup of this cluster."
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      maxLength: 253
+                    skipBackup:
+                      description: "Starts the migration without a backup. Use this field only if you have taken a backup yourself.
+                        When absent: false."
+                      type: boolean
+                    clientCertificateSecret:
+                      description: "The name of a Secret with a client certificate for the source (`tls.crt`, `tls.key`) and the CA
+                        of the source's server certificates (`ca.crt`). When absent: the agents' certificate,
+                        which the source accepts if `security.tls.caSecret` holds its CA and key."
+                      type: string
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      maxLength: 253
+                    peerAutoTLS:
+                      description: "Set this field if the source runs with `--peer-auto-tls`. Peer TLS of the new cluster must be
+                        disabled until the migration has completed. When absent: false."
+                      type: boolean
+                  x-kubernetes-validations:
+                    - rule: self.endpoints.all(url, url.matches('^https?:\\/\\/([-A-Za-z0-9._]+|\\[[0-9A-Fa-f:.]+\\]):[0-9]{1,5}$'))
+                      message: "migration.endpoints must contain URLs with a scheme and a port and without a path, such as
+                        http://etcd.shop.svc:2379: correct the invalid entries"
+                    - rule: "!has(self.backupName) || !has(self.skipBackup) || !self.skipBackup"
+                      message: "migration.backupName has no effect if skipBackup is true: remove one of the two fields"
                 recovery:
                   description: Requests a recovery from quorum loss. The operator never starts such a recovery automatically.
                   type: object
@@ -1370,6 +1454,9 @@ spec:
                     two copies of the database and the WAL: omit the quota to use a value that fits, or set
                     storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an
                     8Gi quota"
+                - rule: "!has(self.migration) || has(oldSelf.migration)"
+                  message: "migration cannot be added to an existing EtcdCluster, because two clusters cannot be merged: create
+                    a new EtcdCluster with this field"
             status:
               description: The observed state of the cluster.
               type: object
@@ -1384,6 +1471,7 @@ spec:
                     - Upgrading
                     - Recovering
                     - Restoring
+                    - Migrating
                     - Failed
                     - Deleting
                     - Stopped
@@ -1608,6 +1696,61 @@ spec:
                           description: The value for `spec.recovery.attempt`.
                           type: integer
                           format: int32
+                migration:
+                  description: The progress of the live migration in `spec.migration`.
+                  type: object
+                  required:
+                    - state
+                    - reason
+                    - message
+                    - wayBack
+                  properties:
+                    state:
+                      description: The current step.
+                      type: string
+                      enum:
+                        - Checking
+                        - BackingUp
+                        - Joining
+                        - Paused
+                        - CuttingOver
+                        - Retiring
+                        - Completed
+                        - Aborting
+                        - Aborted
+                    reason:
+                      description: A stable code for what the migration is waiting for.
+                      type: string
+                    message:
+                      description: What the migration is waiting for, and what to do.
+                      type: string
+                    wayBack:
+                      description: How to return to the source from the current step.
+                      type: string
+                    sourceMembers:
+                      description: The members that the source had when the migration started.
+                      type: array
+                      items:
+                        description: A member of the source.
+                        type: object
+                        required:
+                          - name
+                          - peerURL
+                          - removed
+                        properties:
+                          name:
+                            description: The name of the member.
+                            type: string
+                          peerURL:
+                            description: The peer URL of the member.
+                            type: string
+                          removed:
+                            description: Whether the member has been removed from the cluster.
+                            type: boolean
+                      x-kubernetes-list-type: atomic
+                    memberToStop:
+                      description: The name of the source member to stop now. Absent while it is not safe to stop a member.
+                      type: string
                 message:
                   description: The message of the most severe condition. `kubectl get -o wide` shows this message.
                   type: string
@@ -1734,9 +1877,23 @@ spec:
               message: "resources.limits.ephemeral-storage is too low, because with storage.medium Ephemeral the etcd data
                 counts toward this limit, and Kubernetes evicts a Pod that exceeds the limit: set it to at
                 least storage.size plus 4Gi, or remove it"
+            - rule: has(self.status) || !(has(self.spec)) || (!has(self.spec.migration) || !has(self.spec.size) ||
+                self.spec.size >= 3)
+              message: "a migration needs a size of at least 3, because the new members must keep a quorum when the last
+                member of the source stops: set size to 3, and scale down afterward"
+            - rule: has(self.status) || !(has(self.spec)) || (!(has(self.spec.migration) &&
+                has(self.spec.migration.peerAutoTLS)) || !self.spec.migration.peerAutoTLS ||
+                !(has(self.spec.security) && has(self.spec.security.tls)) ||
+                (has(self.spec.security.tls.enabled) && !self.spec.security.tls.enabled) ||
+                (has(self.spec.security.tls.peerTLSEnabled) && !self.spec.security.tls.peerTLSEnabled))
+              message: "migration.peerAutoTLS cannot be combined with peer TLS, because members that verify certificates
+                reject the self-signed certificates of the source: set security.tls.peerTLSEnabled to false
+                until the migration has completed"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
-                oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.size) ?
-                (type(self.spec.storage.size) == int ? double(self.spec.storage.size) :
+                oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
+                has(self.spec.storage.updateStrategy) && self.spec.storage.updateStrategy == 'Replace') ||
+                (has(self.spec.storage) && has(self.spec.storage.size) ? (type(self.spec.storage.size) == int
+                ? double(self.spec.storage.size) :
                 double(self.spec.storage.size.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9, 'u':
                 0.000001, 'm': 0.001, '': 1.0, 'k': 1000.0, 'M': 1000000.0, 'G': 1000000000.0, 'T':
                 1000000000000.0, 'P': 1000000000000000.0, 'E': 1000000000000000000.0, 'Ki': 1024.0, 'Mi':
@@ -1778,7 +1935,7 @@ spec:
                 1152921504606847000.0}[oldSelf.spec.storage.volumeClaimTemplate.spec.resources.requests['stor\
                 age'].find('[a-zA-Z]*$')]) : 10737418240.0)))"
               message: "storage.size (default 10Gi) cannot be decreased, because volumes cannot shrink: keep the current
-                size, or restore a backup into a new cluster with smaller volumes"
+                size, or set storage.updateStrategy to Replace to replace the volumes one at a time"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) && has(self.spec.storage.medium) ?
                 self.spec.storage.medium : 'Persistent') == (has(oldSelf.spec.storage) &&
@@ -1787,10 +1944,11 @@ spec:
                 that uses the other medium"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
-                has(self.spec.storage.storageClassName) ? [self.spec.storage.storageClassName] :
-                (has(self.spec.storage) && has(self.spec.storage.volumeClaimTemplate) &&
-                has(self.spec.storage.volumeClaimTemplate.spec) &&
-                has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
+                has(self.spec.storage.updateStrategy) && self.spec.storage.updateStrategy == 'Replace') ||
+                (has(self.spec.storage) && has(self.spec.storage.storageClassName) ?
+                [self.spec.storage.storageClassName] : (has(self.spec.storage) &&
+                has(self.spec.storage.volumeClaimTemplate) && has(self.spec.storage.volumeClaimTemplate.spec)
+                && has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
                 [self.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])) ==
                 (has(oldSelf.spec.storage) && has(oldSelf.spec.storage.storageClassName) ?
                 [oldSelf.spec.storage.storageClassName] : (has(oldSelf.spec.storage) &&
@@ -1799,7 +1957,7 @@ spec:
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
                 [oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])))"
               message: "storage.storageClassName cannot be changed after the cluster has formed, because existing volumes
-                keep their class: restore a backup into a new cluster that uses the other class"
+                keep their class: set storage.updateStrategy to Replace to replace the volumes one at a time"
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.volumeClaimTemplate) && has(self.spec.storage.volumeClaimTemplate.spec)

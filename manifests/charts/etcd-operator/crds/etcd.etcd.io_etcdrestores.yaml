@@ -65,7 +65,8 @@ spec:
                 - clusterName
               properties:
                 backupName:
-                  description: The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source` and `survivor`.
+                  description: The name of the EtcdBackup to restore. Set exactly one of `backupName`, `source`, `upload` and
+                    `survivor`.
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
@@ -76,7 +77,7 @@ spec:
                   maxLength: 63
                 source:
                   description: The storage location of the backup to restore. Use this field for a backup that has no EtcdBackup
-                    object.
+                    object, and for the snapshot file of another tool.
                   type: object
                   required:
                     - path
@@ -85,7 +86,9 @@ spec:
                     path:
                       description: The path of the backup, either as shown in `status.storagePath` of its EtcdBackup or relative to
                         the `path` of the backup store. A directory, such as `NAMESPACE/CLUSTER/`, selects the
-                        newest backup in that directory. With `pointInTime`, the path must be a directory.
+                        newest backup in that directory. With `pointInTime`, the path must be a directory. The
+                        path can also name a file from `etcdctl snapshot save` or a copied database file,
+                        either as it is or packed with gzip, zstd or zip.
                       type: string
                       minLength: 1
                       maxLength: 1024
@@ -391,6 +394,23 @@ spec:
                         (self.storageType == 'Local')
                       message: "exactly one backup store must be set, and it must match storageType: set s3 for S3, gcs for GCS,
                         azure for Azure or local for Local, and remove the others"
+                upload:
+                  description: A snapshot file that `kubectl etcd restore --from-file` uploads to the restore Pod.
+                  type: object
+                  required:
+                    - sha256
+                    - bytes
+                  properties:
+                    sha256:
+                      description: The SHA-256 of the file, in lowercase hexadecimal.
+                      type: string
+                      pattern: ^[0-9a-f]{64}$
+                      maxLength: 64
+                    bytes:
+                      description: The size of the file, in bytes.
+                      type: integer
+                      format: int64
+                      minimum: 1
                 survivor:
                   description: "Restores the data of a member that survived a quorum loss, instead of a backup. Set it to
                     `Newest` or to the name of a member, such as `demo-2`. Requires `restoreType: Replace`."
@@ -479,9 +499,10 @@ spec:
                       properties:
                         size:
                           description: "The size of each member's volume, at least 512Mi. Increasing the size expands the volumes. The
-                            size cannot be decreased after the cluster has formed. With `medium: Ephemeral`,
-                            etcd is configured to stay within this size, and the emptyDir size limit is 4Gi
-                            higher. When absent: the size that `volumeClaimTemplate` requests, or 10Gi."
+                            size cannot be decreased after the cluster has formed, unless `updateStrategy` is
+                            `Replace`. With `medium: Ephemeral`, etcd is configured to stay within this size,
+                            and the emptyDir size limit is 4Gi higher. When absent: the size that
+                            `volumeClaimTemplate` requests, or 10Gi."
                           anyOf:
                             - type: integer
                             - type: string
@@ -489,8 +510,8 @@ spec:
                           x-kubernetes-int-or-string: true
                         storageClassName:
                           description: "The StorageClass of the volumes. The StorageClass cannot be changed after the cluster has
-                            formed. When absent: the class in `volumeClaimTemplate`, or the default class of
-                            the Kubernetes cluster."
+                            formed, unless `updateStrategy` is `Replace`. When absent: the class in
+                            `volumeClaimTemplate`, or the default class of the Kubernetes cluster."
                           type: string
                           maxLength: 253
                         medium:
@@ -503,6 +524,15 @@ spec:
                             - Persistent
                             - Ephemeral
                           default: Persistent
+                        updateStrategy:
+                          description: "With `Replace`, you can change `storageClassName` and decrease `size`. The operator then deletes
+                            the volumes that do not match, one at a time, and each member rejoins on a new
+                            volume. This requires at least three healthy members. With `InPlace`, existing
+                            volumes are only expanded. When absent: InPlace."
+                          type: string
+                          enum:
+                            - InPlace
+                            - Replace
                         retentionPolicy:
                           description: What happens to the volumes of removed members. Hibernation never deletes volumes.
                           type: object
@@ -809,6 +839,11 @@ spec:
                                 minute. Disabling authentication does not delete users or roles.
                               type: boolean
                               default: false
+                            allowPlainText:
+                              description: "Allows authentication without client TLS. Passwords and tokens then cross the network
+                                unencrypted, and the TLSReady condition shows a warning. Use this field only
+                                until existing clients have switched to TLS. When absent: false."
+                              type: boolean
                             unmanaged:
                               description: What to do with users and roles that are not listed in `users` and `roles`, regardless of how
                                 they were created. `Remove` deletes them within a minute. `Keep` leaves them
@@ -819,17 +854,27 @@ spec:
                                 - Keep
                               default: Remove
                             rootPasswordSecret:
-                              description: The Secret with the password of the etcd root user in the key `password`. If not set, the
-                                operator generates a password and stores it in the Secret `NAME-root`.
+                              description: The Secret with the password of the etcd root user. If not set, the operator generates a password
+                                and stores it in the Secret `NAME-root`, unless `keepRootPassword` is true.
                               type: object
                               required:
                                 - name
                               properties:
+                                key:
+                                  description: "The key of the password in the Secret. When absent: password."
+                                  type: string
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  maxLength: 253
                                 name:
                                   description: The name of the object.
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                                   maxLength: 253
+                            keepRootPassword:
+                              description: "Leaves the existing root user as it is, with its current password or without one, instead of
+                                generating a password. Cannot be combined with `rootPasswordSecret`. When
+                                absent: false."
+                              type: boolean
                             users:
                               description: The etcd users, in addition to root.
                               type: array
@@ -919,6 +964,9 @@ spec:
                                 - name
                               maxItems: 64
                           x-kubernetes-validations:
+                            - rule: "!has(self.rootPasswordSecret) || !has(self.keepRootPassword) || !self.keepRootPassword"
+                              message: "security.auth.keepRootPassword leaves the password of root unchanged, but rootPasswordSecret sets
+                                that password: remove one of the two fields"
                             - rule: "!has(self.users) || self.users.all(user, user.name != 'root')"
                               message: "security.auth.users must not include root, because that user always exists: remove the entry, and
                                 use rootPasswordSecret to set its password"
@@ -943,12 +991,13 @@ spec:
                           type: boolean
                           default: false
                       x-kubernetes-validations:
-                        - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.tls) &&
-                            (!has(self.tls.enabled) || self.tls.enabled) && (!has(self.tls.clientTLSEnabled)
-                            || self.tls.clientTLSEnabled))"
-                          message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text and agents
-                            authenticate as root with a certificate: set security.tls (autoTLS: true issues
-                            all certificates), or set security.auth.enabled to false"
+                        - rule: "!(has(self.auth) && has(self.auth.enabled)) || !self.auth.enabled || (has(self.auth.allowPlainText) &&
+                            self.auth.allowPlainText) || (has(self.tls) && (!has(self.tls.enabled) ||
+                            self.tls.enabled) && (!has(self.tls.clientTLSEnabled) ||
+                            self.tls.clientTLSEnabled))"
+                          message: "security.auth.enabled requires client TLS, because passwords would be sent in plain text: set
+                            security.tls (autoTLS: true issues all certificates), or accept that risk with
+                            security.auth.allowPlainText: true"
                     resources:
                       description: "The compute resources of the etcd containers. The values that you set replace the defaults
                         completely: if you set any request or limit, the values that you omit, such as the CPU
@@ -1599,6 +1648,57 @@ spec:
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
+                    migration:
+                      description: Takes over a running etcd cluster without downtime. This field can be set only when the
+                        EtcdCluster is created. Remove it after the migration has completed.
+                      type: object
+                      required:
+                        - endpoints
+                      properties:
+                        endpoints:
+                          description: Client URLs of the source, such as `http://etcd.shop.svc:2379`. One URL is enough. If the source
+                            has authentication enabled, it is accessed as root, with
+                            `security.auth.rootPasswordSecret` or with a certificate.
+                          type: array
+                          items:
+                            description: The client URL of an etcd member or Service.
+                            type: string
+                            maxLength: 300
+                          x-kubernetes-list-type: atomic
+                          minItems: 1
+                          maxItems: 9
+                        action:
+                          description: "`Join` adds new members and pauses while the source still has a majority. `CutOver` confirms the
+                            migration, which can no longer be aborted once the state is `CuttingOver`. `Abort`
+                            removes the new members from the source."
+                          type: string
+                          enum:
+                            - Join
+                            - CutOver
+                            - Abort
+                          default: Join
+                        backupName:
+                          description: "The name of an EtcdBackup whose backup store receives a backup of the source before the first
+                            member joins. When absent: a scheduled EtcdBackup of this cluster."
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          maxLength: 253
+                        skipBackup:
+                          description: "Starts the migration without a backup. Use this field only if you have taken a backup yourself.
+                            When absent: false."
+                          type: boolean
+                        clientCertificateSecret:
+                          description: "The name of a Secret with a client certificate for the source (`tls.crt`, `tls.key`) and the CA
+                            of the source's server certificates (`ca.crt`). When absent: the agents'
+                            certificate, which the source accepts if `security.tls.caSecret` holds its CA and
+                            key."
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          maxLength: 253
+                        peerAutoTLS:
+                          description: "Set this field if the source runs with `--peer-auto-tls`. Peer TLS of the new cluster must be
+                            disabled until the migration has completed. When absent: false."
+                          type: boolean
                     recovery:
                       description: Requests a recovery from quorum loss. The operator never starts such a recovery automatically.
                       type: object
@@ -1665,6 +1765,9 @@ spec:
                       type: boolean
                       default: false
                   x-kubernetes-validations:
+                    - rule: "!has(self.migration)"
+                      message: "clusterTemplate.migration cannot be used, because a cluster gets its data either from a restore or
+                        from a migration: remove it"
                     - rule: "!has(self.image) || !has(self.repository) || self.repository == 'quay.io/coreos/etcd'"
                       message: "image and repository must not both be set, because image already includes the repository: remove one
                         of them"
@@ -1794,8 +1897,9 @@ spec:
                   type: boolean
                   default: false
                 skipHashCheck:
-                  description: This field has no effect. The integrity hash of a snapshot is always verified, so a snapshot
-                    without a hash, such as a copied database file, cannot be restored.
+                  description: Allows a snapshot file without an integrity hash, such as a copy of `member/snap/db`. Damage to
+                    such a file can go unnoticed. The backups of an EtcdBackup are always verified, regardless
+                    of this field.
                   type: boolean
                   default: false
                 resources:
@@ -1871,9 +1975,10 @@ spec:
                   type: string
                   maxLength: 1024
               x-kubernetes-validations:
-                - rule: "[has(self.backupName), has(self.source), has(self.survivor)].filter(given, given).size() == 1"
-                  message: "a restore needs exactly one data source: set backupName (an EtcdBackup), source (a storage location)
-                    or survivor (a surviving member)"
+                - rule: "[has(self.backupName), has(self.source), has(self.upload), has(self.survivor)].filter(given,
+                    given).size() == 1"
+                  message: "a restore needs exactly one data source: set backupName (an EtcdBackup), source (a storage
+                    location), upload (a local file) or survivor (a surviving member)"
                 - rule: "!has(self.survivor) || (has(self.restoreType) && self.restoreType == 'Replace' &&
                     !has(self.pointInTime))"
                   message: "the survivor field restores a cluster from the current data of one of its members: set restoreType
@@ -1881,6 +1986,9 @@ spec:
                 - rule: "!has(self.survivor) || !has(self.history)"
                   message: "history and survivor must not both be set, because history selects which backups to use, and
                     survivor restores from a surviving member instead of a backup: remove one of them"
+                - rule: "!has(self.upload) || !(has(self.pointInTime) || has(self.history))"
+                  message: "an uploaded file holds a single state, so pointInTime and history cannot select another: remove
+                    them"
                 - rule: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'"
                   message: "clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing
                     cluster: remove clusterTemplate, or use restoreType New"

@@ -2,16 +2,17 @@
  * Detects a volume that was copied from another namespace or cluster. Its etcd would dial the original's members under
  * their own member IDs, and disrupt them.
  */
+
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { memberNameOf } from '../../../model/member-names-and-urls.ts';
+import { memberNameOf, peerUrlOf } from '../../../model/member-names-and-urls.ts';
 import { wait } from '../wait-decisions.ts';
 
 /** The DNS name of a StatefulSet's Pod: POD.SERVICE.NAMESPACE.svc, and optionally the cluster domain. */
 const POD_URL = /^https?:\/\/(?<pod>[^.]+-\d+)\.[^.]+\.(?<namespace>[^.]+)\.svc[.:]/;
 
 /** Returns the Pod that wrote the data, as `namespace/name`, if that is another Pod and the data lists peers. */
-export function originOfCopy({ volume, self }: Pick<MemberView, 'volume' | 'self'>): string | undefined {
+function originOfCopy({ volume, self }: Pick<MemberView, 'volume' | 'self'>): string | undefined {
   if (volume.kind !== 'readable' || volume.wal.kind !== 'present' || (volume.peers?.size ?? 0) < 2) {
     return undefined;
   }
@@ -20,7 +21,43 @@ export function originOfCopy({ volume, self }: Pick<MemberView, 'volume' | 'self
   return pod === undefined || isThisPod ? undefined : `${namespace}/${pod}`;
 }
 
+/**
+ * Returns the peer URL in the data of an unmanaged etcd, if that data lists peers and the URL does not lead to this
+ * Pod. Such members can never reach a quorum, which they would need to correct their URLs. Only an operator can then
+ * rebuild the cluster, so a member without an operator is started anyway.
+ */
+export function foreignPeerUrlOf({ volume, self }: Pick<MemberView, 'volume' | 'self'>): string | undefined {
+  const isOperated = self.clusterUid !== undefined && self.names.hostTemplate === '{fqdn}';
+  if (
+    !isOperated ||
+    volume.kind !== 'readable' ||
+    volume.marker.kind !== 'none' ||
+    volume.wal.kind !== 'present'
+  ) {
+    return undefined;
+  }
+  const url = (volume.peers?.size ?? 0) < 2 ? undefined : volume.peers?.get(volume.wal.memberId);
+  const { peerScheme, peerPort, service, namespace } = self.names;
+  const pod = `${peerScheme}://${memberNameOf(self.names, self.ordinal)}.${service}`;
+  // A Pod's DNS search list completes the shorter forms.
+  const own = ['', `.${namespace}`, `.${namespace}.svc`].map((rest) => `${pod}${rest}:${peerPort}`);
+  return url === undefined || [...own, peerUrlOf(self.names, self.ordinal)].includes(url) ? undefined : url;
+}
+
+/** Returns whether the data lists members that are not the Pods of this cluster, so that etcd must not start on it. */
+export function listsOtherPods(view: Pick<MemberView, 'volume' | 'self'>): boolean {
+  return (foreignPeerUrlOf(view) ?? originOfCopy(view)) !== undefined;
+}
+
 export function waitAsCopy(view: MemberView): Decision | undefined {
+  const peerUrl = foreignPeerUrlOf(view);
+  if (peerUrl !== undefined) {
+    return wait(
+      'gated',
+      'PeerUrlsForeign',
+      `The adopted data lists this member as ${peerUrl}, which does not lead to this Pod. etcd is not started on this data. The operator rebuilds the cluster from the newest data of its members.`,
+    );
+  }
   const origin = originOfCopy(view);
   return origin === undefined
     ? undefined

@@ -9,6 +9,8 @@ import {
   ordinalOfPeerUrl,
 } from '../../../model/member-names-and-urls.ts';
 import { isMarkedAsRemoved, markRemoval } from '../data/removed-member-data.ts';
+import { needsSourceContact, waitForCutover, waitUntilSourceConnects } from '../migration/join-source.ts';
+import { decideAbort } from '../migration/leave-source.ts';
 import { markerOf, recordOf } from '../startup/volume-data-ownership.ts';
 import { PROMOTION_LAG_MAX, TIMEOUTS_MS } from '../timeouts.ts';
 import { stayOut, wait } from '../wait-decisions.ts';
@@ -19,9 +21,9 @@ import { findQuorum, type Quorum } from './find-quorum-and-leader.ts';
  * etcd is running. etcd itself would promote a dead learner (F29).
  */
 export function decidePromotion(view: MemberView, status: EtcdStatus): Decision {
-  const terminating = skipIfTerminating(view);
-  if (terminating !== undefined) {
-    return terminating;
+  const excluded = decideAbort(view, 'catching-up') ?? skipIfTerminating(view);
+  if (excluded !== undefined) {
+    return excluded;
   }
   const finding = findQuorum(view.voters);
   if (!finding.found) {
@@ -41,7 +43,8 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
     );
   }
   return (
-    waitUntilReachable(view, quorum) ??
+    (needsSourceContact(view) ? waitUntilSourceConnects(view) : waitUntilReachable(view, quorum)) ??
+    waitForCutover(view, quorum) ??
     waitForSiblingsToRegister(view, quorum) ??
     waitForPromotionTurn(view, quorum, status) ?? {
       kind: 'promote-self',

@@ -5,7 +5,7 @@
 
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { originOfCopy } from '../data/detect-copied-volume.ts';
+import { listsOtherPods } from '../data/detect-copied-volume.ts';
 import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { wait } from '../wait-decisions.ts';
@@ -29,7 +29,7 @@ export function needsLogEnd(view: MemberView): boolean {
   const { etcd } = view;
   switch (etcd.kind) {
     case 'at-gate':
-      return isFencedForRecovery(view) || mayBeRolledBack(view) || originOfCopy(view) !== undefined;
+      return isFencedForRecovery(view) || mayBeRolledBack(view) || listsOtherPods(view);
     case 'starting':
       return etcd.alive && !etcd.hasLeader;
     case 'running':

@@ -9,6 +9,9 @@ import { decideFreeSpace, lacksFreeSpace } from '../disk-space/low-disk-space-pr
 import { isSpaceExhausted } from '../disk-space/nospace-alarm.ts';
 import { decidePeerUrl } from '../membership/correct-peer-url.ts';
 import { decidePromotion } from '../membership/promotion.ts';
+import { migrationOf } from '../migration/join-source.ts';
+import { decideAbort } from '../migration/leave-source.ts';
+import { decideCutover } from '../migration/retire-source.ts';
 import { defragBeforeReady } from '../startup/defrag-at-start.ts';
 import { isSeedOf, markerOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { QUARANTINE_KEEP, TIMEOUTS_MS } from '../timeouts.ts';
@@ -168,6 +171,15 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
       'serving',
       'QuorumLost',
       `This voter has no leader. The agent makes no changes until a quorum elects one.${describeRequiredVoters(view)}`,
+    );
+  }
+  if (migrationOf(view) !== undefined) {
+    // Housekeeping would act on the members of the source, which still has its own manager.
+    return (
+      decideAbort(view, 'serving') ??
+      decideCutover(view, status) ??
+      (isSpaceExhausted(status) ? undefined : decideFreeSpace(view, status)) ??
+      settled(view, status)
     );
   }
   const correction = decidePeerUrl(view, status);

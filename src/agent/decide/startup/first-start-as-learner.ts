@@ -3,6 +3,7 @@ import { type MemberView, waitedMs } from '../../../model/agent-observed-state.t
 import { type FormedRecord, tokenOf } from '../../../model/cluster-formation-record.ts';
 import type { ContactedMember } from '../../../model/member-list-query-result.ts';
 import { memberNameOf, ordinalOfPeerUrl } from '../../../model/member-names-and-urls.ts';
+import { hasSourceMark } from '../../../model/migration/source-members.ts';
 import type { Quorum } from '../membership/find-quorum-and-leader.ts';
 import { maySiblingRegister, waitForListChange } from '../membership/wait-for-member-list-change.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
@@ -31,10 +32,11 @@ export function decideFirstStart(
       memberId: self.id,
       token: tokenOf(record, 1),
       maxLearners: record.maxLearners,
-      initialCluster: quorum.members.map((member) => ({
-        name: member.id === self.id ? memberNameOf(view.self.names, view.self.ordinal) : nameOf(view, member),
-        peerUrl: member.peerUrls[0] ?? '',
-      })),
+      initialCluster: quorum.members.flatMap((member) => {
+        const name =
+          member.id === self.id ? memberNameOf(view.self.names, view.self.ordinal) : nameOf(view, member);
+        return member.peerUrls.map((peerUrl) => ({ name, peerUrl }));
+      }),
       ...(maySiblingRegister(view, quorum) ? { unannounced: true } : {}),
     }
   );
@@ -107,6 +109,9 @@ function waitForStartTurn(view: MemberView, others: readonly ContactedMember[]):
  * the name only has to be unique.
  */
 function nameOf(view: MemberView, member: ContactedMember): string {
+  if (hasSourceMark(member.name)) {
+    return member.id;
+  }
   const ordinal = ordinalOf(view, member);
   return member.name !== '' || ordinal === undefined
     ? member.name || member.id

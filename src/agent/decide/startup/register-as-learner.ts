@@ -15,6 +15,7 @@ import {
 import { chooseVoterForChange } from '../membership/choose-voter-for-request.ts';
 import type { Quorum } from '../membership/find-quorum-and-leader.ts';
 import { waitForFirstStarts } from '../membership/wait-for-member-list-change.ts';
+import { waitForMigrationTurn } from '../migration/join-source.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 import { wait } from '../wait-decisions.ts';
 
@@ -30,6 +31,7 @@ export function decideRegistration(view: MemberView, record: FormedRecord, quoru
     );
   }
   return (
+    waitForMigrationTurn(view, quorum) ??
     waitForLearnerSlot(view, record, quorum) ??
     waitForPeerUrlUpdate(view, quorum) ??
     waitForJoinTurn(view, quorum) ??

@@ -2,7 +2,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { FormationRecord, VersionedRecord } from '../../../model/cluster-formation-record.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
-import { waitAsCopy } from '../data/detect-copied-volume.ts';
+import { foreignPeerUrlOf, waitAsCopy } from '../data/detect-copied-volume.ts';
 import { decideRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { decideRemovedData } from '../data/removed-member-data.ts';
 import { decideOldLog, logCleanupOptions } from '../data/wal-with-v2-entries.ts';
@@ -147,6 +147,8 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
     return unusable;
   }
   return (
+    // A recovery reads the data from `data/`.
+    (foreignPeerUrlOf(view) === undefined ? undefined : moveIntoDataDirectory(wal)) ??
     waitForRecovery(view) ??
     updateMarkerAfterRollback(view, wal.memberId) ??
     waitAsCopy(view) ??

@@ -1,4 +1,5 @@
 import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
+import { migrationInEffect } from '../../../model/migration/migration-record.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 
 /**
@@ -27,4 +28,13 @@ export function clusterIdOf({ record, cluster }: ObservedCluster): string | unde
 /** Returns the data generation from the record, or else from the last status. */
 export function generationOf({ record, cluster }: ObservedCluster): number | undefined {
   return record.kind === 'present' ? record.record.generation : cluster.status?.generation;
+}
+
+/** Returns whether no agent can have started etcd, because the cluster waits for a decision or for a check. */
+export function isBeforeFirstStart({ record }: ObservedCluster): boolean {
+  if (record.kind !== 'present') {
+    return false;
+  }
+  const { phase } = record.record;
+  return phase === 'Blocked' || (phase === 'Unformed' && migrationInEffect(record) !== undefined);
 }

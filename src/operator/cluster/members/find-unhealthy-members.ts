@@ -82,3 +82,14 @@ export function ordinalsOf(size: number): readonly number[] {
 export function formatHealthGaps(gaps: readonly HealthGap[]): string {
   return gaps.map(({ name, why }) => `${name} (${why})`).join(', ');
 }
+
+/** Returns whether every member runs with the current template and serves under its URL in the member list. */
+export function isSettled(observed: ObservedCluster): boolean {
+  const { statefulSet, pods } = observed;
+  return (
+    statefulSet !== undefined &&
+    statefulSet.updateRevision !== null &&
+    pods.every(({ revision }) => revision === statefulSet.updateRevision) &&
+    healthGapsOf(observed).length === 0
+  );
+}

@@ -4,6 +4,7 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { isFrozenForMigration } from './plan-migration.ts';
 import { planSize, type SizePlan } from './plan-replica-count.ts';
 import { planRollout, type RolloutPlan } from './plan-rollout.ts';
 import { isSameVersion, isVersionRolling, planVersion, type VersionPlan } from './plan-version.ts';
@@ -29,6 +30,11 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
       version: unchangedVersion(observed, version),
       rollout: withoutReplacing(rollout, blocked?.message ?? 'Waiting for the restore to finish.'),
     };
+  }
+  const replicas = observed.statefulSet?.replicas;
+  if (isFrozenForMigration(observed) && replicas !== undefined) {
+    // Pods that have not joined yet are still replaced, so that a wrong setting can be corrected.
+    return { blocked, size: { replicas }, version: unchangedVersion(observed, version), rollout };
   }
   const template = observed.statefulSet?.templateVersion;
   const isRevised = template !== undefined && !isSameVersion(template, version.version);

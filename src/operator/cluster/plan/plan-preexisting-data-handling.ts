@@ -1,6 +1,7 @@
 /** What to do with data that is older than the cluster. The user decides by setting an annotation. */
 
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../../api/annotations.ts';
+import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import type {
   BlockedRecord,
@@ -47,14 +48,16 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
   }
   if (adopt === undefined) {
     return waiting(
-      `${survey.text} To use the existing data, annotate the EtcdCluster ${cluster.metadata.name} with ${ADOPT_ANNOTATION}=true. To quarantine the data and start empty, annotate it with ${DISCARD_ANNOTATION}=true.`,
+      `${survey.text} ${describeAuthOf(observed, survey)}To use the existing data, annotate the EtcdCluster ${cluster.metadata.name} with ${ADOPT_ANNOTATION}=true. To quarantine the data and start empty, annotate it with ${DISCARD_ANNOTATION}=true.`,
     );
   }
   const chosen = whichToAdopt(survey, adopt);
   const next = 'problem' in chosen ? chosen : adoptedRecord(record.record, chosen.clusterId, survey);
-  return 'problem' in next
-    ? waiting(`${survey.text} ${next.problem}`)
-    : { kind: 'decided', record: next, resourceVersion };
+  if ('problem' in next) {
+    return waiting(`${survey.text} ${next.problem}`);
+  }
+  const notYet = whyNotAdoptAuth(observed, survey);
+  return notYet === undefined ? { kind: 'decided', record: next, resourceVersion } : waiting(notYet);
 }
 
 type Found = { readonly pod: string; readonly data: NonNullable<AgentStatus['data']> };
@@ -111,6 +114,25 @@ function surveyOf(observed: ObservedCluster): Survey {
     isAllEmpty: seenEmpty > 0 && seenEmpty === replicas && !hasOthers,
     text,
   };
+}
+
+/** Returns sentences, followed by a space, if the data needs authentication settings that the spec does not have. */
+function describeAuthOf({ cluster }: ObservedCluster, { found }: Survey): string {
+  const missing = missingAuthSettings(cluster.spec.security);
+  return missing === undefined || !found.some(({ data }) => data.hasUnmanagedAuth)
+    ? ''
+    : `The data has authentication enabled, and the EtcdCluster is not set up to take it over. ${describeMissingAuth(cluster.metadata, missing)} `;
+}
+
+function whyNotAdoptAuth(observed: ObservedCluster, survey: Survey): string | undefined {
+  const missing = describeAuthOf(observed, survey).trimEnd();
+  if (missing !== '') {
+    return missing;
+  }
+  const lacksCertificates = observed.pods.some(({ tls }) => tls.client === 'plain');
+  return lacksCertificates && survey.found.some(({ data }) => data.hasUnmanagedAuth)
+    ? 'Waiting for the Pods to be replaced, so that the agents have the certificates with which they authenticate.'
+    : undefined;
 }
 
 function describePods(names: readonly string[], one: string, many: string): readonly string[] {

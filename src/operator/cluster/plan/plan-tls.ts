@@ -6,7 +6,7 @@ import { isPlain, type TlsMode } from '../../../resources/tls-mode.ts';
 
 export type TlsView = {
   readonly security: SecuritySpec | undefined;
-  /** The mode of the current template. Null if there is no StatefulSet. */
+  /** The mode of the current template. Null if no member has ever been started. */
   readonly template: TlsMode | null;
   /** Whether every Pod has the current template, and every member serves under its URL in the member list. */
   readonly isSettled: boolean;
@@ -29,7 +29,9 @@ export type TlsPlan = {
   readonly isForClients: boolean;
 };
 
-const CLIENT_STEPS: readonly TlsMode['client'][] = ['plain', 'both', 'tls'];
+type ClientMode = TlsMode['client'];
+
+const CLIENT_STEPS: readonly ClientMode[] = ['plain', 'both', 'tls'];
 const PEER_STEPS: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
 
 /**
@@ -41,7 +43,7 @@ const PEER_STEPS: readonly TlsMode['peer'][] = ['plain', 'prepared', 'tls'];
 export function planTls(view: TlsView): TlsPlan {
   const { security, template } = view;
   const goal = tlsGoalOf(security);
-  const isForClients = template?.client === 'both' && !view.haveClientsHadTime;
+  const isForClients = template?.client === 'both' && goal.client !== 'optional' && !view.haveClientsHadTime;
   if (template === null) {
     return { mode: goal, goal, isForClients };
   }
@@ -66,18 +68,30 @@ function isSameMode(one: TlsMode, other: TlsMode): boolean {
 
 function nextMode({ mayAuthBeOn }: TlsView, template: TlsMode, goal: TlsMode): TlsMode {
   return {
-    client:
-      mayAuthBeOn && goal.client === 'plain'
-        ? template.client
-        : stepTowards(CLIENT_STEPS, template.client, goal.client),
+    client: nextClientMode(template.client, goal.client, mayAuthBeOn),
     peer: stepTowards(PEER_STEPS, template.peer, goal.peer),
   };
 }
 
+function nextClientMode(from: ClientMode, goal: ClientMode, mayAuthBeOn: boolean): ClientMode {
+  if (goal === 'plain' && mayAuthBeOn) {
+    return from;
+  }
+  // Agents in the mode `optional` use only TLS, so that mode must never run next to a plain member.
+  if (from === 'optional') {
+    return goal === 'plain' ? 'both' : goal;
+  }
+  if (goal === 'optional') {
+    return from === 'plain' ? 'both' : goal;
+  }
+  return stepTowards(CLIENT_STEPS, from, goal);
+}
+
 /** Returns the mode that the spec requests. */
 export function tlsGoalOf(security: SecuritySpec | undefined): TlsMode {
+  const withoutTls = security?.auth?.enabled === true ? 'optional' : 'plain';
   return {
-    client: isClientTlsOn(security) ? 'tls' : 'plain',
+    client: isClientTlsOn(security) ? 'tls' : withoutTls,
     peer: isPeerTlsOn(security) ? 'tls' : 'plain',
   };
 }

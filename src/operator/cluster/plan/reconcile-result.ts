@@ -31,6 +31,6 @@ export type AuthResult =
 
 /** Records an Event for an action of a reconcile step that would leave no other trace. */
 export type Announce = (
-  reason: 'WithoutBackup' | 'VolumeGivenUp' | 'ClusterRolledBack',
+  reason: 'WithoutBackup' | 'VolumeGivenUp' | 'ClusterRolledBack' | 'SourceNotLeft' | 'VolumeReplaced',
   message: string,
 ) => void;

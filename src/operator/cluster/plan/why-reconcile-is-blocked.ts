@@ -2,8 +2,10 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { CLUSTER_RULES } from '../../../api/validation/cluster-rules.ts';
 import { findViolatedRule } from '../../../api/validation/rule-definition.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../model/etcd-version.ts';
+import { isCommitted } from '../../../model/migration/migration-record.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { migrationOfCluster } from './plan-migration.ts';
 
 /**
  * Returns why no changes are applied to the cluster, or undefined if the plan can be applied. Members keep running.
@@ -11,7 +13,7 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
  * @param unbuildable why no objects can be built from a spec that passes validation
  */
 export function whyBlocked(
-  { cluster, statefulSet }: ObservedCluster,
+  { cluster, statefulSet, record }: ObservedCluster,
   unbuildable: Problem<ConditionReason> | undefined,
 ): Problem<ConditionReason> | undefined {
   if (cluster.metadata.deletionTimestamp !== undefined) {
@@ -33,6 +35,17 @@ export function whyBlocked(
   if (parseEtcdVersion(version) === undefined) {
     return invalid(
       `spec.version: "${version}" is not a valid etcd version; use a version such as ${DEFAULT_ETCD_VERSION}`,
+    );
+  }
+  const migration = migrationOfCluster({ record });
+  if (
+    migration !== undefined &&
+    migration.state !== 'Aborted' &&
+    cluster.spec.migration === undefined &&
+    !isCommitted(migration)
+  ) {
+    return invalid(
+      'spec.migration was removed before the cutover. Delete this EtcdCluster, which aborts the migration',
     );
   }
   if (unbuildable !== undefined) {

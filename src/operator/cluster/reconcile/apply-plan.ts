@@ -12,7 +12,9 @@ import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/track-uncached-writes.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import { isMigrating } from '../plan/plan-migration.ts';
 import { bytesWhileGrowing } from '../plan/volume-growth.ts';
+import { advanceMigration } from './advance-migration.ts';
 import { confirmNewVolumes } from './allow-forming-without-late-members.ts';
 import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-objects.ts';
 import { applyOldDataDecision } from './apply-preexisting-data-decision.ts';
@@ -34,6 +36,7 @@ import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.t
 import { recordAppliedIndexes } from './record-applied-indexes.ts';
 import { correctStorage } from './recreate-storage-before-first-start.ts';
 import { replaceLostVolumes } from './replace-lost-volumes.ts';
+import { replaceClaimTemplate, replaceVolumes } from './replace-volumes.ts';
 import { rollOut } from './rollout.ts';
 import { blockedBy, type ReconcileStepResult, runSteps } from './run-reconcile-steps.ts';
 import { beginRecovery } from './start-quorum-loss-recovery.ts';
@@ -71,14 +74,17 @@ const STEPS: readonly ReconcileStep[] = [
   applyOldDataDecision,
   freezeForRestore,
   correctStorage,
+  replaceClaimTemplate,
   createMemberPvcs,
   backUpBeforeUpgrade,
   applyObjects,
   removeSurplus,
   rollOut,
+  advanceMigration,
   deleteVolumes,
   protectPvcsFromPruning,
   replaceLostVolumes,
+  replaceVolumes,
   growVolumes,
   confirmNewVolumes,
   applyDefragSchedule,
@@ -104,7 +110,14 @@ export async function applyClusterPlan(
     return { tls, step: 'certificates', end };
   }
   const spec = specForVersion(cluster.spec, version, observed.statefulSet?.templateImage);
-  const source = { name, namespace, uid, spec, volumeBytes: bytesWhileGrowing(observed) };
+  const source = {
+    name,
+    namespace,
+    uid,
+    spec,
+    volumeBytes: bytesWhileGrowing(observed),
+    isMigrating: isMigrating(observed),
+  };
   const resolved = resolveSpec(source, deps.settings, tls.resolved);
   if ('reason' in resolved) {
     return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } }; // prose-check: allow

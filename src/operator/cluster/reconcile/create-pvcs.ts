@@ -16,24 +16,23 @@ import { CONTINUE } from './run-reconcile-steps.ts';
 export const createMemberPvcs: ReconcileStep = {
   name: 'claims',
   run: async (context, signal) => {
-    const { observed, records, resolved } = context;
-    const template = claimTemplateOf(resolved);
-    if (template === undefined) {
-      return CONTINUE;
-    }
-    const { metadata, ...claim } = template;
-    await Promise.all(
-      missingPvcNames(context).map((name) =>
-        records.create(
-          CLAIM,
-          { ...claim, metadata: { ...metadata, name, namespace: observed.namespace } },
-          signal,
-        ),
-      ),
-    );
+    await Promise.all(missingPvcNames(context).map((name) => createPvc(context, name, signal)));
     return CONTINUE;
   },
 };
+
+/** Creates a member's PVC from the current spec, unless the members have no PVCs. */
+export async function createPvc(
+  { observed, records, resolved }: ReconcileContext,
+  name: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const template = claimTemplateOf(resolved);
+  if (template !== undefined) {
+    const metadata = { ...template.metadata, name, namespace: observed.namespace };
+    await records.create(CLAIM, { ...template, metadata }, signal);
+  }
+}
 
 /** Returns the names of the missing PVCs of Pods that do not exist yet. */
 function missingPvcNames({ observed, plan }: ReconcileContext): readonly string[] {

@@ -2,13 +2,19 @@
  * Creates the formation record once. After that, the agents update it. The record starts as `Unformed` only if no
  * cluster was ever formed: the status has no cluster ID, and no volume is older than the cluster.
  */
+
 import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
 import { etcdIdOfHex } from '../../../model/member.ts';
+import { MIGRATION_KEY, newMigrationRecord } from '../../../model/migration/migration-record.ts';
 import { formationConfigMap } from '../../../resources/config-map.ts';
 import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { timestampOf } from '../../../runtime/timestamp.ts';
 import { isManagedForCluster, isOwnedByOtherCluster, ownerUidOf } from '../../objects/ownership.ts';
+import { isMigrating } from '../plan/plan-migration.ts';
 import { maxLearnersFor } from './ensure-finalizer.ts';
 import { findOldVolumes } from './find-preexisting-pvcs.ts';
+import { waitForSimilarPvcs } from './find-similar-pvcs.ts';
 import { nameTaken } from './object-name-conflict.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
 import { blockedBy, CONTINUE, failed, type ReconcileStepResult } from './run-reconcile-steps.ts';
@@ -35,7 +41,11 @@ export const ensureRecord: ReconcileStep = {
         'the formation record is missing (the ConfigMap that states whether the cluster was ever created), and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
       return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
     }
-    const object = formationConfigMap(resolved, record);
+    const similar = record.phase === 'Formed' ? CONTINUE : await waitForSimilarPvcs(context, signal);
+    if (similar.kind !== 'continue') {
+      return similar;
+    }
+    const object = formationConfigMap(resolved, record, migrationEntryOf(observed, record));
     const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
     const exists = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
     if (exists) {
@@ -70,6 +80,24 @@ async function checkExistingRecord(
     : CONTINUE;
 }
 
+/** The entry is created together with the record, because the agents would otherwise form an empty cluster. */
+function migrationEntryOf(
+  observed: ObservedCluster,
+  { generation }: FormationRecord,
+): Readonly<Record<string, string>> {
+  const { spec, status } = observed.cluster;
+  if (!isMigrating(observed)) {
+    return {};
+  }
+  const migration = newMigrationRecord(
+    spec.migration?.endpoints ?? [],
+    generation,
+    timestampOf(observed.nowMs),
+  );
+  const state = status?.migration?.state === 'Aborted' ? 'Aborted' : migration.state;
+  return { [MIGRATION_KEY]: JSON.stringify({ ...migration, state }) };
+}
+
 /** Returns the initial record, or undefined if it is unknown whether the cluster was formed. */
 function recordToCreate(
   { observed, resolved }: Pick<ReconcileContext, 'observed' | 'resolved'>,
@@ -79,7 +107,10 @@ function recordToCreate(
   const base = {
     clusterUid: observed.uid,
     generation: cluster.status?.generation ?? 1,
-    maxLearners: maxLearnersFor(cluster.metadata.annotations, resolved.version),
+    maxLearners:
+      cluster.spec.migration === undefined
+        ? maxLearnersFor(cluster.metadata.annotations, resolved.version)
+        : 1,
   };
   const clusterId = etcdIdOfHex(cluster.status?.clusterID ?? '');
   if (clusterId !== undefined) {

@@ -14,12 +14,14 @@ import type {
   AuthReconciler,
 } from '../../auth/auth-reconciler.ts';
 import { clusterIdOf } from '../members/cluster-formation-state.ts';
+import { isSettled } from '../members/find-unhealthy-members.ts';
 import { isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../plan/desired-auth-state.ts';
+import { isMigrating } from '../plan/plan-migration.ts';
 import type { AuthResult } from '../plan/reconcile-result.ts';
 import { certificateProblem } from './describe-tls-secret-failure.ts';
-import { isSettled, type ReconcileCertificatesDeps } from './reconcile-certificates.ts';
+import type { ReconcileCertificatesDeps } from './reconcile-certificates.ts';
 
 export type ReconcileAuthDeps = {
   readonly reconciler: AuthReconciler;
@@ -46,7 +48,8 @@ export async function reconcileClusterAuth(
   }
   const clusterId = clusterIdOf(observed);
   const members = membersToQuery(deps, observed);
-  if (clusterId === undefined || members.length === 0) {
+  // The users and roles belong to the source of a migration until its last member is removed.
+  if (clusterId === undefined || members.length === 0 || isMigrating(observed)) {
     return { result: undefined, changes: [], againAtMs: undefined };
   }
   if (isAuthDesired(observed) && !isAuthAnnounced(observed)) {
@@ -83,12 +86,10 @@ function authOf(
   };
 }
 
-/**
- * Returns whether all members require client TLS. After authentication is enabled, clients without a certificate have
- * no access.
- */
+/** Returns whether all agents use their certificates. After authentication is enabled, they have no other access. */
 function mayEnable(observed: ObservedCluster): boolean {
-  return observed.statefulSet?.tls.client === 'tls' && isSettled(observed);
+  const mode = observed.statefulSet?.tls.client;
+  return (mode === 'tls' || mode === 'optional') && isSettled(observed);
 }
 
 /**

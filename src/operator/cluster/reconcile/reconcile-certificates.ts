@@ -14,7 +14,8 @@ import type {
 import type { CertificateReconciler } from '../../tls/certificate-reconciler.ts';
 import { certificateUsersOf } from '../../tls/desired-leaves.ts';
 import type { OperatorIdentities } from '../../tls/operator-client-certificates.ts';
-import { healthGapsOf, ordinalsOf } from '../members/find-unhealthy-members.ts';
+import { isBeforeFirstStart } from '../members/cluster-formation-state.ts';
+import { isSettled, ordinalsOf } from '../members/find-unhealthy-members.ts';
 import { freshStatus } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { mayAuthBeOn } from '../plan/desired-auth-state.ts';
@@ -50,7 +51,7 @@ export async function reconcileClusterCertificates(
   const switchDeadlineMs = clientSwitchDeadlineMs(observed);
   const plan = planTls({
     security: observed.cluster.spec.security,
-    template: observed.statefulSet?.tls ?? null,
+    template: isBeforeFirstStart(observed) ? null : (observed.statefulSet?.tls ?? null),
     isSettled: isSettled(observed),
     modes: observed.pods.map(({ tls }) => tls),
     haveClientsHadTime: observed.nowMs >= switchDeadlineMs,
@@ -117,17 +118,6 @@ async function reconcileSecrets(
 /** Returns the deadline for clients to switch, counted from the creation of the newest Pod. */
 function clientSwitchDeadlineMs({ pods }: ObservedCluster): number {
   return Math.max(...pods.map(({ createdAtMs }) => createdAtMs), 0) + CLIENT_RELOAD_MS;
-}
-
-/** Returns whether every member runs with the current template and serves under its URL in the member list. */
-export function isSettled(observed: ObservedCluster): boolean {
-  const { statefulSet, pods } = observed;
-  return (
-    statefulSet !== undefined &&
-    statefulSet.updateRevision !== null &&
-    pods.every(({ revision }) => revision === statefulSet.updateRevision) &&
-    healthGapsOf(observed).length === 0
-  );
 }
 
 function resultOf(plan: TlsPlan): TlsResult {

@@ -2,21 +2,24 @@
  * Starts the recovery that `spec.recovery` requests, with which the user accepts the loss of writes that only the lost
  * members had. An EtcdRestore performs the recovery.
  */
+
 import { RESTORE_FINALIZER } from '../../../api/annotations.ts';
 import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../../api/types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../../api/types/etcd-restore.ts';
 import { ownerReferenceOf } from '../../../resources/object-metadata.ts';
 import { hasFinished, recoveryNameOf } from '../../../resources/read/active-restore.ts';
+import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { canRebuildWithoutLoss } from '../plan/plan-rebuild-after-adoption.ts';
 import type { ReconcileStep } from './reconcile-step-context.ts';
 import { blockedBy, CONTINUE, failed } from './run-reconcile-steps.ts';
 
 export const beginRecovery: ReconcileStep = {
   name: 'recovery',
   run: async ({ observed, records }, signal) => {
-    const { namespace, name, uid, cluster, record, schedules = [] } = observed;
-    const { recovery } = cluster.spec;
+    const { namespace, name, uid, record, schedules = [] } = observed;
     const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
+    const recovery = recoveryToRun(observed, formed?.generation);
     if (recovery === undefined || formed === undefined || recovery.generation !== formed.generation + 1) {
       return CONTINUE;
     }
@@ -50,6 +53,14 @@ export const beginRecovery: ReconcileStep = {
       : failed(`EtcdRestore ${metadata.name}`, created);
   },
 };
+
+/** Returns the recovery that the user requested, or the one that completes an adoption, which loses no writes. */
+function recoveryToRun(observed: ObservedCluster, generation = 0): RecoverySpec | undefined {
+  const { recovery } = observed.cluster.spec;
+  return recovery?.generation !== generation + 1 && canRebuildWithoutLoss(observed)
+    ? { generation: generation + 1, from: 'Survivor' }
+    : recovery;
+}
 
 function restoreSpecOf(
   target: Pick<EtcdRestoreSpec, 'clusterName' | 'clusterID'>,

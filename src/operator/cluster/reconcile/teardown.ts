@@ -3,13 +3,14 @@
  * deletion with `--cascade=orphan` retains all objects and removes only the finalizer.
  */
 
-import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
+import type { ObjectWriter, RecordClient } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
+import { leaveSourceBeforeDeletion } from './advance-migration.ts';
 import { FINALIZER } from './ensure-finalizer.ts';
 import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
 import {
@@ -24,6 +25,7 @@ import {
 type TeardownContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;
   readonly writer: ObjectWriter;
+  readonly records: Pick<RecordClient, 'update'>;
   readonly announce: Announce;
 };
 
@@ -108,6 +110,7 @@ const removeFinalizer: Step<TeardownContext> = {
 
 const TEARDOWN_STEPS: readonly Step<TeardownContext>[] = [
   awaitFinalBackup,
+  leaveSourceBeforeDeletion,
   removeSet,
   awaitPods,
   deleteBackedUpVolumes,

@@ -5,6 +5,7 @@ import { formationOf, generationOf } from '../members/cluster-formation-state.ts
 import { membershipOf, previousMemberStatuses } from '../members/last-known-member-list.ts';
 import { servesClients } from '../members/member-health.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import { migrationOfCluster } from '../plan/plan-migration.ts';
 import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
 import { isSameVersion, isVersionRolling } from '../plan/plan-version.ts';
@@ -30,6 +31,9 @@ export function clusterPhase(
   }
   if (restoreInEffect(observed) !== undefined) {
     return 'Restoring';
+  }
+  if (migrationOfCluster(observed) !== undefined) {
+    return 'Migrating';
   }
   if (desiredSizeOf(observed) === 0) {
     return observed.pods.length === 0 && plan.size.replicas === 0 ? 'Stopped' : 'Scaling';

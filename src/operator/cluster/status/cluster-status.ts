@@ -25,6 +25,7 @@ import {
   worstMessage,
 } from './conditions/format-status-conditions.ts';
 import { leaderOf, memberStatuses } from './member-statuses.ts';
+import { migrationStatusOf } from './migration-status.ts';
 import { quorumLossOf } from './quorum-loss-status.ts';
 
 /** Operator settings, and values that are derived from the cluster's name. */
@@ -47,6 +48,7 @@ export function clusterStatus(
   const generation = generationOf(observed);
   const { running, version } = plan.version;
   const message = messageOf(observed, plan, findings);
+  const migration = migrationStatusOf(observed, plan);
   const lastBackupMs = Math.max(
     0,
     ...(observed.schedules ?? []).map(({ lastSuccessMs = 0 }) => lastSuccessMs),
@@ -65,6 +67,7 @@ export function clusterStatus(
     ...(findings.some(({ type, status }) => type === 'QuorumLost' && status !== 'False')
       ? { quorumLoss: quorumLossOf(observed) }
       : {}),
+    ...(migration === undefined ? {} : { migration }),
     ...(message === '' ? {} : { message }),
     ...(running === undefined ? {} : { version: `v${formatEtcdVersion(running)}` }),
     targetVersion: `v${formatEtcdVersion(version)}`,
@@ -87,7 +90,7 @@ function messageOf(observed: ObservedCluster, plan: Reconciled, findings: readon
   // Members that restart for a restore report a missing quorum, which is expected.
   const restore = restoreInEffect(observed);
   return restore === undefined
-    ? worstMessage(findings) || shortened(earlyWarning(observed) ?? '')
+    ? worstMessage(findings) || shortened(earlyWarning(observed) ?? standingWarning(findings) ?? '')
     : `EtcdRestore ${restore.name} is in state ${restore.state}. See its status for details.`;
 }
 
@@ -97,6 +100,10 @@ function earlyWarning(observed: ObservedCluster): string | undefined {
     isAgentWarningReason(freshStatus(observed, pod)?.decision.reason ?? ''),
   );
   return firstReport(observed, warning);
+}
+
+function standingWarning(findings: readonly Finding[]): string | undefined {
+  return findings.find(({ reason }) => reason === 'PasswordsUnencrypted')?.message;
 }
 
 /** Returns the client endpoints. There are none until the StatefulSet exists. */

@@ -1,6 +1,8 @@
 /** Computes `status.members` from the agents' reports and the member list. */
+
 import type { MemberStatus } from '../../../api/types/cluster-status.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
+import { hasSourceMark } from '../../../model/migration/source-members.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import {
   type ListedMember,
@@ -39,7 +41,8 @@ export function memberStatuses(observed: ObservedCluster): readonly MemberStatus
   const before = new Map(previousMemberStatuses(observed).map((row) => [row.name, row]));
   const context: Context = { observed, leaderId, leader, before };
   const rows = new Map<string, MemberStatus>();
-  for (const member of membershipOf(observed).members) {
+  // `status.migration` lists the members of a migration's source.
+  for (const member of membershipOf(observed).members.filter(({ name }) => !hasSourceMark(name))) {
     // Names must be unique, and only one of two members with the same name can have the Pod, so the other is listed by
     // its ID.
     const name = rows.has(member.name) ? member.id : member.name;

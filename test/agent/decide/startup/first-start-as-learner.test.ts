@@ -35,10 +35,10 @@ describe('a first start', () => {
       { name: 'demo-1', peerUrl: peerUrlOf(NAMES, 1) },
       { name: 'b3', peerUrl: 'http://elsewhere:2380' },
       { name: 'stranger', peerUrl: 'http://farther:2380' },
+      // etcd compares all peer URLs of a member, and merges the entries that have the same name.
+      { name: 'stranger', peerUrl: 'http://x:2380' },
       { name: 'demo-2', peerUrl: peerUrlOf(NAMES, 2) },
     ]);
-    const names = decision.initialCluster.map(({ name }) => name);
-    assert.equal(new Set(names).size, names.length, 'etcd rejects duplicate names');
   });
 
   it('uses the registered ID, the record’s learner limit and the token of its generation', () => {

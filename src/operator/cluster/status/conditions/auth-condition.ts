@@ -3,6 +3,7 @@
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isAuthDesired, lastAuthCondition, mayAuthBeOn } from '../../plan/desired-auth-state.ts';
+import { isMigrating } from '../../plan/plan-migration.ts';
 import type { AuthResult } from '../../plan/reconcile-result.ts';
 import type { Verdict } from './format-status-conditions.ts';
 
@@ -31,7 +32,7 @@ function verdictOf(result: AuthResult, observed: ObservedCluster): Verdict {
       return onVerdict(result);
     case 'held':
       return inProgress(
-        'Authentication will be enabled when every member accepts only TLS connections from clients.',
+        'Authentication will be enabled when every member has been restarted with its certificates.',
       );
     case 'unfinished':
       return inProgress('Updating users and roles to match the spec.');
@@ -88,6 +89,12 @@ function verdictWithoutResult(observed: ObservedCluster): AuthVerdict {
   const isDesired = isAuthDesired(observed);
   if (!isDesired && !mayAuthBeOn(observed)) {
     return { ...DISABLED, matchesSpec: true };
+  }
+  if (isMigrating(observed)) {
+    return {
+      ...inProgress('Authentication stays as the source has it until the migration has completed.'),
+      matchesSpec: false,
+    };
   }
   const last = lastAuthCondition(observed);
   const reason = PERSISTENT_REASONS.find((each) => each === last?.reason);

@@ -1,4 +1,5 @@
 import { asExternalReason } from '../../../../api/condition-reasons.ts';
+import { hasSourceMark } from '../../../../model/migration/source-members.ts';
 import {
   isDataMismatchReason,
   needsManualIntervention,
@@ -15,6 +16,7 @@ import {
   servesClients,
   whyUnhealthy,
 } from '../../members/member-health.ts';
+import { isMigrating } from '../../plan/plan-migration.ts';
 import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import { recordRemedy } from './failed-phase-cause.ts';
 import type { Finding } from './format-status-conditions.ts';
@@ -83,7 +85,11 @@ function recordProblems(observed: ObservedCluster): readonly Part[] {
 function votersUnhealthy(observed: ObservedCluster): readonly Part[] {
   const size = desiredSizeOf(observed);
   const voters = membershipOf(observed).members.filter(
-    (member) => mayVote(member) && (member.ordinal ?? 0) < size,
+    (member) =>
+      mayVote(member) &&
+      (member.ordinal ?? 0) < size &&
+      !hasSourceMark(member.name) &&
+      (member.role !== 'Unstarted' || !isMigrating(observed)),
   );
   const unhealthy = voters.flatMap(({ name }) => {
     const pod = observed.pods.find((each) => each.name === name);

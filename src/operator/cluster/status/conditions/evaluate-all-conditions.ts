@@ -8,7 +8,9 @@ import { mayVote, membershipOf } from '../../members/last-known-member-list.ts';
 import { freshStatus, isMember, leaderIdOf, servesClients } from '../../members/member-health.ts';
 import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import { isSameVersion } from '../../plan/plan-version.ts';
+import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
+import { withMigration } from '../migration-status.ts';
 import { authVerdict } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict } from './backup-condition.ts';
 import { degradedCondition } from './degraded.ts';
@@ -24,7 +26,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
   const auth = authVerdict(observed, plan.auth);
   const backup = backupVerdict(observed);
   const predecessor = predecessorVerdict(observed);
-  return [
+  return withMigration(observed, plan, [
     available(observed, plan),
     ready(observed, plan),
     progressingCondition(observed, plan),
@@ -36,7 +38,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
     { type: 'AuthReady', status: auth.status, reason: auth.reason, message: auth.message },
     ...(backup === undefined ? [] : [{ type: 'BackupReady' as const, ...backup }]),
     ...(predecessor === undefined ? [] : [{ type: 'PredecessorFound' as const, ...predecessor }]),
-  ];
+  ]);
 }
 
 /** Returns the Pods whose members are serving clients. */
@@ -134,7 +136,13 @@ function changeInProgress(observed: ObservedCluster, { version, rollout }: Recon
   if (rollout.kind === 'unseen') {
     return 'Waiting for Kubernetes to process the latest change to the StatefulSet.';
   }
-  return 'message' in rollout ? rollout.message : undefined;
+  if ('message' in rollout) {
+    return rollout.message;
+  }
+  const { kind } = planVolumeReplacement(observed);
+  return kind === 'none' || kind === 'unsafe'
+    ? undefined
+    : 'Replacing the volumes of the members, one at a time.';
 }
 
 function dataLost(observed: ObservedCluster): Finding {

@@ -8,9 +8,11 @@ import type { ObservedCluster, ObservedPod } from '../../../../resources/read/ob
 import { formationOf } from '../../members/cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from '../../members/last-known-member-list.ts';
 import { freshStatus, isAnyMemberServing, mayServe, waitsWithoutData } from '../../members/member-health.ts';
+import { migrationOfCluster } from '../../plan/plan-migration.ts';
 import { planOldData } from '../../plan/plan-preexisting-data-handling.ts';
 import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
+import { migrationFailureOf } from '../migration-status.ts';
 
 /** Reasons for a blocked plan that are not failures, because the user requested them. */
 const USER_REQUESTED: ReadonlySet<string> = new Set<ConditionReason>(['Deleting', 'Paused']);
@@ -18,7 +20,7 @@ const USER_REQUESTED: ReadonlySet<string> = new Set<ConditionReason>(['Deleting'
 /** Returns the cause of the failure, or undefined if the cluster has not failed. */
 export function failureOf(
   observed: ObservedCluster,
-  { blocked, problem }: Reconciled,
+  { blocked, problem, awaited }: Reconciled,
 ): Problem<ConditionReason> | undefined {
   if (blocked !== undefined && !USER_REQUESTED.has(blocked.reason)) {
     return blocked;
@@ -26,9 +28,13 @@ export function failureOf(
   if (problem !== undefined && observed.statefulSet === undefined) {
     return problem;
   }
+  if (awaited?.reason === 'SimilarVolumesFound') {
+    return awaited;
+  }
   return blocked?.reason === 'Deleting'
     ? undefined
     : (blockedFormation(observed) ??
+        migrationFailureOf(observed, { ...(awaited && { awaited }) }) ??
         failedRestore(observed) ??
         unhandledLoss(observed) ??
         lostRecord(observed));
@@ -36,7 +42,8 @@ export function failureOf(
 
 /** Returns a data loss unless a recovery is running, in which case no manual intervention is needed. */
 function unhandledLoss(observed: ObservedCluster): Problem<ConditionReason> | undefined {
-  return restoreInEffect(observed) === undefined ? lossOfData(observed) : undefined;
+  const isSourceResponsible = (migrationOfCluster(observed)?.state ?? 'Retiring') !== 'Retiring';
+  return restoreInEffect(observed) === undefined && !isSourceResponsible ? lossOfData(observed) : undefined;
 }
 
 /** Returns a problem if the restore of a new cluster finished before the seed received the data. */

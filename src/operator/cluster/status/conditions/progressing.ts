@@ -8,6 +8,7 @@ import { formatHealthGaps, healthGapsOf } from '../../members/find-unhealthy-mem
 import { servesClients } from '../../members/member-health.ts';
 import type { ClusterPlan } from '../../plan/cluster-plan.ts';
 import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
+import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { volumesGrowing } from '../../plan/volume-growth.ts';
 import { failureOf } from './failed-phase-cause.ts';
@@ -34,6 +35,7 @@ export function progressingCondition(observed: ObservedCluster, plan: Reconciled
     scaling(observed) ??
     versionBlocked(plan) ??
     rolling(plan) ??
+    replacingVolumes(observed) ??
     growing(observed) ??
     busy(observed) ??
     wrongClusterDomain(observed) ??
@@ -74,6 +76,20 @@ function scaling(observed: ObservedCluster): Finding | undefined {
 
 function rolling({ rollout }: ClusterPlan): Finding | undefined {
   return 'message' in rollout ? toFinding('True', 'RollingOut', rollout.message) : undefined;
+}
+
+function replacingVolumes(observed: ObservedCluster): Finding | undefined {
+  const next = planVolumeReplacement(observed);
+  if (next.kind === 'none' || next.kind === 'create') {
+    return undefined;
+  }
+  return next.kind === 'unsafe'
+    ? toFinding('False', 'VolumeReplacementUnsafe', next.message)
+    : toFinding(
+        'True',
+        'ReplacingVolumes',
+        'message' in next ? next.message : `Replacing the volume of ${next.pod.name}.`,
+      );
 }
 
 function growing(observed: ObservedCluster): Finding | undefined {

@@ -8,6 +8,9 @@ import type { Reconciled, TlsResult } from '../../plan/reconcile-result.ts';
 import { expiryVerdict } from './certificate-expiry.ts';
 import type { Verdict } from './format-status-conditions.ts';
 
+const PASSWORDS_UNENCRYPTED =
+  'Authentication is enabled without client TLS (spec.security.auth.allowPlainText), so passwords and tokens cross the network unencrypted. The members already accept TLS: switch your clients to TLS, and then set spec.security.tls.';
+
 /** Returns the TLSReady verdict. `tls` is undefined if the reconcile stopped before the certificates. */
 export function tlsVerdict(
   observed: ObservedCluster,
@@ -42,6 +45,9 @@ export function tlsVerdict(
   );
   if (expiring !== undefined) {
     return expiring;
+  }
+  if (goal.client === 'optional') {
+    return { status: 'False', reason: 'PasswordsUnencrypted', message: PASSWORDS_UNENCRYPTED };
   }
   const rotation = result?.rotation;
   return rotation === undefined

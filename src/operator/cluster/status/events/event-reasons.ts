@@ -48,6 +48,15 @@ export const EVENT_REASONS = {
     type: 'Warning',
     meaning: 'A local volume was lost with its node, and the member gets a new volume.',
   },
+  VolumeReplaced: {
+    type: 'Normal',
+    meaning: 'A volume that does not match the spec was deleted, and the member gets a new volume.',
+  },
+  SourceNotLeft: {
+    type: 'Warning',
+    meaning:
+      'The cluster was deleted during a migration, and its members could not be removed from the source.',
+  },
   ClusterRolledBack: {
     type: 'Warning',
     meaning:

@@ -58,7 +58,13 @@ const CASES: readonly Case[] = [
     'False RootWithoutPassword',
     /root.*disable authentication, delete the user root, and enable/,
   ],
-  ['it is waiting for TLS', withAuth, { kind: 'held' }, 'False AuthUnderWay', /only TLS/],
+  [
+    'it is waiting for TLS',
+    withAuth,
+    { kind: 'held' },
+    'False AuthUnderWay',
+    /restarted with its certificates/,
+  ],
   [
     'more changes are pending',
     withAuth,

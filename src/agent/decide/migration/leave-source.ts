@@ -1,0 +1,72 @@
+/** Aborts a live migration: removes every member of this cluster from the source, one at a time. */
+import type { Decision, Stage } from '../../../model/agent-decision.ts';
+import type { MemberView } from '../../../model/agent-observed-state.ts';
+import { quorumOf, votersOf } from '../../../model/member.ts';
+import type { ContactedMember } from '../../../model/member-list-query-result.ts';
+import { ORDINAL_MAX, ordinalListed } from '../../../model/member-names-and-urls.ts';
+import { isSourceMember } from '../../../model/migration/source-members.ts';
+import type { Quorum } from '../membership/find-quorum-and-leader.ts';
+import { findQuorum } from '../membership/find-quorum-and-leader.ts';
+import { removeMember } from '../membership/remove-member.ts';
+import { wait } from '../wait-decisions.ts';
+import { migrationOf } from './join-source.ts';
+
+/**
+ * Returns the next step of an abort, or undefined if the migration is not being aborted. Every agent takes these steps
+ * for all members, so that the abort finishes as long as one agent runs.
+ */
+export function decideAbort(view: MemberView, stage: Stage): Decision | undefined {
+  const { state, members } = migrationOf(view) ?? {};
+  if (state !== 'Aborting' && state !== 'Aborted') {
+    return undefined;
+  }
+  if (members?.length === 0) {
+    return wait(stage, 'MigrationAborted', 'The migration was aborted before the source was changed.');
+  }
+  const finding = findQuorum(view.voters);
+  return { ...(finding.found ? leaveSource(view, finding.quorum) : finding.wait), stage };
+}
+
+function leaveSource({ self: { names } }: MemberView, quorum: Quorum): Decision {
+  const own = quorum.members.filter((member) => !isSourceMember(names, member));
+  const rank = (member: ContactedMember): number =>
+    (member.isLearner || !responds(member) ? ORDINAL_MAX + 1 : 0) + (ordinalListed(names, member) ?? 0);
+  const [next] = own.toSorted((a, b) => rank(b) - rank(a));
+  if (next === undefined) {
+    return wait(
+      'gated',
+      'MigrationAborted',
+      'The migration was aborted, and the source lists no member of this cluster.',
+    );
+  }
+  const remaining = votersOf(quorum.members).filter(({ id }) => id !== next.id);
+  const target = remaining.find((member) => isSourceMember(names, member) && responds(member));
+  if (target === undefined || remaining.filter(responds).length < quorumOf(remaining.length)) {
+    return wait(
+      'gated',
+      'LeavingSource',
+      `Member ${next.id} cannot leave yet, because too few members of the source respond to keep a quorum. Start the members of the source.`,
+    );
+  }
+  if (own.some(({ id }) => id === quorum.leader.id)) {
+    const message = `The migration is being aborted. Transferring the leadership to ${target.name}.`;
+    return {
+      kind: 'hand-over',
+      stage: 'gated',
+      reason: 'LeavingSource',
+      message,
+      target: target.id,
+      leaderUrl: quorum.leader.clientUrl,
+    };
+  }
+  return removeMember(
+    next.id,
+    quorum,
+    'LeavingSource',
+    `The migration is being aborted. Removing member ${next.id} from the source.`,
+  );
+}
+
+export function responds({ contact }: ContactedMember): boolean {
+  return contact.kind === 'answers';
+}

@@ -1,0 +1,134 @@
+/**
+ * The task of the Pod that `kubectl etcd migrate --plan` creates. It contacts the source as a new member would, logs
+ * what it finds, and then logs each connection to its own peer port.
+ */
+
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import * as v from 'valibot';
+import { resolveUrlHost } from '../../adapters/dns/resolve-url-host.ts';
+import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
+import { createEtcd3MemberApi } from '../../adapters/etcd/etcd3-member-api.ts';
+import { createEtcd3SourceApi } from '../../adapters/etcd/etcd3-source-api.ts';
+import { createSourceClients, readSourceCredentials } from '../../adapters/etcd/etcd3-source-clients.ts';
+import { createPeerHttp } from '../../adapters/etcd/peer-http.ts';
+import { surveySource } from '../../adapters/etcd/survey-source.ts';
+import { lazyIssuer } from '../../adapters/pki/lazy-issuer.ts';
+import { ROOT } from '../../model/etcd-auth.ts';
+import type { SourceReport } from '../../model/migration/source-report.ts';
+import { SOURCE_PATH } from '../../resources/container-paths.ts';
+import { PORTS } from '../../resources/ports.ts';
+import type { SourceCheckResult } from '../../resources/source-check-pod.ts';
+import {
+  CHECK_CA_PATH,
+  CHECK_CERTIFICATE_PATH,
+  SOURCE_CHECK_VARIABLE,
+  sourceCheckConfigSchema,
+} from '../../resources/source-check-pod.ts';
+import { createHttpClient } from '../../runtime/http-client.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { TLS_FILES } from '../../runtime/tls-material.ts';
+import { openResolver } from '../job-runtime/connect-to-etcd-cluster.ts';
+import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+
+/** The first attempt also opens connections and authenticates, which can exceed the timeouts on a busy node. */
+const ATTEMPTS_MAX = 3;
+const TIMEOUT_MS = 5_000;
+const CERTIFICATE_MS = 3_600_000;
+
+export async function runSourceCheck(
+  environment: Environment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const { endpoints, hasPeerAutoTls } = v.parse(
+    sourceCheckConfigSchema,
+    JSON.parse(environment[SOURCE_CHECK_VARIABLE] ?? ''),
+  );
+  const search = /^search\s+([^.\s]+)\.svc\.(\S+)/m.exec(await readFile('/etc/resolv.conf', 'utf8'));
+  const [, namespace = 'default', clusterDomain = 'cluster.local'] = search ?? [];
+  const resolver = await openResolver({ namespace, clusterDomain });
+  const { identity, caKey } = await memberIdentity();
+  const credentials = await readSourceCredentials(SOURCE_PATH);
+  const clients = createSourceClients(
+    credentials,
+    (url, scope) => resolveUrlHost(resolver, url, scope),
+    () => identity,
+  );
+  const deps = {
+    source: createEtcd3SourceApi(clients, { host: '::', port: PORTS.peer }),
+    members: createEtcd3MemberApi(clients, TIMEOUT_MS),
+    maintenance: createEtcd3MaintenanceApi(clients, TIMEOUT_MS),
+    peers: createPeerHttp(createHttpClient({ identity: () => identity, acceptsSelfSigned: hasPeerAutoTls })),
+  };
+  let report = await surveySource(deps, endpoints, () => true, signal);
+  for (let attempt = 1; attempt < ATTEMPTS_MAX && hasProblem(report); attempt++) {
+    report = await surveySource(deps, endpoints, () => true, signal);
+  }
+  const http = createHttpClient({ identity: () => credentials.material ?? identity });
+  const metrics = await http.send({ url: `${endpoints[0]}/metrics`, timeoutMs: TIMEOUT_MS }, signal);
+  const quota =
+    metrics.kind === 'answered'
+      ? /^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics.body)?.[1]
+      : undefined;
+  const server = createServer((socket) => {
+    logger.info({ connectionFrom: socket.remoteAddress }, 'peer port reached');
+    socket.destroy();
+  });
+  await once(server.listen(PORTS.peer), 'listening');
+  const result: SourceCheckResult = {
+    report,
+    clusterDomain,
+    ...(quota === undefined ? {} : { quotaBytes: Number(quota) }),
+    ...(caKey === undefined ? {} : { caKey }),
+  };
+  logger.info({ result }, 'source checked');
+  await once(signal, 'abort');
+}
+
+function hasProblem(report: SourceReport): boolean {
+  return (
+    report.kind !== 'surveyed' ||
+    report.members.some(({ peerProblem, status }) => peerProblem !== undefined || 'problem' in status)
+  );
+}
+
+/** Returns the certificate that a new member would present: the user's, or a temporary one from the user's CA. */
+async function memberIdentity(): Promise<{ readonly identity?: TlsMaterial; readonly caKey?: string }> {
+  const read = (directory: string, name: string): string | undefined =>
+    existsSync(join(directory, name)) ? readFileSync(join(directory, name), 'utf8') : undefined;
+  const ca = read(CHECK_CA_PATH, TLS_FILES.ca);
+  const [certificate, key] = [TLS_FILES.certificate, TLS_FILES.key].map((name) =>
+    read(CHECK_CERTIFICATE_PATH, name),
+  );
+  const caKey = [TLS_FILES.key, 'ca.key'].find((name) => read(CHECK_CA_PATH, name) !== undefined);
+  if (ca !== undefined && certificate !== undefined && key !== undefined) {
+    return { identity: { certificate, key, ca } };
+  }
+  if (ca === undefined || caKey === undefined) {
+    if (existsSync(CHECK_CA_PATH)) {
+      throw new Error(
+        'the CA Secret must contain ca.crt and the private key of the CA (tls.key or ca.key), unless a certificate Secret with tls.crt and tls.key is specified too',
+      );
+    }
+    return {};
+  }
+  // Without subject alternative names, etcd does not compare the certificate with the address of this Pod.
+  const request = {
+    commonName: ROOT,
+    dnsNames: [],
+    ipAddresses: [],
+    usages: ['client'] as const,
+    lifeMs: CERTIFICATE_MS,
+  };
+  const leaf = await lazyIssuer.leaf(
+    { certificate: ca, key: read(CHECK_CA_PATH, caKey) ?? '' },
+    request,
+    Date.now(),
+  );
+  return { identity: { ...leaf, ca }, caKey };
+}

@@ -1,0 +1,86 @@
+/** Builds a data directory from a snapshot that has no manifest, because another tool has written it. */
+import { rename, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { restoreSnapshot, revisionIn } from '../../adapters/etcd/etcdutl.ts';
+import { readDatabaseFacts } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
+import { BackupTooNewError } from '../../backup-catalog/backup-too-new.ts';
+import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
+import type { EtcdVersion } from '../../model/etcd-version.ts';
+import { parseEtcdVersion } from '../../model/etcd-version.ts';
+import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
+import type { ByteStream } from '../../runtime/byte-stream.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+import type { BuildDataOptions } from './build-data-directory.ts';
+import { inWorkFolder } from './build-data-directory.ts';
+import { SnapshotFileError, unpackSnapshot } from './unpack-snapshot.ts';
+
+/** What the target cluster allows for such a snapshot. */
+export type SnapshotRules = NonNullable<RestoreJobConfig['snapshot']>;
+
+type SnapshotFile = {
+  readonly title: string;
+  readonly bytes: ByteStream;
+  readonly rules: SnapshotRules;
+};
+
+/** A database consists of whole pages, and `etcdctl snapshot save` appends a SHA-256. etcdutl applies the same test. */
+const SECTOR_BYTES = 512;
+const HASH_BYTES = 32;
+
+/** Returns the revision of the snapshot. See `buildData` for `workFolder`. */
+export function buildFromSnapshotFile(
+  etcdutl: string,
+  snapshot: SnapshotFile,
+  { version, ...data }: BuildDataOptions,
+  workFolder: string,
+  signal: AbortSignal,
+): Promise<bigint> {
+  const { title, bytes, rules } = snapshot;
+  return inWorkFolder(workFolder, async (folder) => {
+    const file = join(folder, 'snapshot.db');
+    const restored = join(folder, 'data');
+    await unpackSnapshot(bytes, { title, file, bytesMax: rules.bytesMax }, signal);
+    try {
+      await checkDatabase(file, snapshot, version);
+      const revision = await revisionIn(etcdutl, file, signal);
+      await restoreSnapshot(
+        etcdutl,
+        { ...data, file, revision, skipsHashCheck: rules.skipsHashCheck, dataDirectory: restored },
+        signal,
+      );
+      await rename(restored, data.dataDirectory);
+      return revision;
+    } catch (error) {
+      const isDamage =
+        !signal.aborted && [undefined, 'SNAPSHOT_UNUSABLE', 'ERR_OUT_OF_RANGE'].includes(errorCode(error));
+      throw isDamage ? new BackupDamagedError(`${title} cannot be restored: ${errorText(error)}`) : error;
+    }
+  });
+}
+
+async function checkDatabase(
+  file: string,
+  { title, rules }: SnapshotFile,
+  version: EtcdVersion,
+): Promise<void> {
+  const { size } = await stat(file);
+  if (size % SECTOR_BYTES !== HASH_BYTES && !rules.skipsHashCheck) {
+    throw new SnapshotFileError(
+      'SNAPSHOT_WITHOUT_HASH',
+      `${title} does not end with the integrity hash that \`etcdctl snapshot save\` appends, so it is either a copied database file or truncated; a copied file needs skipHashCheck (--skip-hash-check on the command line)`,
+    );
+  }
+  const { clusterVersion, isAuthEnabled } = await readDatabaseFacts(file);
+  const minor = parseEtcdVersion(clusterVersion)?.minor ?? 0;
+  if (minor > version.minor) {
+    throw new BackupTooNewError(
+      `${title} comes from etcd 3.${minor}, whose data etcd 3.${version.minor} cannot use; restore it into a cluster that runs 3.${minor} or newer`,
+    );
+  }
+  if (isAuthEnabled && rules.missingAuth !== undefined) {
+    throw new SnapshotFileError(
+      'SNAPSHOT_HAS_USERS',
+      `${title} has authentication enabled, and the cluster is not set up to keep its users, roles and passwords; ${rules.missingAuth}`,
+    );
+  }
+}

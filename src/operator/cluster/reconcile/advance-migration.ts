@@ -1,0 +1,134 @@
+/** Writes the next state of a live migration. The agents make the membership changes that each state calls for. */
+
+import type { RecordClient } from '../../../adapters/kube/object-client-interface.ts';
+import { formatFormationRecord } from '../../../model/cluster-formation-record.ts';
+import { isCommitted, MIGRATION_KEY } from '../../../model/migration/migration-record.ts';
+import type { MigrationWait } from '../../../model/migration/migration-state-machine.ts';
+import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
+import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
+import { objectNamesOf } from '../../../resources/object-names.ts';
+import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
+import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
+import { operationIdOf } from '../../backup/safety-backup-status.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { migrationOfCluster, planMigration } from '../plan/plan-migration.ts';
+import type { Announce } from '../plan/reconcile-result.ts';
+import type { Step } from './run-reconcile-steps.ts';
+import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
+
+type MigrationContext = SafetyBackupDeps & {
+  readonly observed: ClusterObservation;
+  readonly records: Pick<RecordClient, 'update'>;
+};
+
+/** Backups are not watched for a cluster, and an abort can end by a timeout. */
+const POLL_MS = 2_000;
+/** A cluster without a running agent can never leave the source, and must still be deletable. */
+const ABORT_MS_MAX = 5 * 60_000;
+
+export const advanceMigration: Step<MigrationContext> = {
+  name: 'migration',
+  run: async (context, signal) => {
+    const { observed, records } = context;
+    const { record, namespace, name } = observed;
+    const isBackingUp =
+      migrationOfCluster(observed)?.state === 'BackingUp' &&
+      observed.cluster.metadata.deletionTimestamp === undefined;
+    const step = planMigration(observed, isBackingUp ? await backUpSource(context, signal) : undefined);
+    if (step === undefined || record.kind !== 'present' || step.kind === 'wait') {
+      const { reason, message } = step?.kind === 'wait' ? step.awaited : { reason: undefined, message: '' };
+      const isPolled = reason === 'BackingUp' || reason === 'BackupMissing' || reason === 'MembersLeaving';
+      return isPolled
+        ? { kind: 'wait', why: message, afterMs: POLL_MS, awaited: { reason, message } }
+        : CONTINUE;
+    }
+    // The cached ConfigMap is trimmed, and the update must keep its labels and owner.
+    const live = await context.reader.read(
+      CONFIG_MAP,
+      { namespace, name: objectNamesOf(name).formation },
+      signal,
+    );
+    if (live.kind !== 'done') {
+      return unlessChanged('the formation ConfigMap', live);
+    }
+    const before: Readonly<Record<string, string>> = Object(live.value['data']);
+    const data = {
+      ...before,
+      record: formatFormationRecord(step.formation, before['record']),
+      [MIGRATION_KEY]: JSON.stringify(step.migration),
+    };
+    const metadata = { ...live.value.metadata, resourceVersion: record.resourceVersion };
+    return unlessChanged(
+      'the formation ConfigMap',
+      await records.update(CONFIG_MAP, { ...live.value, metadata, data }, signal),
+    );
+  },
+};
+
+/** Starts the backup of the source, and returns what the migration waits for. A failed backup is never skipped. */
+async function backUpSource(
+  context: MigrationContext,
+  signal: AbortSignal,
+): Promise<MigrationWait | undefined> {
+  const { namespace, name: cluster, uid, nowMs } = context.observed;
+  const { skipBackup, backupName: templateName } = context.observed.cluster.spec.migration ?? {};
+  if (skipBackup === true) {
+    return undefined;
+  }
+  const operationId = operationIdOf('before-migration', uid);
+  const backup = await ensureSafetyBackup(
+    context,
+    { namespace, cluster, operationId, templateName, nowMs },
+    signal,
+  );
+  const name = safetyBackupName(cluster, operationId);
+  const skip = 'If you have taken a backup yourself, set spec.migration.skipBackup to true.';
+  switch (backup?.kind) {
+    case 'complete':
+      return undefined;
+    case 'under-way':
+      return { reason: 'BackingUp', message: `Waiting for EtcdBackup ${name} to back up the source.` };
+    case 'given-up':
+      return {
+        reason: 'BackupMissing',
+        message: `The source could not be backed up: ${backup.why.replace(/\.$/, '')}. Fix the cause, and delete EtcdBackup ${name} if it exists, to try again. ${skip}`,
+      };
+    case undefined:
+      return {
+        reason: 'BackupMissing',
+        message: `The source must be backed up first, but no backup store is known. Create a scheduled EtcdBackup for ${cluster}, or set spec.migration.backupName. ${skip}`,
+      };
+  }
+}
+
+/** Delays the deletion of a cluster until its members have left the source, which would otherwise keep their votes. */
+export const leaveSourceBeforeDeletion: Step<MigrationContext & { readonly announce: Announce }> = {
+  name: 'migration',
+  run: async (context, signal) => {
+    const { observed, announce } = context;
+    const migration = migrationOfCluster(observed);
+    if (
+      migration === undefined ||
+      migration.state === 'Aborted' ||
+      isCommitted(migration) ||
+      planMigration(observed, undefined) === undefined
+    ) {
+      return CONTINUE;
+    }
+    const isOverdue =
+      observed.nowMs - Date.parse(observed.cluster.metadata.deletionTimestamp ?? '') > ABORT_MS_MAX;
+    if (isOverdue || observed.statefulSet === undefined) {
+      if (migration.state !== 'Checking' && migration.state !== 'BackingUp') {
+        announce(
+          'SourceNotLeft',
+          `The cluster is deleted, but its members may still be listed in the source. Run \`etcdctl member list\` on the source, and remove every member whose peer URL contains ${objectNamesOf(observed.name).peerService}.`,
+        );
+      }
+      return CONTINUE;
+    }
+    const end = await advanceMigration.run(context, signal);
+    return end.kind === 'continue'
+      ? { kind: 'wait', why: 'waiting for the migration to be aborted', afterMs: POLL_MS }
+      : end;
+  },
+};

@@ -1,0 +1,170 @@
+/** Confirms or aborts a live migration, and follows it. Every step can be repeated after an interruption. */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
+import type { MigrationSpec, MigrationStatus, SourceMemberStatus } from '../../api/types/migration.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
+import { isCommitted } from '../../model/migration/migration-record.ts';
+import { STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
+import { pause } from '../../runtime/abort-signals.ts';
+import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
+import type { CheckedApi } from '../checked-api.ts';
+import { checkedApi } from '../checked-api.ts';
+import { confirm } from '../commands/confirm.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
+import { followObject } from '../operations/poll-object-until-done.ts';
+import { CtlError } from '../plugin-error.ts';
+import type { OldNames } from './redirect-old-names.ts';
+import { checkOldNames, podOfPeerUrl, redirectPodNames, redirectServices } from './redirect-old-names.ts';
+
+type CutoverOptions = OldNames & { readonly isConfirmed: boolean };
+
+const POLL_MS = 500;
+/** CoreDNS caches a missing name for up to 30 s, and clients then need a few seconds to dial again. */
+const NAME_PUBLISHED_MS = 35_000;
+/** A step that takes longer waits for something that only the user can fix. */
+const STEP_MS_MAX = 30 * 60_000;
+
+export async function cutOver(
+  access: Access,
+  cluster: EtcdCluster,
+  status: MigrationStatus,
+  options: CutoverOptions,
+  signal: AbortSignal,
+): Promise<MigrationStatus> {
+  const { name } = cluster.metadata;
+  const api = checkedApi(access, signal);
+  checkOldNames(access.namespace, status, options);
+  if (!isCommitted(status)) {
+    if (status.state !== 'Paused') {
+      throw new CtlError(
+        'REQUEST_REFUSED',
+        `the migration is not ready for the cutover, because its state is ${status.state}, not Paused. ${status.message}`,
+      );
+    }
+    if (!options.isConfirmed) {
+      await confirm('This stops the source permanently, and cannot be aborted.', name, signal);
+    }
+    await setAction(api, access, name, 'CutOver');
+  }
+  const retiring = await follow(
+    access,
+    name,
+    ({ state }) => ['Retiring', 'Completed', 'Aborted'].includes(state),
+    signal,
+  );
+  if (retiring.state === 'Aborted') {
+    return retiring;
+  }
+  await redirectServices(api, cluster, options.services);
+  for (let current = retiring; ; ) {
+    const isChanged = options.keepsPodNames && (await redirectPodNames(api, cluster, current));
+    const remaining = (current.sourceMembers ?? []).filter(({ removed }) => !removed);
+    if (current.state === 'Completed') {
+      return current;
+    }
+    if (isChanged && remaining.length === 1) {
+      process.stderr.write(
+        'Waiting for clients to resolve the redirected Pod names before the last member of the source stops.\n',
+      );
+      await pause(NAME_PUBLISHED_MS, signal);
+    }
+    const ready = await follow(
+      access,
+      name,
+      ({ state, memberToStop }) => state === 'Completed' || memberToStop !== undefined,
+      signal,
+    );
+    const member = ready.sourceMembers?.find((each) => each.name === ready.memberToStop);
+    if (member !== undefined) {
+      await stopMember(api, member);
+    }
+    current = await follow(
+      access,
+      name,
+      (next) =>
+        next.state === 'Completed' ||
+        next.sourceMembers?.some(({ peerURL, removed }) => removed && peerURL === member?.peerURL) === true,
+      signal,
+    );
+  }
+}
+
+export async function abortMigration(
+  access: Access,
+  name: string,
+  status: MigrationStatus,
+  signal: AbortSignal,
+): Promise<MigrationStatus> {
+  if (!isCommitted(status)) {
+    await setAction(checkedApi(access, signal), access, name, 'Abort');
+  }
+  const end = await follow(access, name, (next) => next.state === 'Aborted' || isCommitted(next), signal);
+  if (end.state !== 'Aborted') {
+    throw new CtlError('REQUEST_REFUSED', `the migration is in the state ${end.state}. ${end.wayBack}`);
+  }
+  return end;
+}
+
+async function setAction(
+  api: CheckedApi,
+  { namespace }: Access,
+  name: string,
+  action: MigrationSpec['action'],
+): Promise<void> {
+  await api.apply(ETCD_CLUSTER, { metadata: { name, namespace }, spec: { migration: { action } } });
+}
+
+/** Scales the member's StatefulSet down by one, if the member runs in its last Pod. Otherwise, the user stops it. */
+async function stopMember(api: CheckedApi, member: SourceMemberStatus): Promise<void> {
+  const { pod: podName, namespace = '' } = podOfPeerUrl(member.peerURL) ?? {};
+  const pod = podName === undefined ? undefined : await api.find(POD, { namespace, name: podName });
+  const owner = pod?.metadata.ownerReferences?.find(({ kind }) => kind === STATEFUL_SET.kind);
+  const set = owner && (await api.find(STATEFUL_SET, { namespace, name: owner.name }));
+  const replicas = Number(Object(set?.['spec'])['replicas']) - 1;
+  if (set !== undefined && podName === podNameOf(set.metadata.name, replicas)) {
+    process.stderr.write(
+      `Stopping ${member.name} by scaling StatefulSet ${set.metadata.name} to ${replicas}.\n`,
+    );
+    await api.apply(STATEFUL_SET, {
+      metadata: { name: set.metadata.name, namespace, uid: set.metadata.uid },
+      spec: { replicas },
+    });
+  }
+}
+
+/** Shows the progress until `isDone` accepts the status. */
+async function follow(
+  access: Access,
+  name: string,
+  isDone: (status: MigrationStatus) => boolean,
+  signal: AbortSignal,
+): Promise<MigrationStatus> {
+  const line = createProgressLine(process.stderr);
+  const endMs = performance.now() + STEP_MS_MAX;
+  const read = (object: LiveObject): MigrationStatus | undefined =>
+    (object as unknown as EtcdCluster).status?.migration;
+  try {
+    for (; ; await pause(POLL_MS, signal)) {
+      const status = await followObject(
+        access,
+        { type: ETCD_CLUSTER, name, read, isDone: () => true },
+        signal,
+      );
+      if (status !== undefined && isDone(status)) {
+        return status;
+      }
+      if (status === undefined || performance.now() > endMs) {
+        throw new CtlError(
+          'OPERATOR_SILENT',
+          `the migration makes no progress: ${status?.message ?? 'it has no status.'} Run this command again to continue.`,
+        );
+      }
+      line.show(`${status.state}: ${status.message}`);
+    }
+  } finally {
+    line.end();
+  }
+}

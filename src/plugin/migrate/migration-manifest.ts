@@ -1,0 +1,184 @@
+/** Builds the EtcdCluster that fits a source, and the commands that copy the source's Secrets. Pure. */
+
+import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import type { EtcdOptionsSpec } from '../../api/types/etcd-options-spec.ts';
+import type { AuthSpec, SecuritySpec, TlsSpec } from '../../api/types/security-spec.ts';
+import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../../model/disk-space-budget.ts';
+import { DEFAULT_ETCD_VERSION, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
+import { serviceHostOf } from '../../model/member-names-and-urls.ts';
+import { minorsOf } from '../../model/migration/check-source.ts';
+import { joiningMinorOf } from '../../model/migration/migration-record.ts';
+import type { SurveyedSource } from '../../model/migration/source-report.ts';
+import { CLAIM } from '../../resources/kubernetes-resource-kinds.ts';
+import type { SourceCheckResult, SourceConnection } from '../../resources/source-check-pod.ts';
+
+export type ManifestInput = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly connection: SourceConnection;
+  readonly probed: SourceCheckResult;
+  readonly flagOf: (name: string) => string | undefined;
+  /** The PVC template of the source's StatefulSet. */
+  readonly volume: { readonly bytes: number; readonly storageClassName: string | undefined };
+  /** The Services that select the Pods of the source. */
+  readonly services: readonly string[];
+  readonly backupName: string | undefined;
+};
+
+const GIB = 2 ** 30;
+/** Flags that change which requests succeed. Other flags keep the defaults of quorate. */
+const CARRIED_FLAGS = ['max-request-bytes', 'max-txn-ops'];
+
+export function clusterSpecFor(input: ManifestInput, source: SurveyedSource): EtcdClusterSpec {
+  const { connection, volume, flagOf, probed, backupName } = input;
+  const minor = joiningMinorOf(minorsOf(source)[0] ?? 0);
+  const quotaBytes = probed.quotaBytes || Number(flagOf('quota-backend-bytes')) || QUOTA_BYTES_DEFAULT;
+  let gibibytes = Math.max(1, Math.ceil(volume.bytes / GIB));
+  while (quotaFitting(gibibytes * GIB) < quotaBytes) {
+    gibibytes++;
+  }
+  const security = securityFor(input, source);
+  const { endpoints, clientCertificateSecret, hasPeerAutoTls } = connection;
+  const memory = `${Math.ceil(quotaBytes / GIB) + 1}Gi`;
+  return {
+    size: 3,
+    version: `v${TESTED_ETCD_VERSIONS.find((version) => version.startsWith(`3.${minor}.`)) ?? DEFAULT_ETCD_VERSION}`,
+    storage: {
+      size: `${gibibytes}Gi`,
+      ...(volume.storageClassName === undefined ? {} : { storageClassName: volume.storageClassName }),
+    },
+    resources: { requests: { cpu: '100m', memory: '256Mi' }, limits: { memory } },
+    etcd: {
+      quotaBackendBytes: quotaBytes % GIB === 0 ? `${quotaBytes / GIB}Gi` : quotaBytes,
+      ...optionsFrom(flagOf),
+    },
+    ...(Object.keys(security).length === 0 ? {} : { security }),
+    migration: {
+      endpoints,
+      backupName: backupName ?? `${input.name}-nightly`,
+      ...(clientCertificateSecret === undefined ? {} : { clientCertificateSecret }),
+      ...(hasPeerAutoTls ? { peerAutoTLS: true } : {}),
+    },
+  };
+}
+
+function optionsFrom(flagOf: ManifestInput['flagOf']): EtcdOptionsSpec {
+  const [heartbeat, election, retention] = [
+    'heartbeat-interval',
+    'election-timeout',
+    'auto-compaction-retention',
+  ].map(flagOf);
+  const extraArgs = Object.fromEntries(
+    CARRIED_FLAGS.flatMap((name) => (flagOf(name) === undefined ? [] : [[name, flagOf(name) ?? '']])),
+  );
+  return {
+    ...(Number(heartbeat) > 0 ? { heartbeatIntervalMs: Number(heartbeat) } : {}),
+    ...(Number(election) > 0 ? { electionTimeoutMs: Number(election) } : {}),
+    ...(retention === undefined || retention === '0'
+      ? {}
+      : {
+          autoCompactionMode: flagOf('auto-compaction-mode') === 'revision' ? 'revision' : 'periodic',
+          autoCompactionRetention: retention,
+        }),
+    ...(Object.keys(extraArgs).length === 0 ? {} : { extraArgs }),
+  };
+}
+
+function securityFor(input: ManifestInput, source: SurveyedSource): SecuritySpec {
+  const { name, connection } = input;
+  const { caSecret, certificateSecret, rootPasswordSecret, endpoints } = connection;
+  const hasClientTls = endpoints.some((url) => url.startsWith('https:'));
+  const hasPeerTls =
+    caSecret !== undefined &&
+    source.members.some(({ peerUrl }) => peerUrl.startsWith('https:')) &&
+    !connection.hasPeerAutoTls;
+  const issued = {
+    ...(caSecret === undefined ? {} : { caSecret: `${name}-source-ca` }),
+    ...(hasClientTls ? { extraSANs: oldNamesOf(input) } : {}),
+  };
+  const tls: TlsSpec = {
+    ...(certificateSecret === undefined || caSecret === undefined ? issued : { certificateSecret, caSecret }),
+    ...(hasClientTls ? {} : { clientTLSEnabled: false }),
+    ...(hasPeerTls ? {} : { peerTLSEnabled: false }),
+  };
+  const auth: AuthSpec = {
+    enabled: true,
+    unmanaged: 'Keep',
+    ...(hasClientTls ? {} : { allowPlainText: true }),
+    ...(rootPasswordSecret === undefined
+      ? { keepRootPassword: true }
+      : { rootPasswordSecret: { name: `${name}-source-root` } }),
+  };
+  return { ...(hasClientTls || hasPeerTls ? { tls } : {}), ...(source.isAuthEnabled ? { auth } : {}) };
+}
+
+/** Returns the names under which clients may know the source, so that they can keep using those names. */
+function oldNamesOf({ services, namespace, probed }: ManifestInput): readonly string[] {
+  return services.flatMap((service) => {
+    const full = [`${service}.${namespace}.svc`, serviceHostOf(service, namespace, probed.clusterDomain)];
+    return [service, `${service}.${namespace}`, ...full, ...full.map((host) => `*.${host}`)];
+  });
+}
+
+/** Returns the objects to apply: the cluster, and a backup schedule on a new PVC unless the user has named a store. */
+export function migrationManifest(
+  { name, namespace, backupName }: ManifestInput,
+  spec: EtcdClusterSpec,
+): object {
+  const { apiVersion } = ETCD_CLUSTER;
+  const claimName = `${name}-backups`;
+  const store = [
+    {
+      apiVersion: 'v1',
+      kind: CLAIM.kind,
+      metadata: { name: claimName, namespace },
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: spec.storage?.size } } },
+    },
+    {
+      apiVersion,
+      kind: ETCD_BACKUP.kind,
+      metadata: { name: `${name}-nightly`, namespace },
+      spec: {
+        clusterName: name,
+        schedule: '0 2 * * *',
+        storageType: 'Local',
+        local: { claimName },
+        compression: true,
+        retentionPolicy: { maxBackups: 2 },
+      },
+    },
+  ];
+  return {
+    apiVersion: 'v1',
+    kind: 'List',
+    items: [
+      ...(backupName === undefined ? store : []),
+      { apiVersion, kind: ETCD_CLUSTER.kind, metadata: { name, namespace }, spec },
+    ],
+  };
+}
+
+/** Returns the commands that copy the Secrets that the new cluster keeps using. No secret value is on a command line. */
+export function copySecretCommands(
+  { connection, probed }: ManifestInput,
+  { security }: EtcdClusterSpec,
+  kubectl: string,
+): readonly string[] {
+  const file = (name: string, secret: string, key: string): string =>
+    `--from-file=${name}=<(${kubectl} get secret ${secret} -o go-template='{{index .data "${key}" | base64decode}}')`;
+  const { rootPasswordSecret: password, caSecret } = connection;
+  const [passwordCopy, caCopy] = [security?.auth?.rootPasswordSecret?.name, security?.tls?.caSecret];
+  return [
+    ...(password && passwordCopy
+      ? [
+          `${kubectl} create secret generic ${passwordCopy} ${file('password', password.name, password.key ?? 'password')}`,
+        ]
+      : []),
+    ...(caSecret && caCopy && probed.caKey
+      ? [
+          `${kubectl} create secret generic ${caCopy} ${file('ca.crt', caSecret, 'ca.crt')} ${file('tls.key', caSecret, probed.caKey)}`,
+        ]
+      : []),
+  ];
+}

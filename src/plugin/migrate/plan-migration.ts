@@ -1,0 +1,255 @@
+/** `kubectl etcd migrate --plan`: checks a source, and returns the steps and the manifest for its migration. */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import { parseQuantity } from '../../api/quantity.ts';
+import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import { isClientTlsOn, isPeerTlsOn } from '../../api/validation/security-rules.ts';
+import { VOLUME_SIZE_DEFAULT } from '../../api/validation/storage-rules.ts';
+import { parseEtcdVersion } from '../../model/etcd-version.ts';
+import type { MigrationTarget } from '../../model/migration/check-source.ts';
+import { checkSource } from '../../model/migration/check-source.ts';
+import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
+import { DEPLOYMENT, SERVICE, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
+import type { SourceConnection } from '../../resources/source-check-pod.ts';
+import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
+import type { CheckedApi } from '../checked-api.ts';
+import { checkedApi } from '../checked-api.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
+import { OPERATOR_SELECTOR } from '../inspect/find-operators.ts';
+import { listAll } from '../inspect/list-all.ts';
+import { CtlError } from '../plugin-error.ts';
+import type { ManifestInput } from './migration-manifest.ts';
+import { clusterSpecFor, copySecretCommands, migrationManifest } from './migration-manifest.ts';
+import type { PlanCheck } from './probe-source.ts';
+import { probeSource } from './probe-source.ts';
+import type { PlanStep, RecognizedSource } from './recognize-source.ts';
+import { recognizeSource } from './recognize-source.ts';
+
+export type PlanOptions = {
+  readonly from?: { readonly kind: 'StatefulSet' | 'Service'; readonly name: string };
+  readonly endpoints?: readonly string[];
+  readonly rootPasswordSecret?: string;
+  readonly caSecret?: string;
+  readonly certificateSecret?: string;
+  readonly clientCertificateSecret?: string;
+  readonly peerAutoTls?: true;
+  readonly backup?: string;
+  readonly image?: string;
+};
+
+export type MigrationPlan = {
+  readonly checks: readonly PlanCheck[];
+  readonly steps: readonly PlanStep[];
+  /** Undefined if a check has failed. */
+  readonly manifest?: object;
+};
+
+export async function planMigrationOf(
+  access: Access,
+  name: string,
+  options: PlanOptions,
+  prefixes: CommandPrefixes,
+  signal: AbortSignal,
+): Promise<MigrationPlan> {
+  const { namespace } = access;
+  const api = checkedApi(access, signal);
+  await checkNameIsFree(api, namespace, name);
+  const { pods, workload, services, client } = await findSource(api, namespace, options.from);
+  const recognized = pods[0] && recognizeSource({ pod: pods[0], workload }, prefixes.kubectl);
+  const connection = connectionOf(options, recognized?.connection);
+  const image = options.image ?? (await findOperatorImage(access, signal));
+  const request = {
+    name,
+    image,
+    connection,
+    sourcePods: pods.map(({ metadata }) => metadata.name),
+    container: recognized?.container ?? '',
+  };
+  const probed = await showProgressIfSlow('Checking the source from a temporary Pod', () =>
+    probeSource(access, request, signal),
+  );
+  const { report } = probed;
+  const flagOf = recognized?.flagOf ?? (() => undefined);
+  const input = {
+    name,
+    namespace,
+    connection,
+    probed,
+    flagOf,
+    services,
+    volume: volumeOf(workload),
+    backupName: options.backup,
+  };
+  const spec = report.kind === 'surveyed' ? clusterSpecFor(input, report) : {};
+  const checks: readonly PlanCheck[] = [
+    {
+      about: 'manager',
+      verdict: recognized === undefined ? 'unchecked' : 'passed',
+      message:
+        recognized === undefined
+          ? 'Stop any tool that manages the members of the source.'
+          : `The source is run by ${recognized.manager}.`,
+    },
+    ...checkSource(report, targetOf(spec)).map(({ isPassed, ...check }) => ({
+      ...check,
+      verdict: isPassed ? ('passed' as const) : ('failed' as const),
+    })),
+    probed.reachesPods,
+    checkTimeouts(spec, recognized),
+  ];
+  if (checks.some(({ verdict }) => verdict === 'failed')) {
+    return { checks, steps: [] };
+  }
+  const steps = [...(recognized?.stopManager ?? []), ...migrationSteps(input, spec, client, prefixes)];
+  return { checks, steps, manifest: migrationManifest(input, spec) };
+}
+
+function migrationSteps(
+  input: ManifestInput,
+  spec: EtcdClusterSpec,
+  client: string | undefined,
+  prefixes: CommandPrefixes,
+): readonly PlanStep[] {
+  const { name } = input;
+  const copies = copySecretCommands(input, spec, prefixes.kubectl);
+  return [
+    ...(copies.length === 0
+      ? []
+      : [
+          {
+            title:
+              'Copy the Secrets of the source, which are deleted together with the source (these commands need bash or zsh):',
+            commands: copies,
+          },
+        ]),
+    {
+      title:
+        'Save the manifest as migration.yaml, review it, and apply it. The new members join, and the migration pauses:',
+      commands: [`${prefixes.kubectl} apply -f migration.yaml`, `${prefixes.program} migrate ${name}`],
+    },
+    {
+      title:
+        'When the state is Paused, test the new members, and confirm. Add --pod-names if clients dial the Pods by name:',
+      commands: [
+        `${prefixes.program} migrate ${name} --cut-over${client === undefined ? '' : ` --service ${client}`}`,
+      ],
+    },
+  ];
+}
+
+async function checkNameIsFree(api: CheckedApi, namespace: string, name: string): Promise<void> {
+  const { peerService, clientService } = objectNamesOf(name);
+  const needed = [
+    [STATEFUL_SET, name],
+    [SERVICE, peerService],
+    [SERVICE, clientService],
+  ] as const;
+  for (const [type, taken] of needed) {
+    if ((await api.find(type, { namespace, name: taken })) !== undefined) {
+      throw new CtlError(
+        'REQUEST_REFUSED',
+        `the new cluster cannot be named ${name}, because ${type.kind} ${taken} exists. It runs next to the source, so choose another name.`,
+      );
+    }
+  }
+}
+
+/** Returns the running Pods of the source, their StatefulSet, and the Services that select them. */
+async function findSource(api: CheckedApi, namespace: string, from: PlanOptions['from']) {
+  if (from === undefined) {
+    return { pods: [], workload: undefined, services: [], client: undefined };
+  }
+  const object = await api.find(from.kind === 'Service' ? SERVICE : STATEFUL_SET, {
+    namespace,
+    name: from.name,
+  });
+  const { selector } = Object(object?.['spec']);
+  const labels = Object.entries((from.kind === 'Service' ? selector : selector?.matchLabels) ?? {});
+  const listed =
+    labels.length === 0
+      ? []
+      : await api.list(POD, { namespace, labelSelector: labels.map((pair) => pair.join('=')).join() });
+  const pods = listed.filter(
+    (pod) =>
+      Object(pod['status'])['phase'] === 'Running' &&
+      !pod.metadata.ownerReferences?.some(({ kind }) => kind === 'Job'),
+  );
+  if (pods[0] === undefined) {
+    throw new CtlError(
+      'SOURCE_UNCHECKED',
+      `${from.kind} ${from.name} does not exist in namespace ${namespace}, or has no running Pod.`,
+    );
+  }
+  const { ownerReferences = [], labels: podLabels = {} } = pods[0].metadata;
+  const owner = ownerReferences.find(({ kind }) => kind === STATEFUL_SET.kind);
+  const services = (await api.list(SERVICE, { namespace })).filter((service) => {
+    const pairs = Object.entries(Object(service['spec'])['selector'] ?? {});
+    return pairs.length > 0 && pairs.every(([key, value]) => podLabels[key] === value);
+  });
+  return {
+    pods,
+    workload: owner && (await api.find(STATEFUL_SET, { namespace, name: owner.name })),
+    services: services.map(({ metadata }) => metadata.name),
+    client: services.find((service) => Object(service['spec'])['clusterIP'] !== 'None')?.metadata.name,
+  };
+}
+
+function connectionOf(options: PlanOptions, recognized: SourceConnection | undefined): SourceConnection {
+  const [name, key] = options.rootPasswordSecret?.split(':') ?? [];
+  return {
+    endpoints: options.endpoints ?? recognized?.endpoints ?? [],
+    rootPasswordSecret:
+      name === undefined ? recognized?.rootPasswordSecret : { name, ...(key === undefined ? {} : { key }) },
+    caSecret: options.caSecret ?? recognized?.caSecret,
+    certificateSecret: options.certificateSecret,
+    clientCertificateSecret: options.clientCertificateSecret,
+    hasPeerAutoTls: options.peerAutoTls ?? recognized?.hasPeerAutoTls ?? false,
+  };
+}
+
+async function findOperatorImage({ api }: Access, signal: AbortSignal): Promise<string> {
+  const listed = await listAll(api, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR }, signal);
+  const image =
+    listed.kind === 'done'
+      ? Object(listed.value[0]?.['spec']).template?.spec?.containers?.[0]?.image
+      : undefined;
+  if (typeof image !== 'string') {
+    throw new CtlError(
+      'SOURCE_UNCHECKED',
+      'cannot find the Deployment of the operator, whose image the temporary Pod needs. Specify the image with --image.',
+    );
+  }
+  return image;
+}
+
+function volumeOf(workload: LiveObject | undefined): ManifestInput['volume'] {
+  const { resources, storageClassName } = Object(Object(workload?.['spec']).volumeClaimTemplates?.[0]?.spec);
+  return { bytes: parseQuantity(resources?.requests?.storage ?? VOLUME_SIZE_DEFAULT) ?? 0, storageClassName };
+}
+
+function targetOf({ version = '', security, migration, etcd }: EtcdClusterSpec): MigrationTarget {
+  const withoutTls = migration?.peerAutoTLS === true ? 'auto-tls' : 'plain';
+  return {
+    minor: parseEtcdVersion(version)?.minor ?? 0,
+    hasClientTls: isClientTlsOn(security),
+    peers: isPeerTlsOn(security) ? 'tls' : withoutTls,
+    quotaBytes: parseQuantity(etcd?.quotaBackendBytes ?? 0) ?? 0,
+    missingAuth: undefined,
+  };
+}
+
+/** etcd does not report its raft timeouts, so they are known only from the flags of its Pods. */
+function checkTimeouts({ etcd = {} }: EtcdClusterSpec, recognized: RecognizedSource | undefined): PlanCheck {
+  const about = 'timeouts';
+  const { heartbeatIntervalMs = 100, electionTimeoutMs = 1_000 } = etcd;
+  const values = `a heartbeat interval of ${heartbeatIntervalMs} ms and an election timeout of ${electionTimeoutMs} ms`;
+  return recognized === undefined || recognized.flagOf('config-file') !== undefined
+    ? {
+        about,
+        verdict: 'unchecked',
+        message: `The new members use ${values}. If the source uses other values, set them in spec.etcd.`,
+      }
+    : { about, verdict: 'passed', message: `The source and the new members use ${values}.` };
+}

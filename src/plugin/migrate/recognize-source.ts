@@ -1,0 +1,187 @@
+/** Derives the settings and the manager of a source from its Kubernetes objects. Pure. */
+import * as v from 'valibot';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { PORTS } from '../../resources/ports.ts';
+import type { SourceConnection } from '../../resources/source-check-pod.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
+
+export type RecognizedSource = {
+  /** What manages the source, such as `the Bitnami chart`. */
+  readonly manager: string;
+  /** What to do so that the manager leaves the member list alone. */
+  readonly stopManager: readonly PlanStep[];
+  readonly connection: SourceConnection;
+  /** Returns the value of an etcd flag of the source, such as `heartbeat-interval`. */
+  readonly flagOf: (name: string) => string | undefined;
+  /** The name of the container that runs etcd. */
+  readonly container: string;
+};
+
+export type PlanStep = { readonly title: string; readonly commands: readonly string[] };
+
+/** `workload` is the StatefulSet of the Pods, if they have one. */
+type SourceObjects = { readonly pod: LiveObject; readonly workload: LiveObject | undefined };
+
+/** The operators of etcd, by the API group of the object that owns the source. */
+const OPERATORS: Readonly<Record<string, string>> = {
+  'etcd.database.coreos.com': 'the CoreOS etcd-operator',
+  'etcd.aenix.io': 'the Aenix etcd-operator',
+  'etcd-operator.cozystack.io': 'the Cozystack etcd-operator',
+  'operator.etcd.io': 'the etcd-io etcd-operator',
+  'druid.gardener.cloud': 'etcd-druid',
+};
+
+const containerSchema = v.object({
+  name: v.string(),
+  image: v.optional(v.string(), ''),
+  command: v.optional(v.array(v.string()), []),
+  args: v.optional(v.array(v.string()), []),
+  env: v.optional(
+    v.array(
+      v.object({
+        name: v.string(),
+        value: v.optional(v.string()),
+        valueFrom: v.optional(
+          v.object({ secretKeyRef: v.optional(v.object({ name: v.string(), key: v.string() })) }),
+        ),
+      }),
+    ),
+    [],
+  ),
+});
+
+export function recognizeSource(objects: SourceObjects, kubectl: string): RecognizedSource {
+  const { pod, workload } = objects;
+  const containers = v.parse(v.array(containerSchema), Object(pod['spec'])['containers']);
+  const etcd = containers.find(({ name }) => name === 'etcd') ?? containers[0];
+  const { name: container = 'etcd', image = '', command = [], args = [], env = [] } = etcd ?? {};
+  const flagOf = (name: string): string | undefined => {
+    const flag = new RegExp(`--${name}(?:[= ](?!--)["']?([^\\s"']+)|(?=\\s|$))`).exec(
+      [...command, ...args].join(' '),
+    );
+    return flag === null
+      ? env.find((each) => each.name === `ETCD_${name.toUpperCase().replaceAll('-', '_')}`)?.value
+      : (flag[1] ?? 'true');
+  };
+  const chart = { ...pod.metadata.labels, ...workload?.metadata.labels }['helm.sh/chart'] ?? '';
+  const isBitnami = image.includes('bitnami') || env.some(({ name }) => name === 'BITNAMI_DEBUG');
+  const isKamaji = chart.startsWith('kamaji-etcd') || flagOf('initial-cluster-token') === 'kamaji';
+  const name = workload?.metadata.name ?? '';
+  const usesPasswordFile = isBitnami && env.some((each) => each.name === 'ETCD_ROOT_PASSWORD_FILE');
+  return {
+    ...managerOf(objects, { isBitnami, isKamaji, chart }, kubectl),
+    container,
+    flagOf,
+    connection: {
+      endpoints: [clientUrlOf(pod, flagOf)],
+      rootPasswordSecret:
+        env.find((each) => each.name === 'ETCD_ROOT_PASSWORD')?.valueFrom?.secretKeyRef ??
+        (usesPasswordFile ? { name, key: 'etcd-root-password' } : undefined),
+      caSecret: isKamaji ? `${name}-certs` : undefined,
+      hasPeerAutoTls: flagOf('peer-auto-tls') === 'true',
+    },
+  };
+}
+
+function clientUrlOf(pod: LiveObject, flagOf: RecognizedSource['flagOf']): string {
+  const scheme =
+    flagOf('cert-file') !== undefined || flagOf('listen-client-urls')?.startsWith('https:')
+      ? 'https'
+      : 'http';
+  const { hostname = pod.metadata.name, subdomain } = Object(pod['spec']);
+  const host =
+    subdomain === undefined
+      ? urlHostOf(Object(pod['status'])['podIP'] ?? '')
+      : `${hostname}.${subdomain}.${pod.metadata.namespace}.svc`;
+  // Certificates contain the advertised name, which can include the cluster domain.
+  const domain =
+    new RegExp(`\\.${subdomain}\\.[^.]+\\.svc((?:\\.[-a-z0-9]+)+):`).exec(
+      flagOf('advertise-client-urls') ?? '',
+    )?.[1] ?? '';
+  const port = /:(\d+)(,|$)/.exec(flagOf('listen-client-urls') ?? '')?.[1] ?? PORTS.client;
+  return `${scheme}://${host}${subdomain === undefined ? '' : domain}:${port}`;
+}
+
+function managerOf(
+  { pod, workload }: SourceObjects,
+  {
+    isBitnami,
+    isKamaji,
+    chart,
+  }: { readonly isBitnami: boolean; readonly isKamaji: boolean; readonly chart: string },
+  kubectl: string,
+): Pick<RecognizedSource, 'manager' | 'stopManager'> {
+  const { metadata } = workload ?? pod;
+  const gitOps = suspendGitOps(metadata);
+  const owner = metadata.ownerReferences?.find(({ apiVersion }) => apiVersion.split('/')[0] !== 'apps');
+  if (owner !== undefined) {
+    const group = owner.apiVersion.split('/')[0] ?? '';
+    const manager = OPERATORS[group] ?? `the operator of ${owner.kind}.${group}`;
+    const title = `Stop ${manager}, which would undo changes to the member list. This also pauses its other clusters. Find its Deployment, and scale it to 0:`;
+    const commands = [
+      `${kubectl} get deployments --all-namespaces | grep -E 'etcd|druid'`,
+      'kubectl --namespace NAMESPACE scale deployment NAME --replicas=0',
+    ];
+    const sidecar = {
+      title:
+        'The backup sidecar of etcd-druid removes members that have no Pod of their own. Remove that container from the StatefulSet, or migrate by restoring a snapshot.',
+      commands: [],
+    };
+    return {
+      manager,
+      stopManager: [...gitOps, { title, commands }, ...(group === 'druid.gardener.cloud' ? [sidecar] : [])],
+    };
+  }
+  const release = metadata.annotations?.['meta.helm.sh/release-name'] ?? 'of the source';
+  const hook = isBitnami ? ' The upgrade hook of the chart would remove the new members.' : '';
+  const helm = {
+    title: `Do not upgrade, roll back or uninstall the Helm release ${release} until the migration has completed.${hook}`,
+    commands: [],
+  };
+  if (isBitnami || isKamaji || chart !== '') {
+    return {
+      manager: isBitnami
+        ? 'the Bitnami chart'
+        : isKamaji
+          ? 'the kamaji-etcd chart'
+          : `the Helm chart ${chart}`,
+      stopManager: [...gitOps, helm],
+    };
+  }
+  return {
+    manager: workload === undefined ? 'no known manager' : 'a plain StatefulSet',
+    stopManager: gitOps,
+  };
+}
+
+function suspendGitOps({ labels = {}, annotations = {} }: LiveObject['metadata']): readonly PlanStep[] {
+  const application =
+    annotations['argocd.argoproj.io/tracking-id']?.split(':')[0] ?? labels['argocd.argoproj.io/instance'];
+  const flux = Object.entries({ helm: 'helmrelease', kustomize: 'kustomization' }).flatMap(
+    ([group, kind]) => {
+      const [name, namespace] = ['name', 'namespace'].map(
+        (key) => labels[`${group}.toolkit.fluxcd.io/${key}`],
+      );
+      return name === undefined
+        ? []
+        : [`flux suspend ${kind} ${shellWord(name)} --namespace ${shellWord(namespace ?? 'flux-system')}`];
+    },
+  );
+  const commands = [
+    ...(application === undefined ? [] : [`argocd app set ${shellWord(application)} --sync-policy none`]),
+    ...flux,
+  ];
+  return commands.length === 0
+    ? []
+    : [
+        {
+          title: 'Suspend GitOps for the source, which would scale it up again during the cutover:',
+          commands,
+        },
+      ];
+}
+
+/** Quotes text from a label or an annotation, which a user copies into a shell. */
+function shellWord(text: string): string {
+  return /^[-\w./]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}

@@ -1,0 +1,156 @@
+/**
+ * Makes the DNS names of a source lead to the new members. The objects are static, so they need no operator, and they
+ * are written with the user's permissions, so that an EtcdCluster cannot be used to take over another Service.
+ */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
+import type { MigrationStatus } from '../../api/types/migration.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
+import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../../resources/claim-template.ts';
+import { SERVICE } from '../../resources/kubernetes-resource-kinds.ts';
+import { selectorLabelsOf } from '../../resources/labels.ts';
+import { ownerReferenceOf } from '../../resources/object-metadata.ts';
+import { PORTS } from '../../resources/ports.ts';
+import type { CheckedApi } from '../checked-api.ts';
+import { CtlError } from '../plugin-error.ts';
+
+export type OldNames = { readonly services: readonly string[]; readonly keepsPodNames: boolean };
+
+const ENDPOINT_SLICE: ResourceType = {
+  apiVersion: 'discovery.k8s.io/v1',
+  kind: 'EndpointSlice',
+  plural: 'endpointslices',
+};
+const CLIENT_PORT = { name: 'client', port: PORTS.client, protocol: 'TCP' };
+/** Asks Helm and Argo CD not to delete the Service when it is removed from their manifests. */
+const KEEP = { 'helm.sh/resource-policy': 'keep', ...ARGO_CD_NO_PRUNE_ANNOTATIONS };
+
+/** Returns the parts of a URL whose host is `POD.SERVICE.NAMESPACE.svc`, with or without the cluster domain. */
+export function podOfPeerUrl(
+  url: string,
+): { readonly pod: string; readonly service: string; readonly namespace: string } | undefined {
+  const [, pod, service, namespace] = /^https?:\/\/([^.]+)\.([^.]+)\.([^.]+)\.svc[.:]/.exec(url) ?? [];
+  return pod === undefined || service === undefined || namespace === undefined
+    ? undefined
+    : { pod, service, namespace };
+}
+
+/** @throws CtlError if the names cannot be redirected. Call it before the cutover is confirmed. */
+export function checkOldNames(
+  namespace: string,
+  { sourceMembers = [] }: MigrationStatus,
+  { services, keepsPodNames }: OldNames,
+): void {
+  const pods = sourceMembers.map(({ peerURL }) => podOfPeerUrl(peerURL));
+  const headless = services.find((service) =>
+    pods.some((pod) => pod?.service === service && pod.namespace === namespace),
+  );
+  if (headless !== undefined) {
+    throw new CtlError(
+      'REQUEST_REFUSED',
+      `the members of the source find each other through Service ${headless}, so it cannot be redirected at once. Use --pod-names, which also redirects the name of that Service.`,
+    );
+  }
+  if (keepsPodNames && pods.some((pod) => pod?.namespace !== namespace)) {
+    throw new CtlError(
+      'REQUEST_REFUSED',
+      `--pod-names needs a source whose members are Pods in namespace ${namespace}, with peer URLs of the form POD.SERVICE.NAMESPACE.svc. Change the addresses in your clients instead.`,
+    );
+  }
+}
+
+/** Changes the selector of each Service, which keeps its cluster IP. Creates a Service that no longer exists. */
+export async function redirectServices(
+  api: CheckedApi,
+  { metadata: { name: cluster, namespace = '' } }: EtcdCluster,
+  services: readonly string[],
+): Promise<void> {
+  const selector = selectorLabelsOf(cluster);
+  for (const name of services) {
+    const old = await api.find(SERVICE, { namespace, name });
+    if (old === undefined) {
+      await api.create(SERVICE, { metadata: { name, namespace }, spec: { selector, ports: [CLIENT_PORT] } });
+    } else {
+      const { ports, ...spec } = Object(old['spec']);
+      // A named target port would refer to the containers of the source.
+      const redirected = ports.map((port: Readonly<Record<string, unknown>>) =>
+        isClientPort(port) || ports.length === 1 ? { ...port, targetPort: PORTS.client } : port,
+      );
+      await api.update(SERVICE, {
+        ...detached(old),
+        spec: { ...spec, selector, ports: redirected, publishNotReadyAddresses: false },
+      });
+    }
+    process.stderr.write(`Service ${name} now leads to the members of ${cluster}.\n`);
+  }
+}
+
+function isClientPort({ port, targetPort, name }: Readonly<Record<string, unknown>>): boolean {
+  return [port, targetPort].includes(PORTS.client) || String(name).includes('client');
+}
+
+/**
+ * Publishes the Pod name of each removed source member under the old headless Service. Each name resolves to the cluster
+ * IP of a Service for one new member, which stays valid when that member's Pod is replaced. Returns whether there are any.
+ */
+export async function redirectPodNames(
+  api: CheckedApi,
+  { metadata }: EtcdCluster,
+  { sourceMembers = [] }: MigrationStatus,
+): Promise<boolean> {
+  const { name: cluster, namespace = '', uid = '' } = metadata;
+  const ownerReferences = [
+    { ...ownerReferenceOf(cluster, uid), controller: false, blockOwnerDeletion: false },
+  ];
+  const sorted = sourceMembers.toSorted((a, b) => (a.peerURL < b.peerURL ? -1 : 1));
+  for (const [ordinal, { peerURL, removed }] of sorted.entries()) {
+    const old = podOfPeerUrl(peerURL);
+    if (!removed || old === undefined) {
+      continue;
+    }
+    const name = `${cluster}-member-${ordinal}`;
+    const selector = {
+      ...selectorLabelsOf(cluster),
+      'statefulset.kubernetes.io/pod-name': podNameOf(cluster, ordinal),
+    };
+    const service = await api.apply(SERVICE, {
+      metadata: { name, namespace, ownerReferences },
+      spec: { selector, ports: [CLIENT_PORT] },
+    });
+    const address = String(Object(service['spec'])['clusterIP']);
+    await keepHeadlessService(api, namespace, old.service);
+    await api.apply(ENDPOINT_SLICE, {
+      metadata: {
+        name,
+        namespace,
+        ownerReferences,
+        labels: {
+          'kubernetes.io/service-name': old.service,
+          'endpointslice.kubernetes.io/managed-by': 'kubectl-etcd',
+        },
+      },
+      addressType: address.includes(':') ? 'IPv6' : 'IPv4',
+      ports: [CLIENT_PORT],
+      endpoints: [{ hostname: old.pod, addresses: [address], conditions: { ready: true } }],
+    });
+  }
+  return sourceMembers.some(({ removed }) => removed);
+}
+
+async function keepHeadlessService(api: CheckedApi, namespace: string, name: string): Promise<void> {
+  const old = await api.find(SERVICE, { namespace, name });
+  await (old === undefined
+    ? api.create(SERVICE, {
+        metadata: { name, namespace },
+        spec: { clusterIP: 'None', ports: [CLIENT_PORT] },
+      })
+    : api.update(SERVICE, detached(old)));
+}
+
+/** Returns the Service without its owners, so that it outlives the source. */
+function detached(service: LiveObject): LiveObject {
+  const { ownerReferences: _owners, ...metadata } = service.metadata;
+  return { ...service, metadata: { ...metadata, annotations: { ...metadata.annotations, ...KEEP } } };
+}

@@ -1,0 +1,97 @@
+/** The temporary Pod from which `kubectl etcd migrate --plan` checks a source, and the result that the Pod logs. */
+
+import * as v from 'valibot';
+import type { KubeObject, ObjectMeta } from '../adapters/kube/kube-object.ts';
+import type { PasswordReference } from '../api/types/security-spec.ts';
+import { sourceReportSchema } from '../model/migration/source-report.ts';
+import { JOB_NODE_FLAGS, jsonVariable } from './backup/job-pod.ts';
+import { BACKUP_PROGRAM, IMAGE_NODE, SOURCE_PATH, TLS_PATH } from './container-paths.ts';
+import { CONTAINER_SECURITY } from './container-spec-types.ts';
+import { POD_SECURITY } from './pod-security.ts';
+import { SECRET_FILE_MODE } from './pod-tls-volumes.ts';
+import { sourceVolumeOf } from './source-credentials.ts';
+
+export const SOURCE_CHECK_TASK = 'check-source';
+export const SOURCE_CHECK_VARIABLE = 'QUORATE_SOURCE_CHECK';
+/** The mount paths of the Secrets that would become `security.tls.caSecret` and `certificateSecret`. */
+export const CHECK_CA_PATH = `${TLS_PATH}/ca`;
+export const CHECK_CERTIFICATE_PATH = `${TLS_PATH}/peer`;
+/** The Pod ends on its own if the command that created it is killed. */
+const SECONDS_MAX = 300;
+
+export const sourceCheckConfigSchema = v.object({
+  endpoints: v.array(v.string()),
+  hasPeerAutoTls: v.boolean(),
+});
+
+export const sourceCheckResultSchema = v.object({
+  report: sourceReportSchema,
+  clusterDomain: v.string(),
+  /** The quota that the source reports in its metrics. */
+  quotaBytes: v.exactOptional(v.number()),
+  /** The key of the CA Secret that holds the CA's private key. */
+  caKey: v.exactOptional(v.string()),
+});
+
+export type SourceCheckResult = v.InferOutput<typeof sourceCheckResultSchema>;
+
+/** How to reach a source. The Secrets are in the namespace of the new cluster. */
+export type SourceConnection = {
+  readonly endpoints: readonly string[];
+  readonly rootPasswordSecret?: PasswordReference | undefined;
+  readonly caSecret?: string | undefined;
+  readonly certificateSecret?: string | undefined;
+  readonly clientCertificateSecret?: string | undefined;
+  readonly hasPeerAutoTls: boolean;
+};
+
+export function sourceCheckPod(
+  metadata: ObjectMeta,
+  image: string,
+  connection: SourceConnection,
+): KubeObject {
+  const {
+    endpoints,
+    rootPasswordSecret,
+    caSecret,
+    certificateSecret,
+    clientCertificateSecret,
+    hasPeerAutoTls,
+  } = connection;
+  const credentials = sourceVolumeOf({
+    migration: { endpoints, ...(clientCertificateSecret === undefined ? {} : { clientCertificateSecret }) },
+    security: { auth: rootPasswordSecret === undefined ? {} : { rootPasswordSecret } },
+  });
+  const whole = (name: string, secretName: string | undefined, mountPath: string) =>
+    secretName === undefined
+      ? []
+      : [{ volume: { name, secret: { secretName, defaultMode: SECRET_FILE_MODE } }, mountPath }];
+  const mounted = [
+    ...(credentials === undefined ? [] : [{ volume: credentials, mountPath: SOURCE_PATH }]),
+    ...whole('ca', caSecret, CHECK_CA_PATH),
+    ...whole('certificate', certificateSecret, CHECK_CERTIFICATE_PATH),
+  ];
+  const container = {
+    name: SOURCE_CHECK_TASK,
+    image,
+    imagePullPolicy: 'IfNotPresent',
+    command: [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, SOURCE_CHECK_TASK],
+    env: [jsonVariable(SOURCE_CHECK_VARIABLE, { endpoints, hasPeerAutoTls })],
+    resources: { requests: { cpu: '50m', memory: '128Mi' }, limits: { cpu: '1', memory: '256Mi' } },
+    volumeMounts: mounted.map(({ volume, mountPath }) => ({ name: volume.name, mountPath, readOnly: true })),
+    securityContext: CONTAINER_SECURITY,
+  };
+  return {
+    metadata,
+    spec: {
+      restartPolicy: 'Never',
+      activeDeadlineSeconds: SECONDS_MAX,
+      terminationGracePeriodSeconds: 1,
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      securityContext: POD_SECURITY,
+      containers: [container],
+      volumes: mounted.map(({ volume }) => volume),
+    },
+  };
+}
