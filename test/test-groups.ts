@@ -64,7 +64,10 @@ export const GATE: readonly TestGroup[] = [
       { command: ['make', '--no-print-directory', 'check'] },
       { suite: 'unit' },
       { suite: 'contract', except: ['old-etcd-patches', 'minio'], env: etcd('3.6') },
-      { suite: 'simulation', except: ['operator/million-steps', 'operator/planted-bugs'] },
+      {
+        suite: 'simulation',
+        except: ['operator/million-steps', 'operator/planted-bugs', 'migration/planted-bugs'],
+      },
       { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
       smokeTest('3.5'),
       smokeTest('3.7'),
@@ -185,6 +188,29 @@ export const SHARDS: readonly TestGroup[] = [
   shard('restore-simulation', 'a million steps of the simulated operator, and its planted bugs', {
     suite: 'simulation',
     files: ['operator/million-steps', 'operator/planted-bugs'],
+  }),
+  e2eShard(
+    'e2e-migration',
+    'the migration pages as written, under load; aborting; migrating away',
+    ['exclusive/migrating', 'exclusive/leaving-quorate'],
+    PLAIN,
+  ),
+  e2eShard(
+    'e2e-migration-kills',
+    'migrations with the operator or a Pod killed in each state',
+    ['exclusive/migration-kills'],
+    PLAIN,
+  ),
+  e2eShard(
+    'e2e-imports',
+    'snapshots of other tools, adopted and replaced volumes, and etcd 3.4; needs micromamba',
+    ['foreign-snapshots', 'foreign-volumes', 'replacing-volumes', 'exclusive/etcd-3.4-source'],
+    PLAIN,
+  ),
+  shard('migration-simulation', 'more simulated migrations, and their planted bugs', {
+    suite: 'simulation',
+    files: ['migration/migrations', 'migration/planted-bugs'],
+    env: { SIM_MIGRATION_FACTOR: '10' },
   }),
   e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
     ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'related-objects', 'standalone'],

@@ -1,10 +1,11 @@
 /** Loads the images that the nodes cannot pull: the quorate image, and the etcd image of every tested version. */
-import { copyFileSync, mkdirSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { installEtcd } from '../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../src/playground/install/install-deps.ts';
+import { ETCD_3_4, ensureEtcd34 } from '../tools/ensure-conda-tool.ts';
 import { ensureGoTool } from '../tools/ensure-go-tool.ts';
 import { folderHash } from '../tools/folder-hash.ts';
 import { VERSITYGW } from '../tools/go-tools.ts';
@@ -73,6 +74,14 @@ export async function provideEtcd(settings: E2eSettings, folder: string): Promis
       copyFileSync(found[program], join(rootfs, 'usr', 'local', 'bin', program));
     }
     load(settings, `${ETCD_REPOSITORY}:v${text}`, rootfs, ['/usr/local/bin/etcd']);
+  }
+}
+
+/** Loads the image of etcd 3.4, which only the source of a migration runs. */
+export function provideEtcd34(settings: E2eSettings, folder: string): void {
+  if (settings.loadImage !== undefined && !settings.nodesPullEtcd) {
+    cpSync(ensureEtcd34(), join(folder, 'usr', 'local', 'bin'), { recursive: true });
+    load(settings, `${ETCD_REPOSITORY}:v${ETCD_3_4}`, folder, ['/usr/local/bin/etcd']);
   }
 }
 

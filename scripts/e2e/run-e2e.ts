@@ -5,6 +5,7 @@
  *
  * Loads the images, installs the operator, runs the tests, and cleans up. `e2e-settings.ts` describes the settings.
  */
+
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -18,7 +19,7 @@ import { beginPermissionCheck, endPermissionCheck, type PermissionCheck } from '
 import { clearNamespaces } from './clear-namespaces.ts';
 import { type E2eSettings, readSettings } from './e2e-settings.ts';
 import { type InstalledOperator, installOperator, MANIFEST } from './install-operator.ts';
-import { layOutImage, provideEtcd, provideImage, provideS3 } from './load-images.ts';
+import { layOutImage, provideEtcd, provideEtcd34, provideImage, provideS3 } from './load-images.ts';
 import type { E2eRunInfo } from './run-info.ts';
 
 /** The timeout for all tests of one file. Each test has its own, much shorter timeout. */
@@ -111,6 +112,9 @@ async function provideImages(settings: E2eSettings, scratch: string): Promise<st
   layOutImage(folder);
   const image = provideImage(settings, folder);
   await provideEtcd(settings, join(scratch, 'etcd'));
+  if (files.includes('test/e2e/exclusive/etcd-3.4-source.test.ts')) {
+    provideEtcd34(settings, join(scratch, 'etcd-3.4'));
+  }
   await provideS3(settings, join(scratch, 's3'));
   return image;
 }

@@ -67,7 +67,7 @@ export function missingRequirement(step: Step, environment: NodeJS.ProcessEnv): 
 
 /** These variables change which tests run or which inputs they get, so only a group's own steps may set them. */
 const SELECTING_VARIABLES =
-  /^(QUORATE_(TEST_(ETCD|SEED)|E2E_SECURITY|\w+_SEED|KILLS|RECOVERIES|SOAK)|SIM_(SEED|STEPS)|HISTORY_(SEED|RUNS))$/;
+  /^(QUORATE_(TEST_(ETCD|SEED)|E2E_SECURITY|\w+_SEED|KILLS|RECOVERIES|SOAK)|SIM_(SEED|STEPS|MIGRATION_FACTOR)|HISTORY_(SEED|RUNS))$/;
 
 export function selectingVariablesIn(environment: NodeJS.ProcessEnv): readonly string[] {
   return Object.keys(environment).filter((name) => SELECTING_VARIABLES.test(name));

@@ -7,6 +7,8 @@ import { cacheDirectoryOf } from './cache-directory.ts';
 import { assertPrepared } from './prepared-tools.ts';
 
 const DOWNLOAD_MS_MAX = 10 * 60_000;
+/** quorate does not run etcd 3.4, but migrates from it. */
+export const ETCD_3_4 = '3.4.16';
 const MINIO_SERVER = '2025.01.20.14.49.07';
 const MINIO_CLIENT = '2025.08.13.08.35.41';
 
@@ -35,17 +37,31 @@ export function installFromConda(
 
 /** Returns the paths of MinIO's server and client. */
 export function ensureMinio(): { readonly minio: string; readonly mc: string } {
-  assertPrepared('minio', process.env);
-  const directory = join(cacheDirectoryOf(process.env), 'quorate', 'tools', `minio@${MINIO_SERVER}`);
-  const programs = { minio: join(directory, 'minio'), mc: join(directory, 'mc') };
   const packages = [`minio-server=${MINIO_SERVER}`, `minio-client=${MINIO_CLIENT}`];
-  const problem = existsSync(programs.mc)
+  const directory = ensureCondaTool('minio', MINIO_SERVER, packages, ['minio', 'mc']);
+  return { minio: join(directory, 'minio'), mc: join(directory, 'mc') };
+}
+
+/** Returns the directory that contains `etcd` and `etcdctl`. */
+export function ensureEtcd34(): string {
+  return ensureCondaTool('etcd-3.4', ETCD_3_4, [`etcd=${ETCD_3_4}`], ['etcd', 'etcdctl']);
+}
+
+function ensureCondaTool(
+  name: string,
+  version: string,
+  packages: readonly string[],
+  programs: readonly string[],
+): string {
+  assertPrepared(name, process.env);
+  const directory = join(cacheDirectoryOf(process.env), 'quorate', 'tools', `${name}@${version}`);
+  const problem = programs.every((program) => existsSync(join(directory, program)))
     ? undefined
-    : installFromConda(packages, ['minio', 'mc'], directory);
+    : installFromConda(packages, programs, directory);
   if (problem !== undefined) {
     throw new Error(
-      `Failed to install MinIO with micromamba: ${problem}. Install micromamba, and run the tests again.`,
+      `Failed to install ${name} with micromamba: ${problem}. Install micromamba, and run the tests again.`,
     );
   }
-  return programs;
+  return directory;
 }

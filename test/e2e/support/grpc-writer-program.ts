@@ -1,0 +1,103 @@
+/**
+ * Runs in a Pod, and writes one key after another through etcd's gRPC API, with the settings of etcdctl. After an error
+ * it dials the next endpoint. `GET /` reports the acknowledged keys, and `GET /stop` also stops writing.
+ */
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { type ClientHttp2Session, connect } from 'node:http2';
+import { buffer } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+
+const TIMEOUT_MS = 1_000;
+const PAUSE_MS = 40;
+const {
+  ETCDCTL_ENDPOINTS = '',
+  ETCDCTL_USER,
+  ETCDCTL_CACERT,
+  ETCDCTL_CERT = '',
+  ETCDCTL_KEY = '',
+  PORT,
+} = process.env;
+const endpoints = ETCDCTL_ENDPOINTS.split(',');
+const tls =
+  ETCDCTL_CACERT === undefined
+    ? {}
+    : { ca: readFileSync(ETCDCTL_CACERT), cert: readFileSync(ETCDCTL_CERT), key: readFileSync(ETCDCTL_KEY) };
+const report = { keys: [] as string[], gapMs: 0, gapAt: '', gapErrors: [] as string[] };
+let isStopped = false;
+
+/** Sends a message whose fields 1 and 2 are short strings. */
+async function call(
+  session: ClientHttp2Session,
+  method: string,
+  fields: readonly string[],
+  token?: string,
+): Promise<Buffer> {
+  const message = Buffer.concat(
+    fields.map((text, index) => Buffer.of(((index + 1) << 3) | 2, text.length, ...Buffer.from(text))),
+  );
+  const headers = {
+    ':method': 'POST',
+    ':path': `/etcdserverpb.${method}`,
+    'content-type': 'application/grpc',
+    te: 'trailers',
+    ...(token && { token }),
+  };
+  const stream = session.request(headers, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+  let status: Readonly<Record<string, unknown>> = {};
+  for (const event of ['response', 'trailers']) {
+    stream.on(event, (received) => {
+      status = received;
+    });
+  }
+  stream.end(Buffer.concat([Buffer.of(0, 0, 0, 0, message.length), message]));
+  const body = await buffer(stream);
+  if (status['grpc-status'] !== '0') {
+    throw new Error(String(status['grpc-message'] ?? 'the stream was closed'));
+  }
+  return body.subarray(5);
+}
+
+async function write(): Promise<void> {
+  let [sequence, lastMs, errors] = [0, 0, [] as string[]];
+  for (let attempt = 0; !isStopped; attempt++) {
+    const session = connect(endpoints[attempt % endpoints.length] ?? '', tls).on('error', () => undefined);
+    try {
+      await once(session, 'connect', { signal: AbortSignal.timeout(TIMEOUT_MS) });
+      const response =
+        ETCDCTL_USER === undefined
+          ? undefined
+          : await call(session, 'Auth/Authenticate', ETCDCTL_USER.split(':'));
+      // The token follows the response header, and each has a tag and a length of one byte.
+      const token = response?.subarray(2 + (response[1] ?? 0) + 2).toString();
+      while (!isStopped) {
+        const key = `/w/${String(sequence++).padStart(7, '0')}`;
+        await call(session, 'KV/Put', [key, 'x'], token);
+        const gapMs = report.keys.push(key) === 1 ? 0 : Math.round(performance.now() - lastMs);
+        Object.assign(
+          report,
+          gapMs > report.gapMs ? { gapMs, gapAt: new Date().toISOString(), gapErrors: errors } : {},
+        );
+        [lastMs, errors] = [performance.now(), []];
+        await delay(PAUSE_MS);
+      }
+    } catch (error) {
+      errors.push(String(error));
+      await delay(PAUSE_MS);
+    } finally {
+      session.destroy();
+    }
+  }
+}
+
+const writing = write();
+createServer(async ({ url }, response) => {
+  if (url === '/stop') {
+    isStopped = true;
+    await writing;
+  }
+  response
+    .writeHead(report.keys.length === 0 ? 503 : 200)
+    .end(url === '/ready' ? '' : JSON.stringify(report));
+}).listen(Number(PORT));

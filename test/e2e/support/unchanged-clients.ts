@@ -1,0 +1,130 @@
+/** A writer, a watcher and a lease holder that keep the addresses and the credentials of a foreign etcd cluster. */
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { bareContainer, barePod } from './bare-pod.ts';
+import type { ForeignEtcd } from './foreign-etcd.ts';
+import { PROGRAM_PORT } from './program-pod.ts';
+import type { Testbed } from './testbed.ts';
+
+const POD = 'clients';
+const PROGRAM = 'grpc-writer-program.ts';
+/** A container needs the ID of the lease before it starts, so the lease must outlast that start. */
+const LEASE_SECONDS = 20;
+
+export type Clients = {
+  /** Runs etcdctl with the addresses and the credentials of the clients. */
+  readonly etcdctl: (...args: string[]) => Promise<string>;
+  /** Fails if a write was lost, an event was missed, or the lease has expired. Prints the longest write gap. */
+  readonly finish: () => Promise<unknown>;
+  /** Checks only the writes. etcdctl ends its watch and its lease if the Pods that it uses are killed in a row. */
+  readonly finishWrites: () => Promise<unknown>;
+};
+
+/** The watcher and the lease holder are etcdctl, so they use the official Go client. */
+export async function startClients(
+  testbed: Testbed,
+  source: ForeignEtcd,
+  endpoints: readonly string[],
+): Promise<Clients> {
+  const { space, facts } = testbed;
+  const { variables, volumes, volumeMounts } = source.rootAccess;
+  const env = Object.entries({
+    ...variables,
+    ETCDCTL_ENDPOINTS: endpoints.join(),
+    PORT: String(PROGRAM_PORT),
+  }).map(([name, value]) => ({ name, value }));
+  const container = (name: string, image: string, command: readonly string[]) => ({
+    ...bareContainer(name, image, command),
+    env,
+    volumeMounts: [...volumeMounts, { name: 'program', mountPath: '/work' }],
+  });
+  const [, lease = ''] = (await source.etcdctl('lease', 'grant', String(LEASE_SECONDS))).split(' ');
+  await source.etcdctl('put', '/leased', 'x', `--lease=${lease}`);
+  const pod = barePod(POD, {
+    containers: [
+      container('lease', source.image, ['etcdctl', 'lease', 'keep-alive', lease]),
+      // It waits for input, and so keeps running if the other clients end.
+      { ...container('shell', source.image, ['etcdctl', 'watch', '--interactive']), stdin: true },
+      container('watch', source.image, ['etcdctl', 'watch', '--prefix', '/w/', '--rev=1']),
+      {
+        ...container('write', facts.image, ['/usr/local/bin/node', `/work/${PROGRAM}`]),
+        readinessProbe: {
+          httpGet: { path: '/ready', port: PROGRAM_PORT },
+          periodSeconds: 2,
+          timeoutSeconds: 5,
+        },
+      },
+    ],
+    volumes: [...volumes, { name: 'program', configMap: { name: POD } }],
+  });
+  const program = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { name: POD },
+    data: { [PROGRAM]: readFileSync(join(import.meta.dirname, PROGRAM), 'utf8') },
+  };
+  await space.kubectl.must(['create', '-f', '-'], {
+    input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [program, pod] }),
+  });
+  await space.view.until('the clients run', () => space.view.pod(POD)?.ready);
+  const etcdctl = (...args: string[]) =>
+    space.kubectl.must([
+      'exec',
+      POD,
+      '-c',
+      'shell',
+      '--',
+      'etcdctl',
+      '--command-timeout=30s',
+      '--dial-timeout=30s',
+      ...args,
+    ]);
+  return {
+    etcdctl,
+    finish: () => verify(testbed, etcdctl),
+    finishWrites: () => verifyWrites(testbed, etcdctl),
+  };
+}
+
+function keysIn(text: string): string[] {
+  return text.split('\n').filter((line) => line.startsWith('/w/'));
+}
+
+/** Returns the stored keys. */
+async function verifyWrites(
+  { space, access, signal, note }: Testbed,
+  etcdctl: Clients['etcdctl'],
+): Promise<readonly string[]> {
+  const place = { namespace: space.namespace, pod: POD, port: PROGRAM_PORT };
+  const answer = await access.askPod(place, { method: 'GET', path: '/stop', timeoutMs: 30_000 }, signal);
+  assert.ok(answer.kind === 'answered', JSON.stringify(answer));
+  const { keys, gapMs, gapAt, gapErrors } = JSON.parse(answer.body);
+  note(
+    `${keys.length} writes; longest gap ${gapMs} ms, until ${gapAt} (${[...new Set(gapErrors)].join('; ')})`,
+  );
+  await etcdctl('put', '/w/last', 'x');
+  const stored = keysIn(await etcdctl('get', '--prefix', '/w/', '--keys-only'));
+  const storedSet = new Set(stored);
+  assert.deepEqual(
+    keys.filter((key: string) => !storedSet.has(key)),
+    [],
+    'lost writes',
+  );
+  return stored;
+}
+
+async function verify(testbed: Testbed, etcdctl: Clients['etcdctl']): Promise<void> {
+  const { space, signal } = testbed;
+  const stored = await verifyWrites(testbed, etcdctl);
+  let watched: string[] = [];
+  while (!watched.includes('/w/last') && space.view.pod(POD)?.ready) {
+    await delay(500, undefined, { signal });
+    watched = keysIn(await space.kubectl.must(['logs', POD, '-c', 'watch']));
+  }
+  // A write that timed out can be committed after a later one, so the order is not compared.
+  assert.deepEqual(watched.toSorted(), stored, 'the watcher has seen each write exactly once');
+  assert.match(await etcdctl('get', '/leased'), /^\/leased/, 'the lease is alive');
+}
