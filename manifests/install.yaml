@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:75ea96a91749ba03f4d151a3ade39b83157846adca9dc937c6f91c03d9c3f67c
+# Sources: sha256:18d37a5703082588c192d31ce515b53a8b5e3f8d710fc3c46f8bf7db663348f1
 #
 #   kubectl apply --server-side -f install.yaml
 ---

@@ -4,7 +4,7 @@ import { createReadStream, readFileSync } from 'node:fs';
 import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
 import { openStore } from '../../src/adapters/backup-store/open-store.ts';
 import type { StoreSettings } from '../../src/adapters/backup-store/store-settings.ts';
-import { openBackupApis } from '../../src/adapters/etcd/etcd3-backup-apis.ts';
+import { openBackupApis } from '../../src/adapters/etcd/etcd3-connect-for-backups.ts';
 import { folderOf, snapshotNameOf } from '../../src/backup-catalog/backup-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { archiveCluster } from '../../src/jobs/continuous-backup/start-continuous-backup.ts';

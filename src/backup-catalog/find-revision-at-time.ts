@@ -75,5 +75,5 @@ function outageText(history: History, floor: Point, next: Segment | undefined): 
     outage ?? history.snapshots.map(pointOfSnapshot).find(({ revision }) => revision > floor.revision);
   return end === undefined
     ? `the continuous backup has no later changes: the archive ends at ${describePoint(floor)}; restore revision ${floor.revision}`
-    : `the continuous backup was not running between ${describePoint(floor)} and ${describePoint(end)}; restore one of these revisions`;
+    : `the continuous backup was not running between ${describePoint(floor)} and ${describePoint(end)}; restore either the first or the second of these two revisions`;
 }

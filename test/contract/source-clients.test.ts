@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { backupApisOf } from '../../src/adapters/etcd/etcd3-backup-apis.ts';
+import { backupApisOf } from '../../src/adapters/etcd/etcd3-connect-for-backups.ts';
 import { createEtcd3SourceApi } from '../../src/adapters/etcd/etcd3-source-api.ts';
 import { createSourceClients } from '../../src/adapters/etcd/etcd3-source-clients.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';

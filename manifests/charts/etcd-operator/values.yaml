@@ -6,9 +6,9 @@
 namespaces: []
 
 # The namespaces in which the operator can manage Secrets, which clusters with `security.tls` require. They
-# must already exist, and the chart creates a RoleBinding in each. Ignored if `namespaces` is set, because
-# those namespaces always allow access. To allow another namespace later, run the command in the cluster's
-# TLSReady condition.
+# must already exist, and the chart creates a RoleBinding in each. Ignored if `namespaces` is set, because the
+# operator can then manage Secrets in all of those namespaces. To allow another namespace later, run the
+# command in the cluster's TLSReady condition.
 certificateNamespaces: []
 
 # The number of operator Pods. One is active, and the others wait for the leader election Lease. etcd clusters

@@ -8,9 +8,9 @@ import { parseResolvConf } from '../../adapters/dns/resolv-conf.ts';
 import { resolveUrlHost } from '../../adapters/dns/resolve-url-host.ts';
 import type { Resolver } from '../../adapters/dns/resolver.ts';
 import { withSearchDomains } from '../../adapters/dns/search-domains.ts';
-import { backupApisOf } from '../../adapters/etcd/etcd3-backup-apis.ts';
 import type { DialUrlResolver } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3Clients, dialingTls, SNAPSHOT_WINDOW } from '../../adapters/etcd/etcd3-clients.ts';
+import { backupApisOf } from '../../adapters/etcd/etcd3-connect-for-backups.ts';
 import {
   createSourceClients,
   readSourceCredentials,

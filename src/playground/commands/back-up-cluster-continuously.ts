@@ -1,5 +1,5 @@
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
-import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
+import { openBackupApis } from '../../adapters/etcd/etcd3-connect-for-backups.ts';
 import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
 import { archiveCluster } from '../../jobs/continuous-backup/start-continuous-backup.ts';
 import { fetchSnapshot } from '../local/control-client.ts';

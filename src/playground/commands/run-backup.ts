@@ -1,7 +1,7 @@
 /** The implementation of `quorate backup`. */
 import type { Command } from 'commander';
 import { openStore } from '../../adapters/backup-store/open-store.ts';
-import { openBackupApis } from '../../adapters/etcd/etcd3-backup-apis.ts';
+import { openBackupApis } from '../../adapters/etcd/etcd3-connect-for-backups.ts';
 import { takeBackup } from '../../jobs/backup/take-backup.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { outputOption } from '../../runtime/terminal/output-option.ts';
-import type { WipeArguments } from './run-wipe.ts';
+import type { WipeArguments } from './run-wipe-member.ts';
 import { stateOption } from './state-folder.ts';
 
 const HELP = `
@@ -25,7 +25,7 @@ export function wipeCommand(): Command {
     .addOption(outputOption())
     .addHelpText('after', HELP)
     .action(async (member: string, options: WipeArguments, command: Command) => {
-      const { runWipe } = await import('./run-wipe.ts');
+      const { runWipe } = await import('./run-wipe-member.ts');
       process.exitCode = await runWipe(member, options, command);
     });
 }

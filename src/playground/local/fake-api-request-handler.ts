@@ -4,6 +4,8 @@
  */
 import * as v from 'valibot';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { type ApiRoute, routeOf } from './fake-api-routes.ts';
+import { type ApiState, type ConfigMap, putConfigMap, scaleStatefulSet } from './fake-api-state.ts';
 import {
   configMapJson,
   type Json,
@@ -12,9 +14,7 @@ import {
   scaleJson,
   statefulSetJson,
   statusJson,
-} from './fake-api-object-json.ts';
-import { type ApiRoute, routeOf } from './fake-api-routes.ts';
-import { type ApiState, type ConfigMap, putConfigMap, scaleStatefulSet } from './fake-api-state.ts';
+} from './render-kubernetes-objects.ts';
 
 /** A received request. `path` excludes the query string, and `body` is the complete body. */
 export type ApiRequest = {

@@ -7,7 +7,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http-server-with-limits.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { type ApiFault, type ArmedFault, FAULT_DELAY_MS_MAX } from './fake-api-fault-injection.ts';
-import { type Json, statusJson } from './fake-api-object-json.ts';
 import {
   API_BODY_BYTES_MAX,
   type ApiAnswer,
@@ -18,6 +17,7 @@ import type { ApiState } from './fake-api-state.ts';
 import type { ApiStore } from './fake-api-state-store.ts';
 import { listenOn } from './listen-on.ts';
 import { readBody } from './read-body.ts';
+import { type Json, statusJson } from './render-kubernetes-objects.ts';
 
 export type FakeApiServer = {
   /** For example, `http://127.80.7.2:16443`. */

@@ -27,11 +27,11 @@ import { desiredSizeOf } from './fake-api-state.ts';
 import { handleControlRequest } from './handle-control-request.ts';
 import { Kubelet } from './kubelet.ts';
 import { checkEtcdVersion } from './load-or-initialize-cluster-state.ts';
+import { SizeReconciler } from './member-count-reconciler.ts';
 import { type OpenedCluster, type OpenOptions, openCluster } from './prepare-cluster-startup.ts';
 import { removeState } from './remove-state.ts';
 import { type BackOffRule, KUBELET_BACK_OFF } from './restart-backoff.ts';
 import { type RestoreDataDeps, restoreData } from './restore-local-cluster.ts';
-import { SizeReconciler } from './size-reconciler.ts';
 import { runStatefulSetController } from './stateful-set-controller.ts';
 
 export type LocalClusterOptions = OpenOptions & {

@@ -90,7 +90,7 @@ export function waitForMigrationTurn(view: MemberView, quorum: Quorum): Decision
         behind.id,
         quorum,
         'MigrationTurn',
-        `This member must rejoin, but learner ${behind.id} holds the only learner slot until the cutover. Removing that learner, which rejoins afterward.`,
+        `This member must rejoin as a learner, but the source allows only one learner. Removing the waiting learner ${behind.id} to make room; it is added again later.`,
       ),
       stage: 'gated',
     }
