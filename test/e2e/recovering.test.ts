@@ -31,7 +31,13 @@ e2eTest(
     const { line, diagnosis } = await terminal.why(namespace, 'demo');
     assert.equal(diagnosis, 'QuorumLost', line);
     assert.match(line, /kubectl etcd .*recover demo/);
-    assert.match(await terminal.type(`kubectl etcd -n ${namespace} recover demo`, 'demo'), /Completed/);
+    // If the other members are slow to join, the command returns as soon as the first member serves.
+    const output = await terminal.type(`kubectl etcd -n ${namespace} recover demo`, 'demo');
+    assert.match(output, /(Completed|Serving): demo serves the data of demo-0/);
+    await cluster.space.kubectl.must(
+      ['wait', 'etcdrestores', '--all', '--for=jsonpath={.status.phase}=Completed', '--timeout=200s'],
+      { timeoutMs: 210_000 },
+    );
 
     await cluster.untilSettled({ size: 3 });
     assert.notEqual(cluster.status().clusterID, clusterID);
