@@ -51,7 +51,8 @@ export async function startFaultyProxy(host: string, target: string, port: numbe
       forward(incoming, response, { host: target, port }, fault);
     }
   };
-  const server = createServer(handle);
+  // Closing an idle connection would be an unplanned fault: a retry after a long backoff could meet a broken pipe.
+  const server = createServer({ keepAliveTimeout: 0 }, handle);
   server.on('checkContinue', (incoming: IncomingMessage, response: ServerResponse) => {
     response.writeContinue();
     handle(incoming, response);
