@@ -1,5 +1,7 @@
 /** Records an agent's decisions, and the observations on which its actions are based. */
 import type { Rules } from '../../src/agent/decide/decision-functions.ts';
+import type { Intent } from '../../src/model/agent-observed-state.ts';
+import type { Known } from '../../src/model/known-or-unknown-value.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { writeTrace } from './base-world.ts';
 import { VIEW_AGE_MS_MAX } from './check-agent.ts';
@@ -10,6 +12,7 @@ import type { World } from './world.ts';
 /** Wraps the rules of the world so that every decision of the agent is recorded and checked. */
 export function recordingRules(world: World, agent: Agent): Rules {
   const { code } = world;
+  let intentOfHook: Known<Intent> | undefined;
   return {
     ...code,
     decide: (view) => {
@@ -25,7 +28,11 @@ export function recordingRules(world: World, agent: Agent): Rules {
     decideLeave: (view) => {
       const verdict = code.decideLeave(view);
       agent.observations += 1;
-      agent.groundsOfHook = groundsOf(world, agent, world.nowMs, `preStop ${verdict.reason}`);
+      const { sinceMs, sizeSinceMs = sinceMs } = agent.groundsOfHook;
+      const grounds = groundsOf(world, agent, world.nowMs, `preStop ${verdict.reason}`);
+      const usesEarlierResponse = view.intent.known && view.intent === intentOfHook;
+      agent.groundsOfHook = usesEarlierResponse ? { ...grounds, sizeSinceMs } : grounds;
+      intentOfHook = view.intent;
       writeTrace(
         world,
         () => `m${view.self.ordinal} preStop: ${verdict.kind} ${verdict.reason}: ${verdict.message}`,

@@ -149,7 +149,8 @@ function checkRemoval(world: World, fact: FactOf<'changed'>, id: EtcdId, evidenc
       `${evidence.who} (${evidence.reason}) removed ${id}, which belongs to no ordinal`,
     );
   }
-  if (member === undefined || ordinal === undefined || isBeyondSize(world, ordinal, evidence.sinceMs)) {
+  const sizeSinceMs = evidence.sizeSinceMs ?? evidence.sinceMs;
+  if (member === undefined || ordinal === undefined || isBeyondSize(world, ordinal, sizeSinceMs)) {
     return;
   }
   const isRemovedByEmptyPod =

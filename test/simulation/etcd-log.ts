@@ -22,6 +22,8 @@ export type Evidence = {
   readonly ordinal: number;
   readonly podUid: string;
   readonly sinceMs: number;
+  /** The time from which the desired size dates, if the preStop hook had to use an earlier API response. */
+  readonly sizeSinceMs?: number;
   /** The sequence number of the observation. */
   readonly observation: number;
   readonly reason: string;

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { TEST_SEED } from '../support/test-seed.ts';
 import { describePlan } from './describe-plan.ts';
 import { planOf } from './plan.ts';
-import type { Outcome } from './run-plan.ts';
+import { type Outcome, runPlan } from './run-plan.ts';
 import { shrinkPlan } from './shrink.ts';
 import { SIMULATORS, Simulator } from './simulator.ts';
 
@@ -38,6 +38,20 @@ test(`no invariant breaks in ${STEPS_MIN} steps from seed ${FIRST_SEED} on`, { t
     `endings: ${endings.map(([ending, worlds]) => `${ending} ${worlds.length}`).join(', ')}; ` +
       `${sumOf(ran, ({ neededScaleUp }) => Number(neededScaleUp))} recovered only after a scale-up`,
   );
+});
+
+test('a member that is already leaving rejoins if the cluster is scaled up during an API outage', async () => {
+  const { broken } = await runPlan({
+    ...planOf(136_297),
+    faults: [
+      { kind: 'scale', atMs: 4_751, replicas: 1 },
+      { kind: 'api-outage', atMs: 6_036, forMs: 9_000 },
+      { kind: 'scale', atMs: 6_133, replicas: 3 },
+    ],
+    healAtMs: 12_000,
+    lastReplicas: 3,
+  });
+  assert.equal(broken, undefined);
 });
 
 /** Runs worlds in parallel. Every started world runs to its end, so the first failing seed is always the same. */
