@@ -88,7 +88,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       store,
       key: KEY,
       etcdutl,
-      hasher: await installedHasher(t.signal),
+      hasher: await installedHasher(version, t.signal),
       etcd: createPrivateEtcd(await installedEtcd(version, t.signal)),
       batchBytes: PIECE_BYTES,
     };

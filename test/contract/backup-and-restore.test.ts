@@ -42,6 +42,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
     for (let number = 0; number < KEYS; number++) {
       await client.put(`key/${number}`).value(`value ${number}`);
     }
+    await client.lease(600, { autoKeepAlive: false }).put('leased').value('x');
     const folder = aFolder(t);
     const store = createFolderStore(join(folder, 'store'));
     const maintenance = createEtcd3MaintenanceApi(clients);
@@ -79,7 +80,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
           store,
           key: KEY,
           etcdutl: await etcdutlOf(version, t.signal),
-          hasher: await installedHasher(t.signal),
+          hasher: await installedHasher(version, t.signal),
         },
         manifest,
         {
@@ -133,7 +134,7 @@ test('rejects a backup that was damaged before upload or comes from a newer etcd
       store,
       key: undefined,
       etcdutl: await etcdutlOf(version, t.signal),
-      hasher: await installedHasher(t.signal),
+      hasher: await installedHasher(version, t.signal),
     };
     await assert.rejects(buildData(deps, wrong, options, join(folder, 'work'), t.signal), { code });
     const { existsSync } = await import('node:fs');
@@ -142,6 +143,15 @@ test('rejects a backup that was damaged before upload or comes from a newer etcd
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
+  test(`restores a backup during which etcd ${version} compacted the revision of the hash`, async (t) => {
+    const { store, manifest, folder } = await aBackup(t, version, true);
+    const etcdutl = await etcdutlOf(version, t.signal);
+    const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
+    const deps = { store, key: undefined, programs, clock: systemClock };
+    const pick = { kind: 'named', name: manifest.stored.name } as const;
+    assert.equal((await verifyBackup(deps, pick, version, join(folder, 'work'), t.signal)).revision, 3n);
+  });
+
   test(`a restore test verifies a backup of etcd ${version}, and detects differing keys`, async (t) => {
     const { store, manifest, folder } = await aBackup(t, version);
     const etcdutl = await etcdutlOf(version, t.signal);
@@ -161,7 +171,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
-async function aBackup(t: TestContext, version: string) {
+async function aBackup(t: TestContext, version: string, compactsAfterHash = false) {
   const etcd = await startRealEtcd(t, version);
   const clients = createEtcd3Clients(undefined, undefined, SNAPSHOT_WINDOW);
   t.after(() => clients.close());
@@ -169,11 +179,19 @@ async function aBackup(t: TestContext, version: string) {
   const folder = aFolder(t);
   const store = createFolderStore(join(folder, 'store'));
   const maintenance = createEtcd3MaintenanceApi(clients);
+  const snapshots = createEtcd3SnapshotApi(clients, maintenance);
+  const snapshot: typeof snapshots.snapshot = async (clientUrl, signal) => {
+    if (compactsAfterHash) {
+      const { header } = await clients.of(clientUrl).put('key').value('later');
+      await clients.of(clientUrl).kv.compact({ revision: header.revision, physical: true });
+    }
+    return snapshots.snapshot(clientUrl, signal);
+  };
   const manifest = await takeBackup(
     {
       members: createEtcd3MemberApi(clients),
       maintenance,
-      snapshots: createEtcd3SnapshotApi(clients, maintenance),
+      snapshots: { ...snapshots, snapshot },
       store,
       key: undefined,
       compression: 'none',

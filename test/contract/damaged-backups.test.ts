@@ -69,7 +69,7 @@ before(async () => {
   programs = {
     etcd: await installedEtcd(VERSION, SIGNAL),
     etcdutl: await etcdutlOf(VERSION, SIGNAL),
-    hasher: await installedHasher(SIGNAL),
+    hasher: await installedHasher(VERSION, SIGNAL),
   };
   endRevision = hashes[0]?.revision ?? 0n;
 });

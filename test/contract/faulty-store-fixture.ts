@@ -59,7 +59,7 @@ export async function startFaultyStoreFixture(t: TestContext): Promise<FaultySto
   for (let key = 0; key < VALUES; key++) {
     await clients.of(etcd.clientUrl).put(`key/${key}`).value(seededBytes(VALUE_BYTES));
   }
-  const tools = { etcdutl: await etcdutlOf(VERSION, SIGNAL), hasher: await installedHasher(SIGNAL) };
+  const tools = { etcdutl: await etcdutlOf(VERSION, SIGNAL), hasher: await installedHasher(VERSION, SIGNAL) };
   t.after(async () => {
     clients.close();
     await etcd.stop('SIGKILL');

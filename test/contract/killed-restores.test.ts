@@ -14,6 +14,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { hashDatabase } from '../../src/adapters/etcd/etcdutl.ts';
 import { serveData } from '../../src/adapters/transfer/serve-data-directory.ts';
+import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { createPrng, type Prng } from '../simulation/prng.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
@@ -49,7 +50,8 @@ test(`the Job that builds the data is killed ${KILLS} times`, async (t) => {
   await original.stop();
 
   mkdirSync(place);
-  const hasher = await installedHasher(t.signal);
+  // Only this version can hash keys that have leases.
+  const hasher = await installedHasher(TESTED_ETCD_VERSIONS[2], t.signal);
   const config: BuildProcessConfig = {
     store: join(folder, 'store'),
     place,
@@ -65,7 +67,7 @@ test(`the Job that builds the data is killed ${KILLS} times`, async (t) => {
     const copy = join(folder, 'copy.db');
     // Hashing modifies the file, so use a copy.
     copyFileSync(join(place, 'data', 'member', 'snap', 'db'), copy);
-    assert.equal((await hashDatabase(hasher, copy, revision, t.signal)).hash, hash);
+    assert.equal((await hashDatabase(hasher, copy, revision, t.signal))?.hash, hash);
   });
 });
 

@@ -76,7 +76,7 @@ export async function restoredKeys(
   const dataDirectory = join(folder, 'data');
   const tools = {
     etcdutl: await etcdutlOf(version, signal),
-    hasher: await installedHasher(signal),
+    hasher: await installedHasher(version, signal),
     etcd: createPrivateEtcd(await installedEtcd(version, signal)),
   };
   const options = {

@@ -1,7 +1,8 @@
 /** Takes a backup with an EtcdBackup, checks the stored files, and restores the backup with an EtcdRestore. */
+
 import assert from 'node:assert/strict';
 import { parseManifest } from '../../src/backup-catalog/manifest.ts';
-import { backUp, keysOf, put, readFile, restore } from './support/backup-steps.ts';
+import { backUp, keysOf, put, putWithLease, readFile, restore } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import { assertInvariants } from './support/oracle.ts';
 import { applyCluster, clusterOf, templateOf } from './support/test-cluster.ts';
@@ -41,7 +42,7 @@ e2eTest(
   async (testbed) => {
     const cluster = await applyCluster(testbed, { spec: { size: 3 } });
     await cluster.untilSettled({ size: 3 });
-    await put(cluster, 'shop/kept', 'yes');
+    await putWithLease(cluster, 'shop/kept', 'yes');
     const { space } = cluster;
     await backUp(cluster, 'good');
     await put(cluster, 'shop/later', 'lost');

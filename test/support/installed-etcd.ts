@@ -26,7 +26,7 @@ export async function etcdutlOf(version: string, signal: AbortSignal): Promise<s
   return join(dirname(await installedEtcd(version, signal)), 'etcdutl');
 }
 
-/** Returns the path of an etcdutl that can hash the database of every minor version. The etcdutl of 3.5 cannot hash. */
-export function installedHasher(signal: AbortSignal): Promise<string> {
-  return etcdutlOf(TESTED_ETCD_VERSIONS[2], signal);
+/** Returns the etcdutl that hashes data for `version`, as in a restore Job. The etcdutl of 3.5 cannot, so 3.6 is used. */
+export function installedHasher(version: string, signal: AbortSignal): Promise<string> {
+  return etcdutlOf(version === TESTED_ETCD_VERSIONS[0] ? TESTED_ETCD_VERSIONS[1] : version, signal);
 }

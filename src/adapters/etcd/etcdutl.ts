@@ -82,16 +82,31 @@ const hashSchema = v.pipe(
 );
 
 /**
- * Returns the hash of all keys up to `revision`, as a member would. Modifies the file. Requires etcdutl 3.6 or later.
+ * The failures of `hashkv` on intact data. The etcdutl of 3.6.16 crashes if any key has a lease, and a member can compact
+ * the revision before it sends the snapshot.
+ */
+const CANNOT_HASH = /panic: no lessor to attach lease|mvcc: required revision has been compacted/;
+
+/**
+ * Returns the hash of all keys up to `revision`, as a member would, or undefined if this etcdutl cannot hash this data.
+ * Modifies the file. Requires etcdutl 3.6 or later.
  */
 export async function hashDatabase(
   program: string,
   file: string,
   revision: bigint,
   signal: AbortSignal,
-): Promise<HashKv> {
+): Promise<HashKv | undefined> {
   const args = ['hashkv', file, '--rev', revision.toString(), '--write-out', 'json'];
-  const output = await run(program, args, signal);
+  const output = await run(program, args, signal).catch((error: unknown) => {
+    if (error instanceof EtcdutlError && CANNOT_HASH.test(error.message)) {
+      return undefined;
+    }
+    throw error;
+  });
+  if (output === undefined) {
+    return undefined;
+  }
   const { hash, hashRevision, compactRevision } = v.parse(hashSchema, jsonLineOf(output));
   return { hash, revision: BigInt(hashRevision), compactRevision: BigInt(compactRevision) };
 }

@@ -102,7 +102,7 @@ async function compareHash(
     return;
   }
   const found = await hashDatabase(hasher, file, BigInt(hash.revision), signal);
-  if (found.compactRevision === BigInt(hash.compactRevision) && found.hash !== hash.value) {
+  if (found?.compactRevision === BigInt(hash.compactRevision) && found.hash !== hash.value) {
     throw new BackupDamagedError(
       `the keys in ${stored.name} at revision ${hash.revision} differ from the keys that the cluster had when the backup was taken (hash ${found.hash}, expected ${hash.value}); restore another backup`,
     );

@@ -86,6 +86,12 @@ export async function put(cluster: TestCluster, key: string, value: string): Pro
   await callEtcd(cluster, '/v3/kv/put', { key: base64(key), value: base64(value) });
 }
 
+/** Writes a key with a lease that outlasts the test. */
+export async function putWithLease(cluster: TestCluster, key: string, value: string): Promise<void> {
+  const { ID: lease } = JSON.parse(await callEtcd(cluster, '/v3/lease/grant', { TTL: 3_600 }));
+  await callEtcd(cluster, '/v3/kv/put', { key: base64(key), value: base64(value), lease });
+}
+
 /** Returns all keys that start with `prefix`, with their values. */
 export async function keysOf(
   cluster: TestCluster,
