@@ -54,6 +54,14 @@ test('a member that is already leaving rejoins if the cluster is scaled up durin
   assert.equal(broken, undefined);
 });
 
+test('data that returns from quarantine is not judged by the WAL of the data that it replaces', async () => {
+  const { broken } = await runPlan({
+    ...planOf(138_335),
+    faults: planOf(138_335).faults.filter(({ kind }) => kind === 'restore' || kind === 'hold'),
+  });
+  assert.equal(broken, undefined);
+});
+
 /** Runs worlds in parallel. Every started world runs to its end, so the first failing seed is always the same. */
 async function runWorlds(): Promise<readonly SeedOutcome[]> {
   await using simulators = new AsyncDisposableStack();

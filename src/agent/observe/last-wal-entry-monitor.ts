@@ -15,7 +15,7 @@ const REFRESH_MS = 15_000;
 /** Reads the last WAL entry if a decision depends on it, and caches the result between observations. */
 export class WalEndMonitor {
   readonly #deps: WalEndMonitorDeps;
-  #cached: { readonly end: LogEnd; readonly phase: string; readonly readAtMs: number } | undefined;
+  #cached: { readonly end: LogEnd; readonly key: string; readonly readAtMs: number } | undefined;
 
   constructor(deps: WalEndMonitorDeps) {
     this.#deps = deps;
@@ -27,9 +27,11 @@ export class WalEndMonitor {
       return {};
     }
     const { clock, volume } = this.#deps;
-    const phase = phaseOf(view.etcd);
-    if (this.#cached?.phase !== phase || clock.nowMs() - this.#cached.readAtMs >= REFRESH_MS) {
-      this.#cached = { end: await volume.readLastEntry(signal), phase, readAtMs: clock.nowMs() };
+    const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+    // The rollback of a restore replaces the data while etcd stays stopped.
+    const key = `${phaseOf(view.etcd)} ${wal?.kind === 'present' ? wal.memberId : ''}`;
+    if (this.#cached?.key !== key || clock.nowMs() - this.#cached.readAtMs >= REFRESH_MS) {
+      this.#cached = { end: await volume.readLastEntry(signal), key, readAtMs: clock.nowMs() };
     }
     return { logEnd: this.#cached.end };
   }
