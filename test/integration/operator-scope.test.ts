@@ -127,7 +127,9 @@ describe('a backup and a restore that refer to a missing object', () => {
       // Create a cluster, by which time a second status write would have happened.
       await (await createCluster(testbed, namespace, 'meanwhile', { size: 1 })).untilSettled();
       const answers = watched.calls.filter((call) => call.kind === kind && call.verb === 'applyStatus');
-      assert.equal(answers.length, 1);
+      // A reconcile can run before the cache shows the first write. The API server rejects its outdated resourceVersion.
+      const versions = answers.map(({ sent }, index) => valueAt(sent, 'metadata.resourceVersion') ?? index);
+      assert.equal(new Set(versions).size, 1);
     });
   }
 });
