@@ -1,7 +1,7 @@
 /** Installs statically linked programs from conda-forge. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheDirectoryOf } from './cache-directory.ts';
 import { assertPrepared } from './prepared-tools.ts';
@@ -30,7 +30,9 @@ export function installFromConda(
     return error?.message ?? stderr.trim().slice(-500);
   }
   for (const name of programs) {
-    renameSync(join(prefix, 'bin', name), join(directory, name));
+    // The installed file is a hard link into the package cache of micromamba, which other installations also use.
+    copyFileSync(join(prefix, 'bin', name), join(prefix, name));
+    renameSync(join(prefix, name), join(directory, name));
   }
   return undefined;
 }
