@@ -3,9 +3,10 @@
 import { rm } from 'node:fs/promises';
 import * as v from 'valibot';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import { startRevisionOf } from '../../model/restore-revision-bump.ts';
+import { startIndexOf, startRevisionOf } from '../../model/restore-revision-bump.ts';
 import { type CommandResult, runCommand } from '../../runtime/run-external-command.ts';
 import type { HashKv } from './member-api.ts';
+import { raiseRaftIndex } from './raise-raft-index.ts';
 
 export type SnapshotRestore = {
   /** The snapshot file, as received from a member. */
@@ -20,7 +21,7 @@ export type SnapshotRestore = {
   readonly token: string;
   /**
    * Raises the revision far above any that a client has seen, and marks earlier revisions as compacted. Watchers then
-   * list again, instead of missing the changes since the backup.
+   * list again, instead of missing the changes since the backup. Also raises the raft index.
    */
   readonly bumpsRevision: boolean;
   /** The highest revision that the target cluster has had. The raised revision is above it. */
@@ -61,6 +62,9 @@ export async function restoreSnapshot(
   ];
   try {
     await run(program, args, signal);
+    if (options.bumpsRevision) {
+      await raiseRaftIndex(dataDirectory, startIndexOf(revision + added));
+    }
   } catch (error) {
     await rm(dataDirectory, { recursive: true, force: true });
     throw error;

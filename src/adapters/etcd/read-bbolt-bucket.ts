@@ -1,5 +1,5 @@
 /**
- * Reads a small bucket from etcd's database file (bbolt, file format 2) without starting etcd. etcdutl has no command
+ * Accesses a small bucket in etcd's database file (bbolt, file format 2) without starting etcd. etcdutl has no command
  * for this, and is not in the agent's image.
  */
 import { type FileHandle, open } from 'node:fs/promises';
@@ -14,15 +14,46 @@ const LEAF_PAGE = 0x02;
 /** The relevant buckets have only a few entries. The limit also prevents an endless loop in a corrupt file. */
 const READ_BYTES_MAX = 4 * 1024 * 1024;
 
-type Reader = { readonly file: FileHandle; readonly pageBytes: number; leftBytes: number };
+type Reader = {
+  readonly file: FileHandle;
+  readonly pageBytes: number;
+  leftBytes: number;
+  /** The position in the file of each buffer that was read. Keys and values are views of these buffers. */
+  readonly positions: Map<ArrayBufferLike, number>;
+};
 
 /** Returns the entries of a top-level bucket. A missing bucket is empty. @throws Error if the file is not readable */
 export async function readBoltBucket(path: string, bucket: string): Promise<ReadonlyMap<string, Buffer>> {
   await using file = await open(path);
+  return await readBucket(file, bucket, new Map());
+}
+
+/** Replaces a value with one of the same length. Data pages have no checksum. @throws Error if there is no such value */
+export async function overwriteBoltValue(
+  path: string,
+  bucket: string,
+  key: string,
+  value: Uint8Array,
+): Promise<void> {
+  await using file = await open(path, 'r+');
+  const positions: Reader['positions'] = new Map();
+  const old = (await readBucket(file, bucket, positions)).get(key);
+  const page = old && positions.get(old.buffer);
+  if (page === undefined || old?.length !== value.length) {
+    throw new Error(`the bbolt bucket ${bucket} has no value of ${value.length} bytes for ${key}`);
+  }
+  await file.write(value, 0, value.length, page + old.byteOffset);
+}
+
+async function readBucket(
+  file: FileHandle,
+  bucket: string,
+  positions: Reader['positions'],
+): Promise<ReadonlyMap<string, Buffer>> {
   const first = await readMeta(file, 0);
   const second = await readMeta(file, first.pageBytes);
   const { root, pageBytes } = second.transaction > first.transaction ? second : first;
-  const reader = { file, pageBytes, leftBytes: READ_BYTES_MAX };
+  const reader = { file, pageBytes, leftBytes: READ_BYTES_MAX, positions };
   const value = new Map(await entriesOf(reader, await readPage(reader, root))).get(bucket);
   if (value === undefined) {
     return new Map();
@@ -53,7 +84,9 @@ async function readPage(reader: Reader, id: number): Promise<Buffer> {
   if (reader.leftBytes < 0) {
     throw new Error(`the bbolt bucket is larger than ${READ_BYTES_MAX} bytes`);
   }
-  return readAt(file, id * pageBytes, bytes);
+  const page = await readAt(file, id * pageBytes, bytes);
+  reader.positions.set(page.buffer, id * pageBytes);
+  return page;
 }
 
 async function entriesOf(reader: Reader, page: Buffer): Promise<readonly (readonly [string, Buffer])[]> {

@@ -30,6 +30,8 @@ type WalEnd = {
 type WalAppender = {
   /** `data` is a protobuf-encoded `InternalRaftRequest`. */
   append(data: Uint8Array): Promise<void>;
+  /** Records that a raft snapshot with this `raftpb.ConfState` replaces all entries up to `index`. */
+  skipTo(index: bigint, confState: Uint8Array): Promise<void>;
   /** Marks all entries as committed and syncs the file. Without this call, the appended entries have no effect. */
   finish(): Promise<void>;
 };
@@ -90,6 +92,18 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
           [2, end.term],
           [3, index],
           [4, data],
+        ]),
+      );
+    },
+    skipTo: async (snapshotIndex, confState) => {
+      index = snapshotIndex;
+      // walpb.Snapshot
+      await add(
+        RECORD_TYPE.snapshot,
+        encodeMessage([
+          [1, index],
+          [2, end.term],
+          [3, confState],
         ]),
       );
     },

@@ -81,7 +81,7 @@ export type ClusterFacts = {
   readonly incomplete: string | undefined;
   /** The highest revision that a member reported. */
   readonly revision: number;
-  /** The highest raft index that a member is known to have applied in this generation. */
+  /** The most raft entries that a member is known to have applied in this generation. */
   readonly appliedIndex: number;
 };
 

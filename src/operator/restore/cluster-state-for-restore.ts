@@ -3,6 +3,7 @@
 import { quorumOf } from '../../model/member.ts';
 import { isCommitted } from '../../model/migration/migration-record.ts';
 import type { ClusterFacts, MemberFacts } from '../../model/restore/state-machine-types.ts';
+import { entriesSinceStart } from '../../model/restore-revision-bump.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayQuorumReturn } from '../cluster/members/detect-quorum-loss.ts';
@@ -88,5 +89,8 @@ function incompleteOf(observed: ObservedCluster): string | undefined {
 function appliedIndexOf({ record, pods }: ObservedCluster): number {
   const recorded = record.kind === 'present' ? Object.values(record.applied?.indexes ?? {}) : [];
   const reported = pods.flatMap((pod) => lastStatus(pod)?.etcd.raftIndex ?? []);
-  return Math.max(0, ...[...recorded, ...reported].map((index) => Number(raftNumber(index) ?? 0)));
+  return Math.max(
+    0,
+    ...[...recorded, ...reported].map((index) => entriesSinceStart(raftNumber(index) ?? 0n)),
+  );
 }
