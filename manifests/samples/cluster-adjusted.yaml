@@ -5,6 +5,8 @@ kind: EtcdCluster
 metadata:
   name: etcd-adjusted
 spec:
+  etcd:
+    autoCompactionRetention: 1h
   size: 3
   version: v3.6.16
   image: registry.example:5000/mirror/etcd:v3.6.16

@@ -7,6 +7,8 @@ kind: EtcdCluster
 metadata:
   name: etcd-auth
 spec:
+  etcd:
+    autoCompactionRetention: 1h
   size: 3
   security:
     tls:

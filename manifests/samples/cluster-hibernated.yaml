@@ -4,6 +4,8 @@ kind: EtcdCluster
 metadata:
   name: etcd-hibernated
 spec:
+  etcd:
+    autoCompactionRetention: 1h
   size: 0
   storage:
     size: 10Gi

@@ -6,6 +6,8 @@ kind: EtcdCluster
 metadata:
   name: etcd-outside
 spec:
+  etcd:
+    autoCompactionRetention: 1h
   size: 3
   clientService:
     type: LoadBalancer

@@ -4,6 +4,8 @@ kind: EtcdCluster
 metadata:
   name: etcd-single
 spec:
+  etcd:
+    autoCompactionRetention: 1h
   size: 1
   storage:
     size: 1Gi

@@ -6,6 +6,8 @@ kind: EtcdCluster
 metadata:
   name: etcd-tls
 spec:
+  etcd:
+    autoCompactionRetention: 1h
   size: 3
   security:
     tls:

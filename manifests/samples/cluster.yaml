@@ -16,3 +16,5 @@ spec:
     limits:
       cpu: 500m
       memory: 512Mi
+  etcd:
+    autoCompactionRetention: 1h
