@@ -531,6 +531,61 @@ spec:
                                   maxLength: 64
                                 x-kubernetes-list-type: set
                                 maxItems: 16
+                              connectionSecret:
+                                description: "Settings for the Secret `NAME-user-USER-connection`. When absent: the value of
+                                  `spec.connectionSecret`."
+                                type: object
+                                properties:
+                                  keys:
+                                    description: Other key names for the entries of the Secret.
+                                    type: object
+                                    properties:
+                                      endpoint:
+                                        description: "The key of the client Service's URL. When absent: endpoint."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      endpoints:
+                                        description: "The key of the members' URLs, which are separated by commas. When absent: endpoints."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      address:
+                                        description: "The key of the client Service's `host:port`. When absent: address."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      addresses:
+                                        description: "The key of the members' `host:port` pairs, which are separated by commas. When absent:
+                                          addresses."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      username:
+                                        description: "The key of the user name. When absent: username."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      password:
+                                        description: "The key of the password. When absent: password."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      caCertificate:
+                                        description: "The key of the CA certificates that verify etcd. When absent: ca.crt."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      certificate:
+                                        description: "The key of the client certificate. When absent: tls.crt."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
+                                      privateKey:
+                                        description: "The key of the client certificate's private key. When absent: tls.key."
+                                        type: string
+                                        pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                        maxLength: 253
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
@@ -1172,6 +1227,62 @@ spec:
                         : !(has(oldSelf.loadBalancerClass)))"
                       message: "clientService.loadBalancerClass cannot be changed on an existing load balancer: set
                         clientService.type to ClusterIP first, and then to LoadBalancer with the new class"
+                connectionSecret:
+                  description: Settings for the Secret `NAME-connection`. A cluster without TLS and authentication gets this
+                    Secret only if this field is set, for example to `{}`, because the operator needs the
+                    permission to manage Secrets in the namespace.
+                  type: object
+                  properties:
+                    keys:
+                      description: Other key names for the entries of the Secret.
+                      type: object
+                      properties:
+                        endpoint:
+                          description: "The key of the client Service's URL. When absent: endpoint."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        endpoints:
+                          description: "The key of the members' URLs, which are separated by commas. When absent: endpoints."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        address:
+                          description: "The key of the client Service's `host:port`. When absent: address."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        addresses:
+                          description: "The key of the members' `host:port` pairs, which are separated by commas. When absent:
+                            addresses."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        username:
+                          description: "The key of the user name. When absent: username."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        password:
+                          description: "The key of the password. When absent: password."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        caCertificate:
+                          description: "The key of the CA certificates that verify etcd. When absent: ca.crt."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        certificate:
+                          description: "The key of the client certificate. When absent: tls.crt."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
+                        privateKey:
+                          description: "The key of the client certificate's private key. When absent: tls.key."
+                          type: string
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          maxLength: 253
                 ipFamilies:
                   description: "The IP families of the cluster's Services. Kubernetes does not allow the primary family of a
                     Service with a cluster IP to change. To change the primary family, delete the Service
@@ -1564,7 +1675,7 @@ spec:
                     - name
                 conditions:
                   description: "The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady,
-                    AuthReady, BackupReady, PredecessorFound, UpgradeBlocked and DataLost."
+                    AuthReady, BackupReady, PredecessorFound, CompactionNeeded, UpgradeBlocked and DataLost."
                   type: array
                   items:
                     description: A standard Kubernetes status condition, which `kubectl wait` can wait for.

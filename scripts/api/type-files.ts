@@ -5,6 +5,7 @@ export const API_FILES = [
   'etcd-cluster',
   'etcd-options-spec',
   'client-service-spec',
+  'connection-secret-spec',
   'pod-template-spec',
   'storage-spec',
   'security-spec',

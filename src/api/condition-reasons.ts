@@ -60,6 +60,7 @@ export const CONDITION_REASONS = [
   'VolumeReplacementUnsafe',
   'TooManyVolumesEmpty',
   'KnownBugs',
+  'HistoryGrowing',
   'BackupsOnTime',
   'BackupAwaited',
   'BackupLate',

@@ -15,6 +15,7 @@ import type { Volume } from './member-volume-state.ts';
 import type { SourceReport } from './migration/source-report.ts';
 import type { CertificatesFinding } from './mounted-certificate-state.ts';
 import type { Sibling } from './peer-pod-state.ts';
+import type { KeyHistory } from './uncompacted-history.ts';
 import type { LogTail } from './wal-v2-entry-scan-result.ts';
 
 /** The agent's identity and settings, which are constant for the lifetime of its process. */
@@ -143,6 +144,8 @@ export type MemberView = {
    * two intervals.
    */
   readonly lateHeartbeats?: number;
+  /** Absent until it has been measured. */
+  readonly keyHistory?: KeyHistory;
   readonly intent: Known<Intent>;
   readonly record: Known<VersionedRecord | 'absent'>;
   readonly voters: VotersReport;

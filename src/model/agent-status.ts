@@ -112,6 +112,8 @@ const agentStatusSchema = v.object({
   lastEntry: v.exactOptional(
     v.union([v.object({ term: v.string(), index: v.string() }), v.object({ unreadable: v.string() })]),
   ),
+  /** Set if the key history is large and nothing compacts it. */
+  isUncompacted: v.exactOptional(v.boolean()),
   /** Whether this agent supports restores. Absent in agents that do not. */
   canRestore: v.exactOptional(v.boolean()),
   /** Whether this agent can stop etcd without a deletion of the Pod. */

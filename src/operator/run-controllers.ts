@@ -31,6 +31,7 @@ import { observeCluster } from './cluster/observe/observe-cluster.ts';
 import { Warnings } from './cluster/observe/read-warning-events.ts';
 import { OwnWrites } from './cluster/observe/track-uncached-writes.ts';
 import type { SecretsAccess } from './cluster/reconcile/describe-tls-secret-failure.ts';
+import { ConnectionReconciler } from './connection/connection-reconciler.ts';
 import { AppliedObjects } from './objects/skip-unchanged-applies.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
@@ -169,6 +170,7 @@ function reconcileDepsOf(
     incarnations: new ClusterUidTracker(),
     encryption,
     auth: { reconciler: new AuthReconciler({ secrets, open: deps.openAuthClient, nowMs }), encryption },
+    connections: new ConnectionReconciler({ secrets, nowMs }),
     warnings: new Warnings(api, clock),
     schedules: new KnownSchedules(onChange),
     report: { writer: api, events, metrics, own, clusterDomain },

@@ -27,6 +27,8 @@ export type ObjectNames = {
   readonly clientSecret: string;
   /** The Secret with the generated password of the etcd root user, if the user provides no password. */
   readonly rootSecret: string;
+  /** The Secret with the endpoints and credentials for applications. */
+  readonly connectionSecret: string;
 };
 
 /** The name of the volume that holds a member's data, and of its PVC template. */
@@ -47,6 +49,7 @@ export function objectNamesOf(cluster: string): ObjectNames {
     agentSecret: `${cluster}-agent-tls`,
     clientSecret: `${cluster}-client-tls`,
     rootSecret: `${cluster}-root`,
+    connectionSecret: `${cluster}-connection`,
   };
 }
 
@@ -58,15 +61,22 @@ export function alternateSecretName(name: string): string {
   return `${name}-quorate`;
 }
 
-/**
- * Returns the name of the Secret with the certificate of the etcd user `user`. A user name that is not valid in an
- * object name is replaced with a prefix of its SHA-256.
- */
+/** Returns the name of the Secret with the certificate of the etcd user `user`. */
 export function userTlsSecretOf(cluster: string, user: string): string {
+  return `${userPrefixOf(cluster, user)}-tls`;
+}
+
+/** Returns the name of the connection Secret of the etcd user `user`. */
+export function userConnectionSecretOf(cluster: string, user: string): string {
+  return `${userPrefixOf(cluster, user)}-connection`;
+}
+
+/** A user name that is not valid in an object name is replaced with a prefix of its SHA-256. */
+function userPrefixOf(cluster: string, user: string): string {
   const label = LABEL.test(user)
     ? user
     : createHash('sha256').update(user).digest('hex').slice(0, DIGEST_CHARS);
-  return `${cluster}-user-${label}-tls`;
+  return `${cluster}-user-${label}`;
 }
 
 /** An RFC 1123 label, as Kubernetes 1.34 validates it. */

@@ -1,3 +1,5 @@
+import { findDuplicateConnectionKey } from '../api/connection-secret-keys.ts';
+import type { EtcdClusterSpec } from '../api/types/etcd-cluster.ts';
 import { REPOSITORY_DEFAULT } from '../api/validation/image-rules.ts';
 import {
   DEFAULT_ETCD_VERSION,
@@ -57,11 +59,28 @@ export function resolveSpec(
     settings,
     tls: encryption === 'plain' ? undefined : encryption,
   };
-  const error = validatePodPatch(resolved) ?? validateJobPodTemplate('jobPodTemplate', spec.jobPodTemplate);
+  const error =
+    validatePodPatch(resolved) ??
+    validateJobPodTemplate('jobPodTemplate', spec.jobPodTemplate) ??
+    validateConnectionKeys(spec);
   return error === undefined
     ? resolved
     : {
         reason: 'SpecInvalid',
         message: `spec.${error}. The operator makes no changes until this is corrected.`,
       };
+}
+
+function validateConnectionKeys({ connectionSecret, security }: EtcdClusterSpec): string | undefined {
+  const users = (security?.auth?.users ?? []).map((user, index) => ({
+    field: `security.auth.users[${index}].connectionSecret`,
+    keys: user.connectionSecret?.keys,
+  }));
+  for (const { field, keys } of [{ field: 'connectionSecret', keys: connectionSecret?.keys }, ...users]) {
+    const duplicate = findDuplicateConnectionKey(keys);
+    if (duplicate !== undefined) {
+      return `${field}.keys gives two entries the key name "${duplicate}"`;
+    }
+  }
+  return undefined;
 }

@@ -38,6 +38,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   'operator/objects': KUBERNETES,
   'operator/tls': [...KUBERNETES, 'adapters/pki', 'operator/objects'],
   'operator/auth': [...KUBERNETES, 'adapters/etcd', 'operator/objects'],
+  'operator/connection': [...KUBERNETES, ...operator('objects', 'tls', 'auth')],
   'operator/webhook': [...KUBERNETES, 'adapters/pki'],
   'operator/cluster/observe': [...KUBERNETES, 'operator/objects'],
   'operator/cluster/members': [...KUBERNETES, 'operator/cluster/observe'],
@@ -45,6 +46,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   'operator/cluster/reconcile': [
     ...KUBERNETES,
     ...operator('cluster/observe', 'cluster/members', 'cluster/plan', 'objects', 'tls', 'auth', 'backup'),
+    'operator/connection',
   ],
   'operator/cluster/status': [
     ...KUBERNETES,
@@ -69,7 +71,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   operator: [
     ...[...KUBERNETES, 'runtime/cli', ...adapters('dns', 'etcd', 'pki')],
     ...operator('cluster', 'cluster/observe', 'cluster/reconcile'),
-    ...operator('auth', 'backup', 'objects', 'restore', 'tls', 'webhook'),
+    ...operator('auth', 'backup', 'connection', 'objects', 'restore', 'tls', 'webhook'),
   ],
 
   jobs: [

@@ -14,6 +14,7 @@ import { ClusterUidTracker } from '../../src/operator/cluster/observe/cluster-ui
 import { createClusterViews } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../../src/operator/cluster/observe/read-warning-events.ts';
 import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { ConnectionReconciler } from '../../src/operator/connection/connection-reconciler.ts';
 import { AppliedObjects } from '../../src/operator/objects/skip-unchanged-applies.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Issuer } from '../../src/operator/tls/certificate-issuer-interface.ts';
@@ -170,6 +171,7 @@ function depsOf(
     applied: new AppliedObjects(api),
     own,
     incarnations: new ClusterUidTracker(),
+    connections: new ConnectionReconciler({ secrets: api, nowMs }),
     warnings: new Warnings(api, clock),
     encryption,
     auth: { reconciler: new AuthReconciler({ secrets: api, open: refuseConnection, nowMs }), encryption },

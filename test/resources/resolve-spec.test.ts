@@ -30,6 +30,7 @@ describe('resolveSpec', () => {
       agentSecret: 'demo-agent-tls',
       clientSecret: 'demo-client-tls',
       rootSecret: 'demo-root',
+      connectionSecret: 'demo-connection',
     });
   });
 

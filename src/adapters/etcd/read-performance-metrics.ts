@@ -12,6 +12,8 @@ export type EtcdPerformanceCounters = {
   readonly syncSeconds: number;
   /** Heartbeats that a leader sent more than one interval late, counted per follower. */
   readonly lateHeartbeats: number;
+  /** The revision of the last compaction, which is 0 if there was none, and the number of keys. */
+  readonly store?: { readonly compactRevision: number; readonly keys: number };
 };
 
 /** `read` returns undefined if etcd does not report the counters. */
@@ -26,10 +28,12 @@ export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): 
     read: async (signal) => {
       const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: METRICS_TIMEOUT_MS }, signal);
       const metrics = readMetrics(answer.kind === 'answered' ? answer.body : '');
-      const [syncs, syncSeconds, lateHeartbeats] = [
+      const [syncs, syncSeconds, lateHeartbeats, compactRevision, keys] = [
         'etcd_disk_wal_fsync_duration_seconds_count',
         'etcd_disk_wal_fsync_duration_seconds_sum',
         'etcd_server_heartbeat_send_failures_total',
+        'etcd_debugging_mvcc_compact_revision',
+        'etcd_debugging_mvcc_keys_total',
       ].map((name) => metrics.get(name));
       return syncs === undefined || syncSeconds === undefined || lateHeartbeats === undefined
         ? undefined
@@ -37,6 +41,10 @@ export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): 
             syncs: Number(syncs),
             syncSeconds: Number(syncSeconds),
             lateHeartbeats: Number(lateHeartbeats),
+            // etcd reports -1 before the first compaction, which `readMetrics` skips.
+            ...(keys === undefined
+              ? {}
+              : { store: { compactRevision: Number(compactRevision ?? 0), keys: Number(keys) } }),
           };
     },
   };

@@ -7,7 +7,7 @@ export type Usage = 'server' | 'client';
 
 /** The subject, usages and lifetime of a certificate to issue. */
 export type LeafRequest = {
-  /** At most 64 characters (X.520). With etcd authentication, this is the user name. */
+  /** At most 64 characters (X.520). With etcd authentication, this is the user name. Empty for no common name. */
   readonly commonName: string;
   readonly dnsNames: readonly string[];
   readonly ipAddresses: readonly string[];

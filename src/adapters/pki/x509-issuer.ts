@@ -25,6 +25,9 @@ const BACKDATED_MS = 5 * 60_000;
 /** RFC 5280 allows up to 20 octets, and the CA/Browser Forum requires at least 64 random bits. */
 const SERIAL_BYTES = 16;
 
+/** A certificate without subject alternative names must not have an empty subject (RFC 5280, §4.1.2.6). */
+const NAMELESS_SUBJECT = [{ O: ['etcd-password-user'] }];
+
 const USAGES: Readonly<Record<Usage, ExtendedKeyUsage>> = {
   server: ExtendedKeyUsage.serverAuth,
   client: ExtendedKeyUsage.clientAuth,
@@ -62,7 +65,7 @@ export async function issueLeaf(ca: KeyPair, request: LeafRequest, nowMs: number
       notBefore,
       notAfter: notAfter < signer.notAfter ? notAfter : signer.notAfter,
       serialNumber: newSerial(),
-      subject: [{ CN: [request.commonName] }],
+      subject: request.commonName === '' ? NAMELESS_SUBJECT : [{ CN: [request.commonName] }],
       issuer: signer.subject,
       publicKey: keys.publicKey,
       signingKey,

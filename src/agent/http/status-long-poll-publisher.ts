@@ -6,6 +6,7 @@ import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import { type EtcdId, isStarted, type Member } from '../../model/member.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import type { Volume } from '../../model/member-volume-state.ts';
+import { isHistoryUncompacted } from '../../model/uncompacted-history.ts';
 import { CONVERTS_MINOR } from '../../model/wal-v2-entry-scan-result.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -121,15 +122,18 @@ function statusOf(
     diskPace: _diskPace,
     lastEntry: _lastEntry,
     isCopy: _isCopy,
+    isUncompacted: _isUncompacted,
     source: _source,
     ...earlier
   } = before;
   const room = reportedFreeSpace(view);
+  const etcd = etcdStatusOf(view, view.self);
   return {
     ...earlier,
     observedAt: clock.timestamp(),
     decision: { kind, reason, message, stage, since },
-    etcd: etcdStatusOf(view, view.self),
+    etcd,
+    ...(isUncompacted(view, etcd) ? { isUncompacted: true } : {}),
     formation: record?.phase ?? before.formation,
     replicas: view.intent.known ? view.intent.value.replicas : before.replicas,
     volumeId: marker?.volumeId ?? null,
@@ -182,6 +186,14 @@ function logOf(view: MemberView): Pick<AgentStatus, 'log'> {
   return self.etcdVersion.minor >= CONVERTS_MINOR && isLogMarkedClean(view, markerOf(view))
     ? { log: 'clean' }
     : {};
+}
+
+function isUncompacted({ keyHistory, self }: MemberView, etcd: AgentStatus['etcd']): boolean {
+  const { revision = '0', dbSizeInUseBytes: inUseBytes = 0, quotaBytes = self.quotaBytes } = etcd;
+  return (
+    keyHistory !== undefined &&
+    isHistoryUncompacted(keyHistory, { revision: Number(revision), inUseBytes, quotaBytes })
+  );
 }
 
 function lastEntryOf({ logEnd }: MemberView): Pick<AgentStatus, 'lastEntry'> {

@@ -14,11 +14,12 @@ const SAMPLE_MS = 10_000;
 /** With fewer syncs, the average is not meaningful and a slow disk does no harm. */
 const SYNCS_MIN = 5;
 
-/** Measures etcd's performance from its WAL fsync latency and its late heartbeats. */
+/** Measures etcd's performance from its WAL fsync latency and its late heartbeats, and tracks its compactions. */
 export class EtcdPerformanceMonitor {
   readonly #deps: PerformanceMonitorDeps;
   #before: (EtcdPerformanceCounters & { readonly readAtMs: number }) | undefined;
   #samples: readonly Sample[] = [];
+  #compaction: { readonly revision: number; readonly sinceMs: number } | undefined;
 
   constructor(deps: PerformanceMonitorDeps) {
     this.#deps = deps;
@@ -27,7 +28,7 @@ export class EtcdPerformanceMonitor {
   async observe(
     { etcd }: MemberView,
     signal: AbortSignal,
-  ): Promise<Pick<MemberView, 'diskPace' | 'lateHeartbeats'>> {
+  ): Promise<Pick<MemberView, 'diskPace' | 'lateHeartbeats' | 'keyHistory'>> {
     const { etcdPace, clock } = this.#deps;
     // On an unhealthy node, etcd misses responses. That is when the measurement matters, so keep the earlier readings.
     if (etcd.kind === 'unresponsive') {
@@ -49,7 +50,18 @@ export class EtcdPerformanceMonitor {
       this.#samples = sample === undefined ? [] : [...this.#samples.slice(-1), sample];
       this.#before = { ...pace, readAtMs: nowMs };
     }
-    return this.#samples.length < 2 ? {} : summaryOf(this.#samples);
+    return { ...(this.#samples.length < 2 ? {} : summaryOf(this.#samples)), ...this.#keyHistory(nowMs) };
+  }
+
+  #keyHistory(nowMs: number): Pick<MemberView, 'keyHistory'> {
+    const store = this.#before?.store;
+    if (store === undefined) {
+      return {};
+    }
+    if (this.#compaction?.revision !== store.compactRevision) {
+      this.#compaction = { revision: store.compactRevision, sinceMs: nowMs };
+    }
+    return { keyHistory: { ...store, unchangedForMs: nowMs - this.#compaction.sinceMs } };
   }
 }
 

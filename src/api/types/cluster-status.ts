@@ -40,7 +40,7 @@ export interface EtcdClusterStatus {
   readonly members?: readonly MemberStatus[];
   /**
    * The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady, AuthReady,
-   * BackupReady, PredecessorFound, UpgradeBlocked and DataLost.
+   * BackupReady, PredecessorFound, CompactionNeeded, UpgradeBlocked and DataLost.
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
@@ -103,6 +103,7 @@ export type ClusterConditionType =
   | 'AuthReady'
   | 'BackupReady'
   | 'PredecessorFound'
+  | 'CompactionNeeded'
   | 'UpgradeBlocked'
   | 'DataLost';
 

@@ -5,6 +5,7 @@
 
 import type { ClientServiceSpec } from './client-service-spec.ts';
 import type { EtcdClusterStatus } from './cluster-status.ts';
+import type { ConnectionSecretSpec } from './connection-secret-spec.ts';
 import type { EtcdOptionsSpec } from './etcd-options-spec.ts';
 import type { JobPodTemplate } from './job-pod-template.ts';
 import type { ObjectMeta, ResourceRequirements, SubdomainName } from './kubernetes.ts';
@@ -103,6 +104,11 @@ export interface EtcdClusterSpec {
   readonly jobPodTemplate?: JobPodTemplate;
   /** Settings for the Service that clients connect to. */
   readonly clientService?: ClientServiceSpec;
+  /**
+   * Settings for the Secret `NAME-connection`. A cluster without TLS and authentication gets this Secret only if this
+   * field is set, for example to `{}`, because the operator needs the permission to manage Secrets in the namespace.
+   */
+  readonly connectionSecret?: ConnectionSecretSpec;
   /**
    * The IP families of the cluster's Services. Kubernetes does not allow the primary family of a Service with a cluster
    * IP to change. To change the primary family, delete the Service `NAME-client`; the operator re-creates the Service.

@@ -1,4 +1,5 @@
 /** The security settings of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
+import type { ConnectionSecretSpec } from './connection-secret-spec.ts';
 import type { LocalReference, SubdomainName } from './kubernetes.ts';
 import type { TimeSpan } from './times.ts';
 
@@ -174,6 +175,11 @@ export interface AuthUser {
    * @maxItems 16
    */
   readonly roles?: readonly RoleName[];
+  /**
+   * Settings for the Secret `NAME-user-USER-connection`.
+   * @assumed the value of `spec.connectionSecret`
+   */
+  readonly connectionSecret?: ConnectionSecretSpec;
 }
 
 /**

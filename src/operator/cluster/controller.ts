@@ -114,6 +114,7 @@ async function reconcileSpec(
     untilMs('againAtMs' in reconciled.rollout ? reconciled.rollout.againAtMs : undefined),
     untilMs(outcome.tls?.againAtMs),
     untilMs(outcome.auth?.againAtMs),
+    untilMs(outcome.connectionsAgainAtMs),
   ].filter((ms) => ms !== undefined);
   return workResultOf(deps, key, outcome, dueMs.length === 0 ? SLOW_RESYNC_MS : Math.min(...dueMs));
 }
@@ -195,6 +196,7 @@ function forget(deps: ReconcileDeps, key: string): void {
   deps.encryption.identities.forget(key);
   deps.encryption.certificates.forget(key);
   deps.auth.reconciler.forget(key);
+  deps.connections.forget(key);
   deps.warnings.forget(key);
   deps.report.metrics.forgetCluster(namespace, name);
 }

@@ -6,6 +6,7 @@ import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import type { RotationStep } from './ca-rotation-steps.ts';
 import type { ClusterCa } from './cluster-ca.ts';
+import type { CertificateUser } from './desired-leaves.ts';
 import type { Expiry } from './expiry.ts';
 import type { Unusable } from './unusable-certificate-messages.ts';
 
@@ -14,8 +15,7 @@ export type ClusterCertificateOptions = {
   readonly namespace: string;
   readonly clusterDomain: string;
   readonly tls: TlsSpec;
-  /** The etcd users that authenticate with a certificate. */
-  readonly users: readonly string[];
+  readonly users: readonly CertificateUser[];
   /** The value of the annotation that requests a CA rotation. */
   readonly request: string;
   /** The DNS names of the desired members. */

@@ -1,8 +1,10 @@
 /** Defines the leaf certificates that a cluster needs, and the names in them. */
+
 import { isIP } from 'node:net';
 import type { LeafRequest } from '../../adapters/pki/certificate-types.ts';
 import { timeSpanMs } from '../../api/parse-duration.ts';
 import type { SecuritySpec, TlsSpec } from '../../api/types/security-spec.ts';
+import { ROOT } from '../../model/etcd-auth.ts';
 import { serviceHostOf } from '../../model/member-names-and-urls.ts';
 import type { LeafName } from '../../model/mounted-certificate-state.ts';
 import {
@@ -12,6 +14,9 @@ import {
   userTlsSecretOf,
 } from '../../resources/object-names.ts';
 import { PEER_NAME } from '../../resources/pod-tls-volumes.ts';
+
+/** An etcd user. The certificate of a user with a password only opens the TLS connection, and grants no permissions. */
+export type CertificateUser = { readonly name: string; readonly hasPassword: boolean };
 
 export type DesiredLeaf = { readonly name: LeafName; readonly secret: string; readonly request: LeafRequest };
 
@@ -28,15 +33,15 @@ const LEAF_LIFE_MS = 90 * DAY_MS;
 export const LIFE_PER_PERIOD = 1.5;
 
 /**
- * Returns the certificates of a cluster and of the `users` that authenticate with a certificate. They include the names
- * of all members that can ever exist, so that scaling needs no new certificate.
+ * Returns the certificates of a cluster and of its etcd users. They include the names of all members that can ever
+ * exist, so that scaling needs no new certificate.
  */
 export function desiredLeavesOf(
   names: ObjectNames,
   namespace: string,
   clusterDomains: readonly string[],
   tls: Pick<TlsSpec, 'rotationPeriod' | 'extraSANs'>,
-  users: readonly string[] = [],
+  users: readonly CertificateUser[] = [],
 ): readonly DesiredLeaf[] {
   const members = clusterDomains.flatMap((domain) =>
     everyPodNameOf(names.cluster).map((pod) => memberHostOf(names, pod, namespace, domain)),
@@ -78,9 +83,10 @@ export function desiredLeavesOf(
       ...NO_SANS,
       usages: ['client'],
     }),
-    ...users.map((user) =>
-      leaf(`user/${user}`, userTlsSecretOf(names.cluster, user), {
-        commonName: user,
+    ...users.map(({ name, hasPassword }) =>
+      leaf(`user/${name}`, userTlsSecretOf(names.cluster, name), {
+        // With authentication, etcd's HTTP gateway rejects any certificate that has a common name (3.5–3.7).
+        commonName: hasPassword ? '' : name,
         ...NO_SANS,
         usages: ['client'],
       }),
@@ -91,11 +97,13 @@ export function desiredLeavesOf(
 /** Clients do not accept connections, so their certificates need no SANs. */
 const NO_SANS = { dnsNames: [], ipAddresses: [] } as const;
 
-/** Returns the users that authenticate with a certificate. */
-export function certificateUsersOf({ auth }: SecuritySpec): readonly string[] {
-  return auth?.enabled === true
-    ? (auth.users ?? []).flatMap(({ name, passwordSecret }) => (passwordSecret === undefined ? [name] : []))
-    : [];
+/** Returns the etcd users, including root. */
+export function certificateUsersOf({ auth }: SecuritySpec): readonly CertificateUser[] {
+  const declared = (auth?.users ?? []).map(({ name, passwordSecret }) => ({
+    name,
+    hasPassword: passwordSecret !== undefined,
+  }));
+  return auth?.enabled === true ? [{ name: ROOT, hasPassword: true }, ...declared] : [];
 }
 
 /** Returns how long a certificate is used, in milliseconds. Undefined means two thirds of its lifetime. */

@@ -1,8 +1,10 @@
 /** The checks of `kubectl etcd doctor` for database space, memory and storage. */
+
 import { storageClassOf } from '../../api/validation/storage-rules.ts';
 import { suggestCommand } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import {
+  COMPACTION_PATCH,
   memoryLimitOf,
   moreMemoryPatch,
   quotaBytesOf,
@@ -25,6 +27,22 @@ export function checkSpace(observation: Examination, programs: CommandPrefixes):
         message,
         remedy: suggestCommand({ reason: 'SpaceLow', message }, { ...observation, programs }),
       };
+}
+
+export function checkCompaction({ cluster }: Examination, { kubectl }: CommandPrefixes): Verdict {
+  const retention = cluster.spec.etcd?.autoCompactionRetention;
+  if (cluster.status?.conditions?.some(({ type }) => type === 'CompactionNeeded') === true) {
+    return {
+      verdict: 'warning',
+      message: 'nothing compacts the key history, which will fill the quota',
+      remedy: patchCommand(kubectl, cluster.metadata.name, COMPACTION_PATCH),
+    };
+  }
+  return good(
+    retention === undefined
+      ? 'automatic compaction is off, and no member reports a large uncompacted history'
+      : `the retention of automatic compaction is ${retention}`,
+  );
 }
 
 /** Compares the memory limit with the actual database size, because the default limit is below the default quota. */

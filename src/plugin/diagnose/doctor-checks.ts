@@ -1,9 +1,10 @@
 /** The checks of `kubectl etcd doctor`, in order of importance. */
+
 import { quorumOf } from '../../model/member.ts';
 import { suggestCommand } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import type { Examination } from '../inspect/doctor-data-types.ts';
-import { checkMemory, checkSpace, checkStorageClass } from './capacity-checks.ts';
+import { checkCompaction, checkMemory, checkSpace, checkStorageClass } from './capacity-checks.ts';
 import type { ClusterProblem } from './cluster-problem.ts';
 import { good, type Verdict } from './doctor-check-result.ts';
 import { findClusterProblems, trueCondition } from './find-problems.ts';
@@ -44,6 +45,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     'get pvc',
   ),
   space: checkSpace,
+  compaction: checkCompaction,
   memory: checkMemory,
   versions: checkVersions,
   clock: checkEtcdLog(/clock drift|clock difference/, 'no recent clock drift warnings', 'get pods -o wide'),

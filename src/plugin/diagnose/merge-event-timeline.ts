@@ -104,6 +104,7 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
   'UpgradeBlocked',
   'DataLost',
   'PredecessorFound',
+  'CompactionNeeded',
   'Failed',
 ]);
 

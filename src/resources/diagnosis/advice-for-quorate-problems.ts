@@ -1,4 +1,5 @@
 /** The rows of the diagnosis table for problems that an agent, the operator or the plugin reports. */
+
 import { ADOPT_ANNOTATION } from '../../api/annotations.ts';
 import { AGENT_CONTAINER } from '../agent-container.ts';
 import type { QuorateRow } from './diagnosis-entry-types.ts';
@@ -19,7 +20,7 @@ import {
   startOrInspectOperator,
   upgradeToTestedPatch,
 } from './suggested-command-builders.ts';
-import { moreMemoryPatch, moreSpacePatch } from './suggested-spec-patches.ts';
+import { COMPACTION_PATCH, moreMemoryPatch, moreSpacePatch } from './suggested-spec-patches.ts';
 
 const WATCH_STATUS = runPlugin('status', '--watch');
 
@@ -109,6 +110,7 @@ export const QUORATE_ROWS = [
     reasons: ['BackupLate', 'BackupRetried', 'BackupFailed', 'ArchiveInterrupted'],
     command: describeBackups,
   },
+  { cause: 'HistoryGrowing', reasons: ['HistoryGrowing'], command: patchSpec(() => COMPACTION_PATCH) },
   { cause: 'PredecessorFound', reasons: ['PredecessorBackups'], command: restorePredecessor },
   {
     cause: 'MembersUnavailable',

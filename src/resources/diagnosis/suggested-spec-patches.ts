@@ -66,3 +66,6 @@ export function largerVolumePatch({ storage }: EtcdClusterSpec, extraBytes: numb
   const volumeBytes = parseQuantity(volumeSizeOf(storage)) ?? 0;
   return { storage: { size: `${Math.ceil((volumeBytes + (extraBytes ?? volumeBytes)) / GIBIBYTE)}Gi` } };
 }
+
+/** Enables automatic compaction. */
+export const COMPACTION_PATCH = { etcd: { autoCompactionMode: 'periodic', autoCompactionRetention: '1h' } };

@@ -130,7 +130,7 @@ export function aTlsCluster(
           namespace: 'shop',
           clusterDomain,
           tls: desired,
-          users,
+          users: users.map((name) => ({ name, hasPassword: false })),
           hosts: HOSTS,
           request,
           statuses,

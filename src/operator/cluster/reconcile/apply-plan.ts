@@ -8,6 +8,7 @@ import type {
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../../resources/resolve-spec.ts';
 import { specForVersion } from '../../../resources/spec-for-version.ts';
+import type { ConnectionReconciler } from '../../connection/connection-reconciler.ts';
 import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/track-uncached-writes.ts';
@@ -32,6 +33,7 @@ import {
   type ReconcileCertificatesDeps,
   reconcileClusterCertificates,
 } from './reconcile-certificates.ts';
+import { reconcileConnections } from './reconcile-connections.ts';
 import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
 import { recordAppliedIndexes } from './record-applied-indexes.ts';
 import { correctStorage } from './recreate-storage-before-first-start.ts';
@@ -51,12 +53,15 @@ export type ApplyClusterPlanDeps = {
   readonly announce: ReconcileContext['announce'];
   readonly encryption: ReconcileCertificatesDeps;
   readonly auth: ReconcileAuthDeps;
+  readonly connections: ConnectionReconciler;
 };
 
 export type ClusterPlanOutcome = {
   /** Undefined if the reconcile stopped before this step. */
   readonly tls?: ClusterTlsOutcome;
   readonly auth?: ClusterAuthOutcome;
+  /** When the connection Secrets are due for a check. */
+  readonly connectionsAgainAtMs?: number | undefined;
   /** The step at which the reconcile stopped. `end` is its result. */
   readonly step: string;
   readonly end: ReconcileStepResult;
@@ -124,8 +129,10 @@ export async function applyClusterPlan(
   }
   const context: ReconcileContext = { ...deps, observed, plan, resolved };
   const result = await runSteps(STEPS, context, signal);
-  // These two run regardless of the result of the steps, because etcd may be serving anyway.
+  // These three run regardless of the result of the steps, because etcd may be serving anyway.
   const recorded = await runSteps([recordAppliedIndexes], context, signal);
   const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
-  return { tls, auth, ...(result.end.kind === 'continue' ? recorded : result) };
+  const { end, againAtMs } = await reconcileConnections(deps, context, { tls, auth }, signal);
+  const stopped = [result, recorded].find((each) => each.end.kind !== 'continue');
+  return { tls, auth, connectionsAgainAtMs: againAtMs, ...(stopped ?? { step: 'connection-secrets', end }) };
 }

@@ -74,6 +74,7 @@ function ownPart(
   const types = new Set([
     'BackupReady',
     'PredecessorFound',
+    'CompactionNeeded',
     ...(after.conditions ?? []).map(({ type }) => type),
   ]);
   return own.conditions === undefined

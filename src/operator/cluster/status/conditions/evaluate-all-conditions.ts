@@ -13,6 +13,7 @@ import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { withMigration } from '../migration-status.ts';
 import { authVerdict } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict } from './backup-condition.ts';
+import { compactionFindings } from './compaction-condition.ts';
 import { degradedCondition } from './degraded.ts';
 import { failureOf, lossOfData } from './failed-phase-cause.ts';
 import type { Finding } from './format-status-conditions.ts';
@@ -38,6 +39,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
     { type: 'AuthReady', status: auth.status, reason: auth.reason, message: auth.message },
     ...(backup === undefined ? [] : [{ type: 'BackupReady' as const, ...backup }]),
     ...(predecessor === undefined ? [] : [{ type: 'PredecessorFound' as const, ...predecessor }]),
+    ...compactionFindings(observed),
   ]);
 }
 

@@ -39,6 +39,10 @@ export const EVENT_REASONS = {
     meaning: 'An object that the cluster needs already exists and belongs to another owner.',
   },
   BackupLate: { type: 'Warning', meaning: 'A scheduled backup is overdue or failed its restore test.' },
+  HistoryGrowing: {
+    type: 'Warning',
+    meaning: 'Nothing compacts the key history, which will fill the quota.',
+  },
   PredecessorBackups: {
     type: 'Warning',
     meaning:
