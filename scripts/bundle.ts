@@ -22,7 +22,7 @@ const root = join(import.meta.dirname, '..');
 
 await Promise.all([
   bundle('src/main.ts', 'quorate.cjs', 'THIRD_PARTY_LICENSES'),
-  bundle('src/jobs/main.ts', 'backup.cjs', 'THIRD_PARTY_LICENSES-BACKUP'),
+  bundle('src/job-main.ts', 'backup.cjs', 'THIRD_PARTY_LICENSES-BACKUP'),
   bundle('src/playground/main.ts', 'playground.cjs', 'THIRD_PARTY_LICENSES-PLAYGROUND'),
   bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', 'THIRD_PARTY_LICENSES-KUBECTL-ETCD'),
 ]);

@@ -8,8 +8,8 @@ const operator = (...names: readonly string[]): string[] => names.map((name) => 
 const playground = (...names: readonly string[]): string[] => names.map((name) => `playground/${name}`);
 
 /**
- * The components that each component may import. A file belongs to the component with the longest matching path. The
- * only program that imports other programs is the playground, which runs them on a laptop.
+ * The components that each component may import. A file belongs to the component with the longest matching path. Two
+ * programs import others: the playground runs them on a laptop, and the Jobs of the etcd chart reuse their rules.
  */
 export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   model: [],
@@ -29,7 +29,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   'adapters/transfer': [...BASE, ...adapters('pki', 'volume')],
   'adapters/volume': [...BASE, 'adapters/etcd'],
 
-  '': ['agent', 'operator', 'runtime/cli'],
+  '': ['agent', 'operator', 'jobs', 'chart', 'resources', 'runtime', 'runtime/cli'],
 
   'agent/decide': ['model'],
   agent: [...BASE, 'agent/decide', 'runtime/cli', ...adapters('dns', 'etcd', 'pki', 'volume', 'transfer')],
@@ -80,6 +80,11 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     'resources',
     'backup-catalog',
     ...adapters('dns', 'etcd', 'kube', 'pki', 'backup-store', 'transfer'),
+  ],
+
+  chart: [
+    ...[...KUBERNETES, 'backup-catalog', 'jobs', ...adapters('etcd', 'pki', 'transfer')],
+    ...operator('auth', 'backup', 'cluster/members', 'restore', 'tls'),
   ],
 
   plugin: [...KUBERNETES, ...CLI, 'backup-catalog', 'adapters/backup-store'],

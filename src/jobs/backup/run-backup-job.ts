@@ -74,7 +74,8 @@ type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
   readonly cache: ManifestCache;
 };
 
-async function backUp(
+/** Takes one backup, and adds it to the catalog in the store. */
+export async function backUp(
   config: BackupJobConfig,
   deps: BackUpDeps,
   signal: AbortSignal,
@@ -107,7 +108,7 @@ async function backUp(
 }
 
 /** Applies the retention policy and deletes interrupted uploads. Returns why expired backups remain, if any do. */
-async function cleanUp(
+export async function cleanUp(
   store: BackupStore,
   config: BackupJobConfig,
   cache: ManifestCache,

@@ -52,7 +52,7 @@ export function clusterToBackUp(
 }
 
 /** Returns the history that the data with this cluster ID was restored from. */
-function parentOf(restores: RestoreRecord | undefined, clusterId: string): string | undefined {
+export function parentOf(restores: RestoreRecord | undefined, clusterId: string): string | undefined {
   const { active, history = [] } = restores ?? {};
   return [...(active?.offered ?? []), ...history.map(({ data }) => data)].find(
     (data) => data?.clusterId === clusterId,

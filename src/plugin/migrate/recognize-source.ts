@@ -1,6 +1,10 @@
 /** Derives the settings and the manager of a source from its Kubernetes objects. Pure. */
+
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ChartAnnotation } from '../../resources/chart-annotation.ts';
+import { readChartAnnotation } from '../../resources/chart-annotation.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
 import { PORTS } from '../../resources/ports.ts';
 import type { SourceConnection } from '../../resources/source-check-pod.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
@@ -55,7 +59,11 @@ export function recognizeSource(objects: SourceObjects, kubectl: string): Recogn
   const containers = v.parse(v.array(containerSchema), Object(pod['spec'])['containers']);
   const etcd = containers.find(({ name }) => name === 'etcd') ?? containers[0];
   const { name: container = 'etcd', image = '', command = [], args = [], env = [] } = etcd ?? {};
+  const ownChart = readChartAnnotation(workload);
   const flagOf = (name: string): string | undefined => {
+    if (ownChart !== undefined) {
+      return ownChart.flags[name];
+    }
     const flag = new RegExp(`--${name}(?:[= ](?!--)["']?([^\\s"']+)|(?=\\s|$))`).exec(
       [...command, ...args].join(' '),
     );
@@ -64,7 +72,8 @@ export function recognizeSource(objects: SourceObjects, kubectl: string): Recogn
       : (flag[1] ?? 'true');
   };
   const chart = { ...pod.metadata.labels, ...workload?.metadata.labels }['helm.sh/chart'] ?? '';
-  const isBitnami = image.includes('bitnami') || env.some(({ name }) => name === 'BITNAMI_DEBUG');
+  const isBitnami =
+    !ownChart && (image.includes('bitnami') || env.some(({ name }) => name === 'BITNAMI_DEBUG'));
   const isKamaji = chart.startsWith('kamaji-etcd') || flagOf('initial-cluster-token') === 'kamaji';
   const name = workload?.metadata.name ?? '';
   const usesPasswordFile = isBitnami && env.some((each) => each.name === 'ETCD_ROOT_PASSWORD_FILE');
@@ -75,12 +84,20 @@ export function recognizeSource(objects: SourceObjects, kubectl: string): Recogn
     connection: {
       endpoints: [clientUrlOf(pod, flagOf)],
       rootPasswordSecret:
+        ownChart?.rootPasswordSecret ??
         env.find((each) => each.name === 'ETCD_ROOT_PASSWORD')?.valueFrom?.secretKeyRef ??
         (usesPasswordFile ? { name, key: 'etcd-root-password' } : undefined),
-      caSecret: isKamaji ? `${name}-certs` : undefined,
+      caSecret: isKamaji ? `${name}-certs` : caSecretOf(name, ownChart),
       hasPeerAutoTls: flagOf('peer-auto-tls') === 'true',
     },
   };
+}
+
+/** The etcd chart stores the CA of its peer certificates with its key, unless cert-manager issues them. */
+function caSecretOf(name: string, chart: ChartAnnotation | undefined): string | undefined {
+  return chart?.security === 'tls-generated' || chart?.security === 'tls-secret'
+    ? objectNamesOf(name).caSecret
+    : undefined;
 }
 
 function clientUrlOf(pod: LiveObject, flagOf: RecognizedSource['flagOf']): string {

@@ -4,18 +4,21 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { PERMANENT_EXIT_CODE } from '../resources/backup/job-pod.ts';
-import { errorText } from '../runtime/error-text.ts';
-import { createLogger } from '../runtime/logger.ts';
-import { runBackupJob } from './backup/run-backup-job.ts';
-import { runArchive } from './continuous-backup/run-continuous-backup-pod.ts';
-import { runDefrag } from './defrag/run-defrag.ts';
-import { isPermanent, problemOf } from './job-runtime/job-errors.ts';
-import { runSourceCheck } from './migration/run-source-check.ts';
-import { runStoreCheck } from './restore/run-backup-store-check.ts';
-import { runRestoreJob } from './restore/run-restore-job.ts';
-import { receiveUpload } from './restore/uploaded-file.ts';
-import { runRestoreTest } from './verify/run-restore-test.ts';
+import { runPrepare } from './chart/run-prepare.ts';
+import { runSetup } from './chart/run-setup.ts';
+import { runChartBackup } from './chart/take-backup.ts';
+import { runBackupJob } from './jobs/backup/run-backup-job.ts';
+import { runArchive } from './jobs/continuous-backup/run-continuous-backup-pod.ts';
+import { runDefrag } from './jobs/defrag/run-defrag.ts';
+import { isPermanent, problemOf } from './jobs/job-runtime/job-errors.ts';
+import { runSourceCheck } from './jobs/migration/run-source-check.ts';
+import { runStoreCheck } from './jobs/restore/run-backup-store-check.ts';
+import { runRestoreJob } from './jobs/restore/run-restore-job.ts';
+import { receiveUpload } from './jobs/restore/uploaded-file.ts';
+import { runRestoreTest } from './jobs/verify/run-restore-test.ts';
+import { PERMANENT_EXIT_CODE } from './resources/backup/job-pod.ts';
+import { errorText } from './runtime/error-text.ts';
+import { createLogger } from './runtime/logger.ts';
 
 const TERMINATION_LOG = '/dev/termination-log';
 
@@ -30,6 +33,9 @@ const TASKS = {
   check: runStoreCheck,
   drill: runRestoreTest,
   defrag: runDefrag,
+  'chart-prepare': runPrepare,
+  'chart-setup': runSetup,
+  'chart-backup': runChartBackup,
 };
 
 const stop = new AbortController();

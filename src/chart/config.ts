@@ -1,0 +1,98 @@
+/** The settings that the etcd chart passes to its Jobs. Secrets are not included. */
+
+import * as v from 'valibot';
+import type { AppliedMetadata } from '../resources/applied-object-types.ts';
+import { storeSchema } from '../resources/backup/backup-job-config.ts';
+import type { ChartSecurity } from '../resources/chart-annotation.ts';
+import { chartAnnotationSchema } from '../resources/chart-annotation.ts';
+import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../resources/claim-template.ts';
+import { CLUSTER_LABEL } from '../resources/labels.ts';
+import type { ObjectNames } from '../resources/object-names.ts';
+import { memberHostOf, objectNamesOf } from '../resources/object-names.ts';
+import type { TlsMode } from '../resources/tls-mode.ts';
+import { PLAIN } from '../resources/tls-mode.ts';
+
+export const CHART_CONFIG_VARIABLE = 'QUORATE_CHART';
+
+const text = v.string();
+const count = v.pipe(v.number(), v.integer(), v.minValue(1));
+
+const backupSchema = v.object({
+  store: storeSchema,
+  credentialsSecret: text,
+  caSecret: text,
+  encryptionKeySecret: text,
+  compression: v.boolean(),
+  maxBackups: v.exactOptional(count),
+  maxAge: v.exactOptional(text),
+});
+
+const configSchema = v.object({
+  ...chartAnnotationSchema.entries,
+  name: text,
+  namespace: text,
+  clusterDomain: text,
+  size: v.number(),
+  version: text,
+  /** The value of `QUORATE_ETCD_OPTIONS`. */
+  options: v.unknown(),
+  volumeSize: text,
+  /** Whether the Secret with the root password belongs to the user. */
+  isPasswordProvided: v.boolean(),
+  tlsSecret: text,
+  extraSANs: v.array(text),
+  connectionKeys: v.record(text, text),
+  skipsHealthChecks: v.boolean(),
+  backup: v.nullable(backupSchema),
+  restore: v.nullable(v.object({ name: text, path: text, time: text, history: text, survivor: text })),
+});
+
+export type ChartConfig = v.InferOutput<typeof configSchema>;
+
+/** A Job cannot continue, and a retry would not help. */
+export class ChartError extends Error {
+  readonly code: 'CHART_CHANGE_REFUSED' | 'CHART_RESTORE_FAILED';
+
+  constructor(message: string, code: ChartError['code'] = 'CHART_CHANGE_REFUSED') {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** @throws ChartError that names the first invalid field */
+export function parseChartConfig(json: string | undefined): ChartConfig {
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), configSchema), json);
+  if (!parsed.success) {
+    const [issue] = parsed.issues;
+    throw new ChartError(
+      `the value ${v.getDotPath(issue) ?? CHART_CONFIG_VARIABLE} is invalid: ${issue.message}`,
+    );
+  }
+  return parsed.output;
+}
+
+/** The Services have the same names as those of the Bitnami chart, so that clients keep their addresses. */
+export function chartNamesOf(name: string): ObjectNames {
+  return { ...objectNamesOf(name), peerService: `${name}-headless`, clientService: name };
+}
+
+export function hasTls({ security }: Pick<ChartConfig, 'security'>): boolean {
+  return security.startsWith('tls-');
+}
+
+export function tlsModeOf(security: ChartSecurity): TlsMode {
+  if (hasTls({ security })) {
+    return { client: 'tls', peer: 'tls' };
+  }
+  return security === 'none' ? PLAIN : { client: 'optional', peer: 'plain' };
+}
+
+export function memberHostIn({ name, namespace, clusterDomain }: ChartConfig, pod: string): string {
+  return memberHostOf(chartNamesOf(name), pod, namespace, clusterDomain);
+}
+
+/** Returns the metadata of an object that a Job creates. Like the PVCs, such an object outlives the release. */
+export function keptMetadataOf({ name: cluster, namespace }: ChartConfig, name: string): AppliedMetadata {
+  const annotations = { 'helm.sh/resource-policy': 'keep', ...ARGO_CD_NO_PRUNE_ANNOTATIONS };
+  return { name, namespace, labels: { [CLUSTER_LABEL]: cluster }, annotations };
+}

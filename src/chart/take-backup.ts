@@ -1,0 +1,109 @@
+/** Backs up a release. The backups have the same format and location as those of an EtcdBackup. */
+
+import { timeSpanMs } from '../api/parse-duration.ts';
+import type { BackupStore } from '../api/types/backup-store.ts';
+import type { ManifestCache } from '../backup-catalog/list-stored-backups.ts';
+import { backUp, cleanUp } from '../jobs/backup/run-backup-job.ts';
+import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
+import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
+import { parentOf } from '../operator/backup/cluster-to-back-up.ts';
+import { membersOf } from '../resources/backup/backup-job.ts';
+import type { BackupJobConfig, StoreConfig } from '../resources/backup/backup-job-config.ts';
+import type { SecretSource } from '../resources/backup/credential-mount-paths.ts';
+import { secretSourcesOf } from '../resources/backup/credential-mount-paths.ts';
+import { CONFIG_MAP } from '../resources/kubernetes-resource-kinds.ts';
+import type { ObservedRecord } from '../resources/read/observed-cluster.ts';
+import { readRecord } from '../resources/read/parse-kubernetes-objects.ts';
+import { errorText } from '../runtime/error-text.ts';
+import type { Logger } from '../runtime/logger.ts';
+import type { ChartConfig } from './config.ts';
+import { chartNamesOf, tlsModeOf } from './config.ts';
+import type { ChartContext } from './job-context.ts';
+import { openChartContext, readObject } from './job-context.ts';
+
+type StoreFields = Pick<BackupJobConfig, 'store' | 'secrets' | 'isEncrypted'>;
+
+/** Returns the store, and the Secrets that the chart has mounted for it. */
+export function storeFieldsOf(backup: NonNullable<ChartConfig['backup']>): StoreFields {
+  return {
+    store: backup.store,
+    secrets: storeSecretsOf(backup.store.storageType, backup),
+    isEncrypted: backup.encryptionKeySecret !== '',
+  };
+}
+
+export function storeSecretsOf(
+  storageType: StoreConfig['storageType'],
+  {
+    credentialsSecret,
+    caSecret,
+    encryptionKeySecret,
+  }: Readonly<Record<'credentialsSecret' | 'caSecret' | 'encryptionKeySecret', string>>,
+): SecretSource[] {
+  const credentials = credentialsSecret === '' ? {} : { credentialsSecret: { name: credentialsSecret } };
+  const stores: Readonly<Record<typeof storageType, Omit<BackupStore, 'storageType'>>> = {
+    S3: { s3: { bucket: '', ...credentials, ...(caSecret === '' ? {} : { caSecret: { name: caSecret } }) } },
+    GCS: { gcs: { bucket: '', ...credentials } },
+    Azure: { azure: { account: '', container: '', ...credentials } },
+    Local: {},
+  };
+  const encryption = encryptionKeySecret === '' ? undefined : { keySecret: { name: encryptionKeySecret } };
+  const fields: Readonly<Record<string, string>> = {
+    'ca.crt': 'backup.caSecret',
+    key: 'backup.encryptionKeySecret',
+  };
+  return secretSourcesOf({ storageType, ...stores[storageType] }, encryption).map((source) => ({
+    ...source,
+    field: fields[source.file] ?? 'backup.credentialsSecret',
+  }));
+}
+
+/** The entry point of the CronJob. */
+export async function runChartBackup(
+  environment: Environment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  await using context = openChartContext(environment, logger);
+  const liveRecord = await readObject(
+    context,
+    CONFIG_MAP,
+    chartNamesOf(context.config.name).formation,
+    signal,
+  );
+  await takeChartBackup(context, readRecord(liveRecord), 'scheduled', signal);
+}
+
+export async function takeChartBackup(
+  { config, logger }: ChartContext,
+  observed: ObservedRecord,
+  kind: 'scheduled' | 'safety',
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, namespace, version, backup } = config;
+  if (backup === null || observed.kind !== 'present' || observed.record.phase !== 'Formed') {
+    throw new Error(`there is nothing to back up, because the cluster ${name} has not formed yet`);
+  }
+  const { clusterUid: uid, generation, clusterId: id } = observed.record;
+  const parent = parentOf(observed.restores, id);
+  const { maxBackups, maxAge, compression } = backup;
+  const retention = { ...(maxBackups && { maxBackups }), ...(maxAge && { maxAgeMs: timeSpanMs(maxAge) }) };
+  const job: BackupJobConfig = {
+    ...{ ...storeFieldsOf(backup), compression },
+    backup: { name, namespace, uid, generation: 1 },
+    cluster: { name, uid, generation, id, version, ...(parent === undefined ? {} : { parent }) },
+    members: {
+      ...membersOf({ name, tls: tlsModeOf(config.security) }, config),
+      service: chartNamesOf(name).peerService,
+    },
+    schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,
+  };
+  const cache: ManifestCache = new Map();
+  await using opened = await openJobStore(job);
+  const { stored, etcd } = await backUp(job, { ...opened, cache, onProgress: () => {} }, signal);
+  logger.info({ stored: stored.name, revision: etcd.revision }, 'backup stored');
+  // The backup is stored, so a failure from here on must not make Kubernetes take another one.
+  await cleanUp(opened.store, job, cache, logger, signal).catch((error: unknown) =>
+    logger.warn({ why: errorText(error) }, 'failed to delete expired backups'),
+  );
+}
