@@ -74,10 +74,11 @@ release-base: deps ## Pin the Debian packages in the released image to their cur
 	@$(NODE) scripts/release/pin-base.ts
 
 .PHONY: manifests
-manifests: deps ## Generate the CRDs, docs/reference/api.md, standalone manifests, chart, alerts, dashboard, install.yaml and admission.yaml
+manifests: deps ## Generate the CRDs, docs/reference/api.md, standalone manifests, charts, alerts, dashboard, install.yaml and admission.yaml
 	@$(NODE) scripts/generate-crds.ts
 	@$(NODE) scripts/generate-standalone.ts
 	@$(NODE) scripts/generate-chart.ts
+	@$(NODE) scripts/generate-etcd-chart.ts
 	@$(NODE) scripts/generate-install.ts
 
 # == Check and test

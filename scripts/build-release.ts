@@ -15,7 +15,7 @@ import { checkReleasePreconditions } from './release/preconditions.ts';
 import type { Release } from './release/release.ts';
 import { runTool } from './release/run-tool.ts';
 import { setImageRepository, stageSources } from './release/stage-sources.ts';
-import { writeChart } from './release/write-chart.ts';
+import { writeCharts } from './release/write-chart.ts';
 import { writeChecksums } from './release/write-checksums.ts';
 import { writeImage } from './release/write-image.ts';
 import { writeManifests } from './release/write-manifests.ts';
@@ -111,9 +111,9 @@ async function buildArtifacts(release: Release): Promise<void> {
   }
   printStep('the image');
   await writeImage(release);
-  printStep('the npm package, chart, manifests and plugin');
+  printStep('the npm package, charts, manifests and plugin');
   await writePackage(release);
-  await writeChart(release);
+  await writeCharts(release);
   await writeManifests(release);
   await writePlugin(release);
   await writeSbom(release);

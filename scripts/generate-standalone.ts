@@ -77,7 +77,11 @@ function renderFormationTemplate(image: string): string {
   return text.replace(`"maxLearners":${record.maxLearners}`, `"maxLearners":${MAX_LEARNERS}`);
 }
 
-function resolveStandaloneSpec(name: string, namespace: string | undefined, image: string): ResolvedSpec {
+export function resolveStandaloneSpec(
+  name: string,
+  namespace: string | undefined,
+  image: string,
+): ResolvedSpec {
   const resolved = resolveSpec(
     { name, namespace, uid: undefined, spec: {} },
     {

@@ -3,11 +3,11 @@ import { stringify } from 'yaml';
 import { type ChartEntry, flattenValues } from './values-schema.ts';
 
 const LINE_CHARS_MAX = 110;
-const HEADER = '# Generated from values.schema.json by `make manifests`; do not edit.\n';
 
 /** Returns `values.yaml`, which has the default of each value below a comment with its description. */
-export function renderValuesFile(entries: readonly ChartEntry[]): string {
-  return `${HEADER}\n${entries.map((entry) => renderEntry(entry, '')).join('\n')}`;
+export function renderValuesFile(entries: readonly ChartEntry[], source = 'values.schema.json'): string {
+  const header = `# Generated from ${source} by \`make manifests\`; do not edit.\n`;
+  return `${header}\n${entries.map((entry) => renderEntry(entry, '')).join('\n')}`;
 }
 
 /** Returns a Markdown table with a row for each value. */

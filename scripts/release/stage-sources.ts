@@ -1,6 +1,7 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CHART } from '../generate-chart.ts';
+import { ETCD_CHART } from '../generate-etcd-chart.ts';
 import { runTool } from './run-tool.ts';
 
 /** Exports files exactly as they are in the repository, regardless of the user's git configuration. */
@@ -33,16 +34,20 @@ async function setVersion(root: string, version: string): Promise<void> {
     const packages = { ...lock.packages, '': { ...lock.packages[''], version } };
     return json({ ...lock, version, packages });
   });
-  await rewrite(join(root, CHART, 'Chart.yaml'), (text) =>
-    text.replace(/(?<=^(appV|v)ersion: ).*$/gm, () => version),
-  );
+  for (const chart of [CHART, ETCD_CHART]) {
+    await rewrite(join(root, chart, 'Chart.yaml'), (text) =>
+      text.replace(/(?<=^(appV|v)ersion: ).*$/gm, () => version),
+    );
+  }
 }
 
-/** Makes `repository` the chart's default image repository. install.yaml is rendered from the chart. */
+/** Makes `repository` the default image repository of both charts. install.yaml is rendered from the operator's chart. */
 export async function setImageRepository(root: string, repository: string): Promise<void> {
-  await rewrite(join(root, CHART, 'values.yaml'), (text) =>
-    text.replace(/(?<=^ {2}repository: )quorate$/m, () => JSON.stringify(repository)),
-  );
+  for (const chart of [CHART, ETCD_CHART]) {
+    await rewrite(join(root, chart, 'values.yaml'), (text) =>
+      text.replace(/(?<=^ +repository: )quorate$/m, () => JSON.stringify(repository)),
+    );
+  }
 }
 
 async function rewrite(path: string, change: (text: string) => string): Promise<void> {

@@ -123,6 +123,7 @@ describe('a release', () => {
       'SHA256SUMS',
       'admission.yaml',
       'crds.yaml',
+      `etcd-${VERSION}.tgz`,
       `etcd-operator-${VERSION}.tgz`,
       'index.yaml',
       'install.yaml',

@@ -1,0 +1,1578 @@
+# Generated from scripts/etcd-chart/parts.ts by `make manifests`; do not edit.
+defaultVersion: "3.6.16"
+supportedVersions: ">=3.5.19 <3.8.0"
+extraArgs:
+  - "auth-token"
+  - "auth-token-ttl"
+  - "backend-batch-interval"
+  - "backend-batch-limit"
+  - "backend-bbolt-freelist-type"
+  - "bcrypt-cost"
+  - "bootstrap-defrag-threshold-megabytes"
+  - "cipher-suites"
+  - "compact-hash-check-time"
+  - "compaction-batch-limit"
+  - "compaction-sleep-interval"
+  - "corrupt-check-time"
+  - "cors"
+  - "distributed-tracing-address"
+  - "distributed-tracing-instance-id"
+  - "distributed-tracing-sampling-rate"
+  - "distributed-tracing-service-name"
+  - "downgrade-check-time"
+  - "enable-distributed-tracing"
+  - "enable-grpc-gateway"
+  - "enable-pprof"
+  - "grpc-keepalive-interval"
+  - "grpc-keepalive-min-time"
+  - "grpc-keepalive-timeout"
+  - "host-whitelist"
+  - "log-format"
+  - "log-level"
+  - "max-concurrent-streams"
+  - "max-request-bytes"
+  - "max-snapshots"
+  - "max-txn-ops"
+  - "max-wals"
+  - "memory-mlock"
+  - "metrics"
+  - "snapshot-catchup-entries"
+  - "tls-max-version"
+  - "tls-min-version"
+  - "warning-apply-duration"
+  - "warning-unary-request-duration"
+  - "watch-progress-notify-interval"
+pods:
+  none:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "etcd"
+        app.kubernetes.io/instance: "__NAME__"
+        app.kubernetes.io/component: "database"
+        etcd.etcd.io/cluster: "__NAME__"
+        app.kubernetes.io/version: "3.6.16"
+      annotations:
+        kubectl.kubernetes.io/default-container: "etcd"
+    spec:
+      serviceAccountName: "__NAME__-agent"
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: "OnRootMismatch"
+        seccompProfile:
+          type: "RuntimeDefault"
+      initContainers:
+        - name: "agent"
+          image: "set by the templates"
+          imagePullPolicy: "IfNotPresent"
+          command:
+            - "/usr/local/bin/node"
+            - "--max-semi-space-size=1"
+            - "--optimize-for-size"
+            - "--no-opt"
+            - "--lite-mode"
+            - "--v8-pool-size=1"
+            - "/app/bin/quorate.cjs"
+            - "agent"
+          ports:
+            - name: "agent"
+              containerPort: 2382
+              protocol: "TCP"
+          resources:
+            requests:
+              cpu: "20m"
+              memory: "96Mi"
+            limits:
+              memory: "192Mi"
+          volumeMounts:
+            - name: "data"
+              mountPath: "/var/lib/etcd"
+            - name: "gate"
+              mountPath: "/run/quorate"
+            - name: "api-access"
+              mountPath: "/var/run/secrets/kubernetes.io/serviceaccount"
+              readOnly: true
+          lifecycle:
+            postStart:
+              exec:
+                command:
+                  - "/bin/sh"
+                  - "-c"
+                  - "test -p /run/quorate/etcd.yaml || mkfifo -m 0644 /run/quorate/etcd.yaml || test -p /run/quorate/etcd.yaml"
+          livenessProbe:
+            httpGet:
+              path: "/livez"
+              port: 2382
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 3
+          terminationMessagePolicy: "FallbackToLogsOnError"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - "ALL"
+          restartPolicy: "Always"
+          env:
+            - name: "QUORATE_CLUSTER"
+              value: "__NAME__"
+            - name: "QUORATE_NAMESPACE"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.namespace"
+            - name: "QUORATE_SERVICE"
+              value: "__NAME__-headless"
+            - name: "QUORATE_CLUSTER_DOMAIN"
+              value: "__DOMAIN__"
+            - name: "QUORATE_POD_NAME"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.name"
+            - name: "QUORATE_POD_UID"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.uid"
+            - name: "QUORATE_POD_IP"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "status.podIPs"
+            - name: "QUORATE_LISTEN_ADDRESS"
+              value: "0.0.0.0"
+            - name: "QUORATE_HOST_TEMPLATE"
+              value: "{fqdn}"
+            - name: "QUORATE_CLIENT_PORT"
+              value: "2379"
+            - name: "QUORATE_PEER_PORT"
+              value: "2380"
+            - name: "QUORATE_METRICS_PORT"
+              value: "2381"
+            - name: "QUORATE_AGENT_PORT"
+              value: "2382"
+            - name: "QUORATE_VOLUME"
+              value: "/var/lib/etcd"
+            - name: "QUORATE_GATE"
+              value: "/run/quorate/etcd.yaml"
+            - name: "QUORATE_ETCD_VERSION"
+              value: "3.6.16"
+            - name: "QUORATE_ETCD_OPTIONS"
+              value: "{}"
+            - name: "QUORATE_GRACE_SECONDS"
+              value: "60"
+            - name: "QUORATE_API_TOKEN_FILE"
+              value: "/var/run/secrets/kubernetes.io/serviceaccount/token"
+            - name: "QUORATE_API_CA_FILE"
+              value: "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
+            - name: "MALLOC_ARENA_MAX"
+              value: "1"
+            - name: "MALLOC_MMAP_THRESHOLD_"
+              value: "16384"
+            - name: "MALLOC_MMAP_MAX_"
+              value: "100000"
+            - name: "MALLOC_TOP_PAD_"
+              value: "16384"
+            - name: "MALLOC_TRIM_THRESHOLD_"
+              value: "32768"
+            - name: "UV_THREADPOOL_SIZE"
+              value: "2"
+      containers:
+        - name: "etcd"
+          image: "quay.io/coreos/etcd:v3.6.16"
+          imagePullPolicy: "IfNotPresent"
+          command:
+            - "etcd"
+            - "--config-file=/run/quorate/etcd.yaml"
+          workingDir: "/"
+          ports:
+            - name: "client"
+              containerPort: 2379
+              protocol: "TCP"
+            - name: "peer"
+              containerPort: 2380
+              protocol: "TCP"
+            - name: "metrics"
+              containerPort: 2381
+              protocol: "TCP"
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "128Mi"
+            limits:
+              cpu: "1000m"
+              memory: "1Gi"
+          volumeMounts:
+            - name: "data"
+              mountPath: "/var/lib/etcd"
+            - name: "gate"
+              mountPath: "/run/quorate"
+              readOnly: true
+          lifecycle:
+            preStop:
+              httpGet:
+                path: "/leave"
+                port: 2382
+          startupProbe:
+            httpGet:
+              path: "/started"
+              port: 2382
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 31536000
+          livenessProbe:
+            httpGet:
+              path: "/livez"
+              port: 2381
+            periodSeconds: 20
+            timeoutSeconds: 15
+            failureThreshold: 30
+          readinessProbe:
+            httpGet:
+              path: "/readyz"
+              port: 2381
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 3
+          terminationMessagePolicy: "FallbackToLogsOnError"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - "ALL"
+      volumes:
+        - name: "gate"
+          emptyDir:
+            medium: "Memory"
+            sizeLimit: "1Mi"
+        - name: "api-access"
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: "token"
+                  expirationSeconds: 3607
+              - configMap:
+                  name: "kube-root-ca.crt"
+                  items:
+                    - key: "ca.crt"
+                      path: "ca.crt"
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: "kubernetes.io/hostname"
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: "etcd"
+                    app.kubernetes.io/instance: "__NAME__"
+                    app.kubernetes.io/component: "database"
+                    etcd.etcd.io/cluster: "__NAME__"
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: "topology.kubernetes.io/zone"
+          whenUnsatisfiable: "ScheduleAnyway"
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: "etcd"
+              app.kubernetes.io/instance: "__NAME__"
+              app.kubernetes.io/component: "database"
+              etcd.etcd.io/cluster: "__NAME__"
+  password:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "etcd"
+        app.kubernetes.io/instance: "__NAME__"
+        app.kubernetes.io/component: "database"
+        etcd.etcd.io/cluster: "__NAME__"
+        app.kubernetes.io/version: "3.6.16"
+      annotations:
+        kubectl.kubernetes.io/default-container: "etcd"
+        etcd.etcd.io/tls: "client=optional,peer=plain"
+    spec:
+      serviceAccountName: "__NAME__-agent"
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: "OnRootMismatch"
+        seccompProfile:
+          type: "RuntimeDefault"
+      initContainers:
+        - name: "agent"
+          image: "set by the templates"
+          imagePullPolicy: "IfNotPresent"
+          command:
+            - "/usr/local/bin/node"
+            - "--max-semi-space-size=1"
+            - "--optimize-for-size"
+            - "--no-opt"
+            - "--lite-mode"
+            - "--v8-pool-size=1"
+            - "/app/bin/quorate.cjs"
+            - "agent"
+          ports:
+            - name: "agent"
+              containerPort: 2382
+              protocol: "TCP"
+            - name: "agent-tls"
+              containerPort: 2383
+              protocol: "TCP"
+          resources:
+            requests:
+              cpu: "20m"
+              memory: "96Mi"
+            limits:
+              memory: "192Mi"
+          volumeMounts:
+            - name: "data"
+              mountPath: "/var/lib/etcd"
+            - name: "gate"
+              mountPath: "/run/quorate"
+            - name: "api-access"
+              mountPath: "/var/run/secrets/kubernetes.io/serviceaccount"
+              readOnly: true
+            - name: "tls-client"
+              mountPath: "/etc/quorate/tls/client"
+              readOnly: true
+            - name: "tls-agent"
+              mountPath: "/etc/quorate/tls/agent"
+              readOnly: true
+          lifecycle:
+            postStart:
+              exec:
+                command:
+                  - "/bin/sh"
+                  - "-c"
+                  - "test -p /run/quorate/etcd.yaml || mkfifo -m 0644 /run/quorate/etcd.yaml || test -p /run/quorate/etcd.yaml"
+          livenessProbe:
+            httpGet:
+              path: "/livez"
+              port: 2382
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 3
+          terminationMessagePolicy: "FallbackToLogsOnError"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - "ALL"
+          restartPolicy: "Always"
+          env:
+            - name: "QUORATE_CLUSTER"
+              value: "__NAME__"
+            - name: "QUORATE_NAMESPACE"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.namespace"
+            - name: "QUORATE_SERVICE"
+              value: "__NAME__-headless"
+            - name: "QUORATE_CLUSTER_DOMAIN"
+              value: "__DOMAIN__"
+            - name: "QUORATE_POD_NAME"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.name"
+            - name: "QUORATE_POD_UID"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.uid"
+            - name: "QUORATE_POD_IP"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "status.podIPs"
+            - name: "QUORATE_LISTEN_ADDRESS"
+              value: "0.0.0.0"
+            - name: "QUORATE_HOST_TEMPLATE"
+              value: "{fqdn}"
+            - name: "QUORATE_CLIENT_PORT"
+              value: "2379"
+            - name: "QUORATE_PEER_PORT"
+              value: "2380"
+            - name: "QUORATE_METRICS_PORT"
+              value: "2381"
+            - name: "QUORATE_AGENT_PORT"
+              value: "2382"
+            - name: "QUORATE_CLIENT_SCHEME"
+              value: "http"
+            - name: "QUORATE_PEER_SCHEME"
+              value: "http"
+            - name: "QUORATE_DIAL_TLS"
+              value: "true"
+            - name: "QUORATE_TLS_CLIENT"
+              value: "/etc/quorate/tls/client"
+            - name: "QUORATE_TLS_AGENT"
+              value: "/etc/quorate/tls/agent"
+            - name: "QUORATE_AGENT_CHANNEL"
+              value: "tls"
+            - name: "QUORATE_AGENT_TLS_PORT"
+              value: "2383"
+            - name: "QUORATE_VOLUME"
+              value: "/var/lib/etcd"
+            - name: "QUORATE_GATE"
+              value: "/run/quorate/etcd.yaml"
+            - name: "QUORATE_ETCD_VERSION"
+              value: "3.6.16"
+            - name: "QUORATE_ETCD_OPTIONS"
+              value: "{}"
+            - name: "QUORATE_GRACE_SECONDS"
+              value: "60"
+            - name: "QUORATE_API_TOKEN_FILE"
+              value: "/var/run/secrets/kubernetes.io/serviceaccount/token"
+            - name: "QUORATE_API_CA_FILE"
+              value: "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
+            - name: "MALLOC_ARENA_MAX"
+              value: "1"
+            - name: "MALLOC_MMAP_THRESHOLD_"
+              value: "16384"
+            - name: "MALLOC_MMAP_MAX_"
+              value: "100000"
+            - name: "MALLOC_TOP_PAD_"
+              value: "16384"
+            - name: "MALLOC_TRIM_THRESHOLD_"
+              value: "32768"
+            - name: "UV_THREADPOOL_SIZE"
+              value: "2"
+      containers:
+        - name: "etcd"
+          image: "quay.io/coreos/etcd:v3.6.16"
+          imagePullPolicy: "IfNotPresent"
+          command:
+            - "etcd"
+            - "--config-file=/run/quorate/etcd.yaml"
+          workingDir: "/"
+          ports:
+            - name: "client"
+              containerPort: 2379
+              protocol: "TCP"
+            - name: "peer"
+              containerPort: 2380
+              protocol: "TCP"
+            - name: "metrics"
+              containerPort: 2381
+              protocol: "TCP"
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "128Mi"
+            limits:
+              cpu: "1000m"
+              memory: "1Gi"
+          volumeMounts:
+            - name: "data"
+              mountPath: "/var/lib/etcd"
+            - name: "gate"
+              mountPath: "/run/quorate"
+              readOnly: true
+            - name: "tls-client"
+              mountPath: "/etc/quorate/tls/client"
+              readOnly: true
+          lifecycle:
+            preStop:
+              httpGet:
+                path: "/leave"
+                port: 2382
+          startupProbe:
+            httpGet:
+              path: "/started"
+              port: 2382
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 31536000
+          livenessProbe:
+            httpGet:
+              path: "/livez"
+              port: 2381
+            periodSeconds: 20
+            timeoutSeconds: 15
+            failureThreshold: 30
+          readinessProbe:
+            httpGet:
+              path: "/readyz"
+              port: 2381
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 3
+          terminationMessagePolicy: "FallbackToLogsOnError"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - "ALL"
+      volumes:
+        - name: "gate"
+          emptyDir:
+            medium: "Memory"
+            sizeLimit: "1Mi"
+        - name: "api-access"
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: "token"
+                  expirationSeconds: 3607
+              - configMap:
+                  name: "kube-root-ca.crt"
+                  items:
+                    - key: "ca.crt"
+                      path: "ca.crt"
+        - name: "tls-client"
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "__NAME__-server-tls"
+                  items:
+                    - key: "tls.crt"
+                      path: "tls.crt"
+                    - key: "tls.key"
+                      path: "tls.key"
+                    - key: "ca.crt"
+                      path: "ca.crt"
+        - name: "tls-agent"
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "__NAME__-agent-tls"
+                  items:
+                    - key: "tls.crt"
+                      path: "tls.crt"
+                    - key: "tls.key"
+                      path: "tls.key"
+                    - key: "ca.crt"
+                      path: "ca.crt"
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: "kubernetes.io/hostname"
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: "etcd"
+                    app.kubernetes.io/instance: "__NAME__"
+                    app.kubernetes.io/component: "database"
+                    etcd.etcd.io/cluster: "__NAME__"
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: "topology.kubernetes.io/zone"
+          whenUnsatisfiable: "ScheduleAnyway"
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: "etcd"
+              app.kubernetes.io/instance: "__NAME__"
+              app.kubernetes.io/component: "database"
+              etcd.etcd.io/cluster: "__NAME__"
+  tls:
+    metadata:
+      labels:
+        app.kubernetes.io/name: "etcd"
+        app.kubernetes.io/instance: "__NAME__"
+        app.kubernetes.io/component: "database"
+        etcd.etcd.io/cluster: "__NAME__"
+        app.kubernetes.io/version: "3.6.16"
+      annotations:
+        kubectl.kubernetes.io/default-container: "etcd"
+        etcd.etcd.io/tls: "client=tls,peer=tls"
+    spec:
+      serviceAccountName: "__NAME__-agent"
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        fsGroupChangePolicy: "OnRootMismatch"
+        seccompProfile:
+          type: "RuntimeDefault"
+      initContainers:
+        - name: "agent"
+          image: "set by the templates"
+          imagePullPolicy: "IfNotPresent"
+          command:
+            - "/usr/local/bin/node"
+            - "--max-semi-space-size=1"
+            - "--optimize-for-size"
+            - "--no-opt"
+            - "--lite-mode"
+            - "--v8-pool-size=1"
+            - "/app/bin/quorate.cjs"
+            - "agent"
+          ports:
+            - name: "agent"
+              containerPort: 2382
+              protocol: "TCP"
+            - name: "agent-tls"
+              containerPort: 2383
+              protocol: "TCP"
+          resources:
+            requests:
+              cpu: "20m"
+              memory: "96Mi"
+            limits:
+              memory: "192Mi"
+          volumeMounts:
+            - name: "data"
+              mountPath: "/var/lib/etcd"
+            - name: "gate"
+              mountPath: "/run/quorate"
+            - name: "api-access"
+              mountPath: "/var/run/secrets/kubernetes.io/serviceaccount"
+              readOnly: true
+            - name: "tls-client"
+              mountPath: "/etc/quorate/tls/client"
+              readOnly: true
+            - name: "tls-peer"
+              mountPath: "/etc/quorate/tls/peer"
+              readOnly: true
+            - name: "tls-agent"
+              mountPath: "/etc/quorate/tls/agent"
+              readOnly: true
+          lifecycle:
+            postStart:
+              exec:
+                command:
+                  - "/bin/sh"
+                  - "-c"
+                  - "test -p /run/quorate/etcd.yaml || mkfifo -m 0644 /run/quorate/etcd.yaml || test -p /run/quorate/etcd.yaml"
+          livenessProbe:
+            httpGet:
+              path: "/livez"
+              port: 2382
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 3
+          terminationMessagePolicy: "FallbackToLogsOnError"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - "ALL"
+          restartPolicy: "Always"
+          env:
+            - name: "QUORATE_CLUSTER"
+              value: "__NAME__"
+            - name: "QUORATE_NAMESPACE"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.namespace"
+            - name: "QUORATE_SERVICE"
+              value: "__NAME__-headless"
+            - name: "QUORATE_CLUSTER_DOMAIN"
+              value: "__DOMAIN__"
+            - name: "QUORATE_POD_NAME"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.name"
+            - name: "QUORATE_POD_UID"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "metadata.uid"
+            - name: "QUORATE_POD_IP"
+              valueFrom:
+                fieldRef:
+                  fieldPath: "status.podIPs"
+            - name: "QUORATE_LISTEN_ADDRESS"
+              value: "0.0.0.0"
+            - name: "QUORATE_HOST_TEMPLATE"
+              value: "{fqdn}"
+            - name: "QUORATE_CLIENT_PORT"
+              value: "2379"
+            - name: "QUORATE_PEER_PORT"
+              value: "2380"
+            - name: "QUORATE_METRICS_PORT"
+              value: "2381"
+            - name: "QUORATE_AGENT_PORT"
+              value: "2382"
+            - name: "QUORATE_CLIENT_SCHEME"
+              value: "https"
+            - name: "QUORATE_PEER_SCHEME"
+              value: "https"
+            - name: "QUORATE_TLS_CLIENT"
+              value: "/etc/quorate/tls/client"
+            - name: "QUORATE_TLS_PEER"
+              value: "/etc/quorate/tls/peer"
+            - name: "QUORATE_TLS_AGENT"
+              value: "/etc/quorate/tls/agent"
+            - name: "QUORATE_TLS_PEER_NAME"
+              value: "etcd-peer"
+            - name: "QUORATE_AGENT_CHANNEL"
+              value: "tls"
+            - name: "QUORATE_AGENT_TLS_PORT"
+              value: "2383"
+            - name: "QUORATE_VOLUME"
+              value: "/var/lib/etcd"
+            - name: "QUORATE_GATE"
+              value: "/run/quorate/etcd.yaml"
+            - name: "QUORATE_ETCD_VERSION"
+              value: "3.6.16"
+            - name: "QUORATE_ETCD_OPTIONS"
+              value: "{}"
+            - name: "QUORATE_GRACE_SECONDS"
+              value: "60"
+            - name: "QUORATE_API_TOKEN_FILE"
+              value: "/var/run/secrets/kubernetes.io/serviceaccount/token"
+            - name: "QUORATE_API_CA_FILE"
+              value: "/var/run/secrets/kubernetes.io/serviceaccount/ca.crt"
+            - name: "MALLOC_ARENA_MAX"
+              value: "1"
+            - name: "MALLOC_MMAP_THRESHOLD_"
+              value: "16384"
+            - name: "MALLOC_MMAP_MAX_"
+              value: "100000"
+            - name: "MALLOC_TOP_PAD_"
+              value: "16384"
+            - name: "MALLOC_TRIM_THRESHOLD_"
+              value: "32768"
+            - name: "UV_THREADPOOL_SIZE"
+              value: "2"
+      containers:
+        - name: "etcd"
+          image: "quay.io/coreos/etcd:v3.6.16"
+          imagePullPolicy: "IfNotPresent"
+          command:
+            - "etcd"
+            - "--config-file=/run/quorate/etcd.yaml"
+          workingDir: "/"
+          ports:
+            - name: "client"
+              containerPort: 2379
+              protocol: "TCP"
+            - name: "peer"
+              containerPort: 2380
+              protocol: "TCP"
+            - name: "metrics"
+              containerPort: 2381
+              protocol: "TCP"
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "128Mi"
+            limits:
+              cpu: "1000m"
+              memory: "1Gi"
+          volumeMounts:
+            - name: "data"
+              mountPath: "/var/lib/etcd"
+            - name: "gate"
+              mountPath: "/run/quorate"
+              readOnly: true
+            - name: "tls-client"
+              mountPath: "/etc/quorate/tls/client"
+              readOnly: true
+            - name: "tls-peer"
+              mountPath: "/etc/quorate/tls/peer"
+              readOnly: true
+          lifecycle:
+            preStop:
+              httpGet:
+                path: "/leave"
+                port: 2382
+          startupProbe:
+            httpGet:
+              path: "/started"
+              port: 2382
+            periodSeconds: 1
+            timeoutSeconds: 5
+            failureThreshold: 31536000
+          livenessProbe:
+            httpGet:
+              path: "/livez"
+              port: 2381
+            periodSeconds: 20
+            timeoutSeconds: 15
+            failureThreshold: 30
+          readinessProbe:
+            httpGet:
+              path: "/readyz"
+              port: 2381
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 3
+          terminationMessagePolicy: "FallbackToLogsOnError"
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - "ALL"
+      volumes:
+        - name: "gate"
+          emptyDir:
+            medium: "Memory"
+            sizeLimit: "1Mi"
+        - name: "api-access"
+          projected:
+            sources:
+              - serviceAccountToken:
+                  path: "token"
+                  expirationSeconds: 3607
+              - configMap:
+                  name: "kube-root-ca.crt"
+                  items:
+                    - key: "ca.crt"
+                      path: "ca.crt"
+        - name: "tls-client"
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "__NAME__-server-tls"
+                  items:
+                    - key: "tls.crt"
+                      path: "tls.crt"
+                    - key: "tls.key"
+                      path: "tls.key"
+                    - key: "ca.crt"
+                      path: "ca.crt"
+        - name: "tls-peer"
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "__NAME__-peer-tls"
+                  items:
+                    - key: "tls.crt"
+                      path: "tls.crt"
+                    - key: "tls.key"
+                      path: "tls.key"
+                    - key: "ca.crt"
+                      path: "ca.crt"
+        - name: "tls-agent"
+          projected:
+            defaultMode: 288
+            sources:
+              - secret:
+                  name: "__NAME__-agent-tls"
+                  items:
+                    - key: "tls.crt"
+                      path: "tls.crt"
+                    - key: "tls.key"
+                      path: "tls.key"
+                    - key: "ca.crt"
+                      path: "ca.crt"
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: "kubernetes.io/hostname"
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: "etcd"
+                    app.kubernetes.io/instance: "__NAME__"
+                    app.kubernetes.io/component: "database"
+                    etcd.etcd.io/cluster: "__NAME__"
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: "topology.kubernetes.io/zone"
+          whenUnsatisfiable: "ScheduleAnyway"
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: "etcd"
+              app.kubernetes.io/instance: "__NAME__"
+              app.kubernetes.io/component: "database"
+              etcd.etcd.io/cluster: "__NAME__"
+claim:
+  apiVersion: "v1"
+  kind: "PersistentVolumeClaim"
+  metadata:
+    name: "data"
+    labels:
+      app.kubernetes.io/name: "etcd"
+      app.kubernetes.io/instance: "__NAME__"
+      app.kubernetes.io/component: "database"
+      etcd.etcd.io/cluster: "__NAME__"
+    annotations:
+      argocd.argoproj.io/sync-options: "Prune=false,Delete=false"
+      argocd.argoproj.io/compare-options: "IgnoreExtraneous"
+  spec:
+    accessModes:
+      - "ReadWriteOnce"
+    volumeMode: "Filesystem"
+    resources:
+      requests:
+        storage: "10Gi"
+peerPorts:
+  - name: "peer"
+    port: 2380
+    protocol: "TCP"
+    appProtocol: "etcd-server"
+  - name: "client"
+    port: 2379
+    protocol: "TCP"
+    appProtocol: "etcd-client"
+  - name: "metrics"
+    port: 2381
+    protocol: "TCP"
+    appProtocol: "http"
+  - name: "agent"
+    port: 2382
+    protocol: "TCP"
+    appProtocol: "http"
+  - name: "agent-tls"
+    port: 2383
+    protocol: "TCP"
+    appProtocol: "https"
+clientPorts:
+  - name: "client"
+    port: 2379
+    protocol: "TCP"
+    appProtocol: "etcd-client"
+jobs:
+  plain:
+    backoffLimit: 6
+    activeDeadlineSeconds: 21600
+    podFailurePolicy:
+      rules:
+        - action: "FailJob"
+          onExitCodes:
+            containerName: "job"
+            operator: "In"
+            values:
+              - 3
+    template:
+      metadata:
+        labels: {}
+      spec:
+        restartPolicy: "Never"
+        serviceAccountName: ""
+        automountServiceAccountToken: false
+        enableServiceLinks: false
+        securityContext:
+          runAsNonRoot: true
+          runAsUser: 65532
+          runAsGroup: 65532
+          fsGroup: 65532
+          fsGroupChangePolicy: "OnRootMismatch"
+          seccompProfile:
+            type: "RuntimeDefault"
+        containers:
+          - name: "job"
+            image: "set by the templates"
+            imagePullPolicy: "IfNotPresent"
+            command:
+              - "/usr/local/bin/node"
+              - "--max-semi-space-size=1"
+              - "--scavenger-max-new-space-capacity-mb=1"
+              - "--optimize-for-size"
+              - "/app/bin/backup.cjs"
+              - "job"
+            env: []
+            resources:
+              requests:
+                cpu: "50m"
+                memory: "128Mi"
+              limits:
+                memory: "256Mi"
+            volumeMounts:
+              - name: "api-access"
+                mountPath: "/var/run/secrets/kubernetes.io/serviceaccount"
+                readOnly: true
+            terminationMessagePolicy: "FallbackToLogsOnError"
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities:
+                drop:
+                  - "ALL"
+        volumes:
+          - name: "api-access"
+            projected:
+              sources:
+                - serviceAccountToken:
+                    path: "token"
+                    expirationSeconds: 3607
+                - configMap:
+                    name: "kube-root-ca.crt"
+                    items:
+                      - key: "ca.crt"
+                        path: "ca.crt"
+  restore:
+    backoffLimit: 6
+    activeDeadlineSeconds: 21600
+    podFailurePolicy:
+      rules:
+        - action: "FailJob"
+          onExitCodes:
+            containerName: "job"
+            operator: "In"
+            values:
+              - 3
+    template:
+      metadata:
+        labels: {}
+      spec:
+        restartPolicy: "Never"
+        serviceAccountName: ""
+        automountServiceAccountToken: false
+        enableServiceLinks: false
+        securityContext:
+          runAsNonRoot: true
+          runAsUser: 65532
+          runAsGroup: 65532
+          fsGroup: 65532
+          fsGroupChangePolicy: "OnRootMismatch"
+          seccompProfile:
+            type: "RuntimeDefault"
+        shareProcessNamespace: true
+        initContainers:
+          - name: "gate"
+            image: "set by the templates"
+            imagePullPolicy: "IfNotPresent"
+            command:
+              - "/bin/sh"
+              - "-c"
+              - "test -p /run/quorate/etcd.yaml || mkfifo -m 0644 /run/quorate/etcd.yaml || test -p /run/quorate/etcd.yaml"
+            resources:
+              requests:
+                cpu: "10m"
+                memory: "16Mi"
+              limits:
+                memory: "32Mi"
+            volumeMounts:
+              - name: "gate"
+                mountPath: "/run/quorate"
+            terminationMessagePolicy: "FallbackToLogsOnError"
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities:
+                drop:
+                  - "ALL"
+          - name: "etcd"
+            image: "quay.io/coreos/etcd:v3.6.16"
+            imagePullPolicy: "IfNotPresent"
+            command:
+              - "etcd"
+              - "--config-file=/run/quorate/etcd.yaml"
+            workingDir: "/"
+            resources:
+              requests:
+                cpu: "10m"
+                memory: "32Mi"
+              limits:
+                memory: "128Mi"
+            volumeMounts:
+              - name: "gate"
+                mountPath: "/run/quorate"
+                readOnly: true
+            terminationMessagePolicy: "FallbackToLogsOnError"
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities:
+                drop:
+                  - "ALL"
+            restartPolicy: "Always"
+        containers:
+          - name: "job"
+            image: "set by the templates"
+            imagePullPolicy: "IfNotPresent"
+            command:
+              - "/usr/local/bin/node"
+              - "--max-semi-space-size=1"
+              - "--scavenger-max-new-space-capacity-mb=1"
+              - "--optimize-for-size"
+              - "/app/bin/backup.cjs"
+              - "job"
+            env:
+              - name: "QUORATE_POD_IP"
+                valueFrom:
+                  fieldRef:
+                    fieldPath: "status.podIP"
+            ports:
+              - name: "data"
+                containerPort: 2384
+                protocol: "TCP"
+            resources:
+              requests:
+                cpu: "100m"
+                memory: "256Mi"
+              limits:
+                memory: "1Gi"
+            volumeMounts:
+              - name: "api-access"
+                mountPath: "/var/run/secrets/kubernetes.io/serviceaccount"
+                readOnly: true
+              - name: "work"
+                mountPath: "/work"
+            terminationMessagePolicy: "FallbackToLogsOnError"
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities:
+                drop:
+                  - "ALL"
+        volumes:
+          - name: "api-access"
+            projected:
+              sources:
+                - serviceAccountToken:
+                    path: "token"
+                    expirationSeconds: 3607
+                - configMap:
+                    name: "kube-root-ca.crt"
+                    items:
+                      - key: "ca.crt"
+                        path: "ca.crt"
+          - name: "work"
+            ephemeral:
+              volumeClaimTemplate:
+                spec:
+                  accessModes:
+                    - "ReadWriteOnce"
+                  resources:
+                    requests:
+                      storage: ""
+          - name: "gate"
+            emptyDir:
+              medium: "Memory"
+              sizeLimit: "1Mi"
+tlsVolumes:
+  - volume:
+      name: "tls-agent"
+      projected:
+        defaultMode: 288
+        sources:
+          - secret:
+              name: "__NAME__-agent-tls"
+              items:
+                - key: "tls.crt"
+                  path: "tls.crt"
+                - key: "tls.key"
+                  path: "tls.key"
+                - key: "ca.crt"
+                  path: "ca.crt"
+    mountPath: "/etc/quorate/tls/agent"
+  - volume:
+      name: "tls-client"
+      projected:
+        defaultMode: 288
+        sources:
+          - secret:
+              name: "__NAME__-server-tls"
+              items:
+                - key: "ca.crt"
+                  path: "ca.crt"
+    mountPath: "/etc/quorate/tls/client"
+paths:
+  password: "/etc/quorate/root"
+  storeSecrets: "/etc/quorate/store"
+  backups: "/backups"
+storeSecrets:
+  S3:
+    - value: "credentialsSecret"
+      items:
+        - key: "accessKey"
+          path: "accessKey"
+        - key: "AWS_ACCESS_KEY_ID"
+          path: "accessKey.1"
+        - key: "ACCESS_KEY_ID"
+          path: "accessKey.2"
+    - value: "credentialsSecret"
+      items:
+        - key: "secretKey"
+          path: "secretKey"
+        - key: "AWS_SECRET_ACCESS_KEY"
+          path: "secretKey.1"
+        - key: "SECRET_ACCESS_KEY"
+          path: "secretKey.2"
+    - value: "credentialsSecret"
+      items:
+        - key: "sessionToken"
+          path: "sessionToken"
+        - key: "AWS_SESSION_TOKEN"
+          path: "sessionToken.1"
+    - value: "caSecret"
+      items:
+        - key: "ca.crt"
+          path: "ca.crt"
+    - value: "encryptionKeySecret"
+      items:
+        - key: "key"
+          path: "key"
+  GCS:
+    - value: "credentialsSecret"
+      items:
+        - key: "serviceAccount"
+          path: "serviceAccount"
+        - key: "credentials.json"
+          path: "serviceAccount.1"
+        - key: "key.json"
+          path: "serviceAccount.2"
+    - value: "encryptionKeySecret"
+      items:
+        - key: "key"
+          path: "key"
+  Azure:
+    - value: "credentialsSecret"
+      items:
+        - key: "accountKey"
+          path: "accountKey"
+        - key: "AZURE_STORAGE_KEY"
+          path: "accountKey.1"
+        - key: "AZURE_STORAGE_ACCOUNT_KEY"
+          path: "accountKey.2"
+    - value: "credentialsSecret"
+      items:
+        - key: "sasToken"
+          path: "sasToken"
+        - key: "AZURE_STORAGE_SAS_TOKEN"
+          path: "sasToken.1"
+    - value: "encryptionKeySecret"
+      items:
+        - key: "key"
+          path: "key"
+  Local:
+    - value: "encryptionKeySecret"
+      items:
+        - key: "key"
+          path: "key"
+rules:
+  agent:
+    - apiGroups:
+        - "apps"
+      resources:
+        - "statefulsets"
+      resourceNames:
+        - "__NAME__"
+      verbs:
+        - "get"
+    - apiGroups:
+        - ""
+      resources:
+        - "configmaps"
+      resourceNames:
+        - "__NAME__-formation"
+      verbs:
+        - "get"
+        - "update"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      resourceNames:
+        - "__NAME__-0"
+        - "__NAME__-1"
+        - "__NAME__-2"
+        - "__NAME__-3"
+        - "__NAME__-4"
+        - "__NAME__-5"
+        - "__NAME__-6"
+        - "__NAME__-7"
+        - "__NAME__-8"
+      verbs:
+        - "get"
+  prepare:
+    - apiGroups:
+        - ""
+      resources:
+        - "persistentvolumeclaims"
+      resourceNames:
+        - "data-__NAME__-0"
+        - "data-__NAME__-1"
+        - "data-__NAME__-2"
+        - "data-__NAME__-3"
+        - "data-__NAME__-4"
+        - "data-__NAME__-5"
+        - "data-__NAME__-6"
+        - "data-__NAME__-7"
+        - "data-__NAME__-8"
+      verbs:
+        - "get"
+    - apiGroups:
+        - ""
+      resources:
+        - "configmaps"
+      verbs:
+        - "create"
+    - apiGroups:
+        - ""
+      resources:
+        - "configmaps"
+      resourceNames:
+        - "__NAME__-formation"
+      verbs:
+        - "get"
+    - apiGroups:
+        - "apps"
+      resources:
+        - "statefulsets"
+      resourceNames:
+        - "__NAME__"
+      verbs:
+        - "get"
+        - "delete"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      resourceNames:
+        - "__NAME__-0"
+        - "__NAME__-1"
+        - "__NAME__-2"
+        - "__NAME__-3"
+        - "__NAME__-4"
+        - "__NAME__-5"
+        - "__NAME__-6"
+        - "__NAME__-7"
+        - "__NAME__-8"
+      verbs:
+        - "get"
+        - "patch"
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      resourceNames:
+        - "__NAME__"
+        - "__NAME__-ca"
+        - "__NAME__-server-tls"
+        - "__NAME__-peer-tls"
+        - "__NAME__-agent-tls"
+        - "__NAME__-client-tls"
+        - "__NAME__-connection"
+      verbs:
+        - "get"
+        - "update"
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      verbs:
+        - "create"
+  setup:
+    - apiGroups:
+        - ""
+      resources:
+        - "persistentvolumeclaims"
+      resourceNames:
+        - "data-__NAME__-0"
+        - "data-__NAME__-1"
+        - "data-__NAME__-2"
+        - "data-__NAME__-3"
+        - "data-__NAME__-4"
+        - "data-__NAME__-5"
+        - "data-__NAME__-6"
+        - "data-__NAME__-7"
+        - "data-__NAME__-8"
+      verbs:
+        - "get"
+    - apiGroups:
+        - ""
+      resources:
+        - "configmaps"
+      verbs:
+        - "create"
+    - apiGroups:
+        - ""
+      resources:
+        - "configmaps"
+      resourceNames:
+        - "__NAME__-formation"
+      verbs:
+        - "get"
+        - "update"
+    - apiGroups:
+        - "apps"
+      resources:
+        - "statefulsets"
+      resourceNames:
+        - "__NAME__"
+      verbs:
+        - "get"
+    - apiGroups:
+        - ""
+      resources:
+        - "pods"
+      resourceNames:
+        - "__NAME__-0"
+        - "__NAME__-1"
+        - "__NAME__-2"
+        - "__NAME__-3"
+        - "__NAME__-4"
+        - "__NAME__-5"
+        - "__NAME__-6"
+        - "__NAME__-7"
+        - "__NAME__-8"
+      verbs:
+        - "get"
+        - "delete"
+  backup:
+    - apiGroups:
+        - ""
+      resources:
+        - "configmaps"
+      resourceNames:
+        - "__NAME__-formation"
+      verbs:
+        - "get"
+certificates:
+  server:
+    commonName: "etcd-server"
+    secretName: "__NAME__-server-tls"
+    dnsNames:
+      - "__NAME__-0.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-1.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-2.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-3.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-4.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-5.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-6.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-7.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-8.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__"
+      - "__NAME__.__NAMESPACE__"
+      - "__NAME__.__NAMESPACE__.svc"
+      - "__NAME__.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-headless"
+      - "__NAME__-headless.__NAMESPACE__"
+      - "__NAME__-headless.__NAMESPACE__.svc"
+      - "__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "localhost"
+    ipAddresses:
+      - "127.0.0.1"
+      - "::1"
+    usages:
+      - "digital signature"
+      - "server auth"
+      - "client auth"
+    duration: "7776000s"
+    renewBefore: "2592000s"
+    privateKey:
+      algorithm: "ECDSA"
+      size: 256
+      encoding: "PKCS8"
+      rotationPolicy: "Always"
+    issuerRef:
+      name: ""
+      kind: "Issuer"
+      group: "cert-manager.io"
+  peer:
+    commonName: "etcd-peer"
+    secretName: "__NAME__-peer-tls"
+    dnsNames:
+      - "__NAME__-0.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-1.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-2.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-3.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-4.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-5.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-6.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-7.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-8.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+    ipAddresses: []
+    usages:
+      - "digital signature"
+      - "server auth"
+      - "client auth"
+    duration: "7776000s"
+    renewBefore: "2592000s"
+    privateKey:
+      algorithm: "ECDSA"
+      size: 256
+      encoding: "PKCS8"
+      rotationPolicy: "Always"
+    issuerRef:
+      name: ""
+      kind: "Issuer"
+      group: "cert-manager.io"
+  agent:
+    commonName: "root"
+    secretName: "__NAME__-agent-tls"
+    dnsNames:
+      - "__NAME__-0.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-1.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-2.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-3.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-4.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-5.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-6.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-7.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+      - "__NAME__-8.__NAME__-headless.__NAMESPACE__.svc.__DOMAIN__"
+    ipAddresses: []
+    usages:
+      - "digital signature"
+      - "server auth"
+      - "client auth"
+    duration: "7776000s"
+    renewBefore: "2592000s"
+    privateKey:
+      algorithm: "ECDSA"
+      size: 256
+      encoding: "PKCS8"
+      rotationPolicy: "Always"
+    issuerRef:
+      name: ""
+      kind: "Issuer"
+      group: "cert-manager.io"
+  client:
+    secretName: "__NAME__-client-tls"
+    dnsNames:
+      - "__NAME__-client.invalid"
+    ipAddresses: []
+    usages:
+      - "digital signature"
+      - "client auth"
+    duration: "7776000s"
+    renewBefore: "2592000s"
+    privateKey:
+      algorithm: "ECDSA"
+      size: 256
+      encoding: "PKCS8"
+      rotationPolicy: "Always"
+    issuerRef:
+      name: ""
+      kind: "Issuer"
+      group: "cert-manager.io"
+alerts:
+  - alert: "EtcdNoLeader"
+    expr: "max by (cluster, namespace) (etcd_server_has_leader{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"} or 0 * up{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}) == 0"
+    for: "1m"
+    labels:
+      severity: "critical"
+    annotations:
+      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: no member has a leader, so the cluster is unavailable. Check the logs of the container agent."
+  - alert: "EtcdMemberDown"
+    expr: "min by (cluster, namespace, member) (up{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}) == 0"
+    for: "10m"
+    labels:
+      severity: "warning"
+    annotations:
+      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: {{ $labels.member }} does not respond. Check the log of its container agent."
+  - alert: "EtcdDatabaseNearQuota"
+    expr: "max by (cluster, namespace) (etcd_mvcc_db_total_size_in_bytes{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"} / etcd_server_quota_backend_bytes{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}) > 0.8"
+    for: "10m"
+    labels:
+      severity: "warning"
+    annotations:
+      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: the database uses more than 80% of its quota. Enable compaction, or raise quota-backend-bytes."
+  - alert: "EtcdDiskSlow"
+    expr: "histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}[5m]))) > 0.5"
+    for: "10m"
+    labels:
+      severity: "warning"
+    annotations:
+      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: the disk of {{ $labels.member }} is slow. Use a faster StorageClass."
+  - alert: "EtcdLeaderFlapping"
+    expr: "max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}[15m])) >= 4"
+    for: "5m"
+    labels:
+      severity: "warning"
+    annotations:
+      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: the leader changes often. Check the disks, the CPU and the network."

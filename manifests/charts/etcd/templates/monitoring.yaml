@@ -1,0 +1,40 @@
+{{- $name := include "etcd.fullname" . -}}
+{{- $monitor := .Values.metrics.podMonitor -}}
+{{- if $monitor.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata: {{- include "etcd.metadata" (dict "root" . "namespace" $monitor.namespace "labels" $monitor.additionalLabels) | nindent 2 }}
+spec:
+  namespaceSelector: {matchNames: [{{ quote .Release.Namespace }}]}
+  selector:
+    matchLabels: {{- include "etcd.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    {{- /* kube-prometheus-stack applies its control plane rules to every job with "etcd" in its name. */}}
+    {{- range $job, $port := dict "quorate-member" 2381 "quorate-agent" 2386 }}
+    - port: metrics
+      interval: {{ quote $monitor.interval }}
+      {{- with $monitor.scrapeTimeout }}
+      scrapeTimeout: {{ quote . }}
+      {{- end }}
+      relabelings:
+        - {sourceLabels: [__address__], regex: "(.+):2381", targetLabel: __address__, replacement: "$1:{{ $port }}"}
+        - {targetLabel: job, replacement: {{ $job }}}
+        - {targetLabel: cluster, replacement: {{ quote $name }}}
+        - {targetLabel: etcd_cluster, replacement: {{ quote $name }}}
+        - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: member}
+        {{- with $monitor.relabelings }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    {{- end }}
+{{- end }}
+{{- $rule := .Values.metrics.prometheusRule }}
+{{- if $rule.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata: {{- include "etcd.metadata" (dict "root" . "namespace" $rule.namespace "labels" $rule.additionalLabels) | nindent 2 }}
+spec:
+  groups:
+    - name: {{ quote $name }}
+      rules: {{- concat (include "etcd.parts" . | fromYaml).alerts $rule.rules | toYaml | nindent 8 }}
+{{- end }}

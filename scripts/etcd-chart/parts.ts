@@ -1,0 +1,168 @@
+/** Builds the parts of the etcd chart with the operator's own builders. The templates add the user's values to them. */
+
+import { chartNamesOf, tlsModeOf } from '../../src/chart/config.ts';
+import { PASSWORD_PATH } from '../../src/chart/run-setup.ts';
+import { storeSecretsOf } from '../../src/chart/take-backup.ts';
+import { chartLeavesOf } from '../../src/chart/write-secrets.ts';
+import { EXTRA_ARGS } from '../../src/model/etcd-extra-args.ts';
+import { formatEtcdVersion, SUPPORTED_MINORS } from '../../src/model/etcd-version.ts';
+import { certificateObject } from '../../src/operator/tls/cert-manager-objects.ts';
+import { agentRole } from '../../src/resources/agent-role.ts';
+import type { StoreConfig } from '../../src/resources/backup/backup-job-config.ts';
+import {
+  BACKUPS_PATH,
+  SECRETS_PATH,
+  secretPathOf,
+} from '../../src/resources/backup/credential-mount-paths.ts';
+import type { JobPod, JobSpec } from '../../src/resources/backup/job-pod.ts';
+import { jobSpecOf } from '../../src/resources/backup/job-pod.ts';
+import { API_VOLUME, tlsVolumes, workVolume } from '../../src/resources/backup/job-volumes.ts';
+import type { ChartSecurity } from '../../src/resources/chart-annotation.ts';
+import { claimTemplateOf } from '../../src/resources/claim-template.ts';
+import { BACKUP_RESOURCES, RESTORE_RESOURCES } from '../../src/resources/container-resources.ts';
+import { claimNameOf, everyPodNameOf } from '../../src/resources/object-names.ts';
+import type { PodTemplate } from '../../src/resources/pod-template.ts';
+import { podTemplate } from '../../src/resources/pod-template.ts';
+import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
+import { POD_ADDRESS_VARIABLE, RESTORE_PORT } from '../../src/resources/restore/restore-job-config.ts';
+import { clientService, peerService } from '../../src/resources/services.ts';
+import { resolveStandaloneSpec } from '../generate-standalone.ts';
+import { chartAlerts } from './alerts.ts';
+
+const NAME = '__NAME__';
+const NAMESPACE = '__NAMESPACE__';
+const DOMAIN = '__DOMAIN__';
+const NAMES = chartNamesOf(NAME);
+
+/** Older patch releases need other probes. */
+const SUPPORTED_VERSIONS = `>=3.5.19 <3.${Math.max(...SUPPORTED_MINORS) + 1}.0`;
+
+export function chartParts(): object {
+  const plain = resolvedFor('none');
+  const pod = (security: ChartSecurity) => withoutTrustDigests(podTemplate(resolvedFor(security)));
+  return {
+    defaultVersion: formatEtcdVersion(plain.version),
+    supportedVersions: SUPPORTED_VERSIONS,
+    extraArgs: [...EXTRA_ARGS.keys()],
+    pods: { none: pod('none'), password: pod('password'), tls: pod('tls-generated') },
+    claim: claimTemplateOf(plain),
+    peerPorts: peerService(resolvedFor('tls-generated')).spec.ports,
+    clientPorts: clientService(plain).spec.ports,
+    jobs: jobsOf(plain),
+    tlsVolumes: tlsVolumes(NAME, tlsModeOf('tls-generated')),
+    paths: { password: PASSWORD_PATH, storeSecrets: SECRETS_PATH, backups: BACKUPS_PATH },
+    storeSecrets: Object.fromEntries(
+      (['S3', 'GCS', 'Azure', 'Local'] as const).map((type) => [type, storeItemsOf(type)]),
+    ),
+    rules: { agent: agentRole(plain).rules, ...jobRules() },
+    certificates: certificates(),
+    alerts: chartAlerts(`cluster="${NAME}",namespace="${NAMESPACE}"`),
+  };
+}
+
+function resolvedFor(security: ChartSecurity): ResolvedSpec {
+  const base = resolveStandaloneSpec(NAME, undefined, 'set by the templates');
+  const tls = { ...tlsModeOf(security), trust: { client: '', peer: '' }, isPeerNamed: true };
+  return {
+    ...base,
+    names: NAMES,
+    settings: { ...base.settings, clusterDomain: DOMAIN },
+    tls: security === 'none' ? undefined : tls,
+  };
+}
+
+/** The digests restart the members during a CA rotation, which the chart does not do. */
+function withoutTrustDigests({ metadata, spec }: PodTemplate): PodTemplate {
+  const initContainers = spec.initContainers.map(({ env = [], ...agent }) => ({
+    ...agent,
+    env: env.filter(({ name }) => !name.endsWith('_TRUST')),
+  }));
+  return { metadata, spec: { ...spec, initContainers } };
+}
+
+function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobSpec>> {
+  const plain: JobPod = {
+    ...{ task: 'backup', labels: {}, serviceAccount: '', environment: [], volumes: [API_VOLUME], settings },
+    ...{ defaultResources: BACKUP_RESOURCES, configuredResources: { own: undefined, etcd: undefined } },
+    ...{ podTemplate: undefined, templates: [] },
+  };
+  const restore: JobPod = {
+    ...{ ...plain, defaultResources: RESTORE_RESOURCES, etcdImage: image },
+    environment: [{ name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }],
+    ports: [{ name: 'data', containerPort: RESTORE_PORT, protocol: 'TCP' }],
+    volumes: [API_VOLUME, workVolume({ volumeSize: '', storageClassName: undefined })],
+  };
+  // The container has the same name for every task.
+  const renamed = (pod: JobPod): JobSpec =>
+    JSON.parse(JSON.stringify(jobSpecOf(pod)).replaceAll('"backup"', '"job"'));
+  return { plain: renamed(plain), restore: renamed(restore) };
+}
+
+/** Returns the files to mount for each value that names a Secret. */
+function storeItemsOf(type: StoreConfig['storageType']): readonly object[] {
+  const values = {
+    credentialsSecret: 'credentialsSecret',
+    caSecret: 'caSecret',
+    encryptionKeySecret: 'encryptionKeySecret',
+  };
+  return storeSecretsOf(type, values).map(({ file, secret, keys }) => ({
+    value: secret,
+    items: keys.map((key, index) => ({ key, path: secretPathOf(file, index) })),
+  }));
+}
+
+function jobRules(): object {
+  const rule = (resource: string, resourceNames: readonly string[], ...verbs: readonly string[]) => ({
+    apiGroups: [resource === 'statefulsets' ? 'apps' : ''],
+    resources: [resource],
+    ...(resourceNames.length === 0 ? {} : { resourceNames }),
+    verbs,
+  });
+  const pods = everyPodNameOf(NAME);
+  const { caSecret, serverSecret, peerSecret, agentSecret, clientSecret, connectionSecret } = NAMES;
+  // RBAC cannot restrict `create` by name.
+  const common = [
+    rule(
+      'persistentvolumeclaims',
+      pods.map((_, ordinal) => claimNameOf(NAME, ordinal)),
+      'get',
+    ),
+    rule('configmaps', [], 'create'),
+  ];
+  return {
+    prepare: [
+      ...[...common, rule('configmaps', [NAMES.formation], 'get')],
+      ...[rule('statefulsets', [NAME], 'get', 'delete'), rule('pods', pods, 'get', 'patch')],
+      rule(
+        'secrets',
+        [NAME, caSecret, serverSecret, peerSecret, agentSecret, clientSecret, connectionSecret],
+        'get',
+        'update',
+      ),
+      rule('secrets', [], 'create'),
+    ],
+    setup: [
+      ...[...common, rule('configmaps', [NAMES.formation], 'get', 'update')],
+      ...[rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'get', 'delete')],
+    ],
+    backup: [rule('configmaps', [NAMES.formation], 'get')],
+  };
+}
+
+function certificates(): object {
+  const leaves = chartLeavesOf({ name: NAME, namespace: NAMESPACE, clusterDomain: DOMAIN, extraSANs: [] });
+  return Object.fromEntries(
+    leaves.map((leaf) => {
+      const { commonName, ...spec } = certificateObject({ name: leaf.secret, labels: {} }, leaf, {
+        name: '',
+      }).spec;
+      // cert-manager needs a common name or a subject alternative name.
+      const nameless = {
+        ...spec,
+        dnsNames: [`${NAME}-client.invalid`],
+        usages: ['digital signature', 'client auth'],
+      };
+      return [leaf.name, commonName === '' ? nameless : { commonName, ...spec }];
+    }),
+  );
+}
