@@ -217,6 +217,17 @@ export const SHARDS: readonly TestGroup[] = [
     ...['waiting/changing-users', 'waiting/expired-certificates', 'waiting/replacing-ca'],
     ...['waiting/turning-tls', 'waiting/unusable-certificates'],
   ]),
+  e2eShard(
+    'e2e-chart',
+    'the etcd chart: its lifecycle, the switch from Bitnami, and the move to the operator',
+    ['chart-lifecycle', 'chart-switching'],
+    PLAIN,
+  ),
+  e2eShard(
+    'e2e-applications',
+    'the application recipes; needs micromamba, and a route to Service addresses',
+    ['applications/application-calls', 'applications/real-applications'],
+  ),
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',
     'exclusive/lost-quorum',

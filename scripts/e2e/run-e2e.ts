@@ -164,6 +164,7 @@ async function runFiles(settings: E2eSettings, environment: Environment): Promis
       runTests(filesIn('waiting'), settings.filesAtOnce, environment),
     ])),
     await runTests(filesIn('exclusive'), 1, environment),
+    await runTests(filesIn('applications'), 1, environment),
     await runTests(filesIn('on-call'), 1, environment),
   ];
   return codes.find((code) => code !== 0) ?? 0;

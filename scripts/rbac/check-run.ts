@@ -60,6 +60,7 @@ export function checkRunPermissions(run: AuditedRun): PermissionReport {
   ];
   const known = (call: AuditedCall): boolean =>
     call.account === operator?.account ||
+    CHART_JOB_ACCOUNT.test(call.account) ||
     asAgentCall(call, isTestNamespace) !== undefined ||
     ofJob(call, isTestNamespace) !== undefined;
   const unknownCalls = calls.filter(
@@ -174,6 +175,9 @@ function agentPermissions(): readonly Permission[] {
   }
   return permissionsOf(agentRole(resolved).rules);
 }
+
+/** The Roles of the etcd chart's Jobs are not compared with their calls. A denied call still fails the run. */
+const CHART_JOB_ACCOUNT = /-etcd-(prepare|setup|backup)$/;
 
 /** Placeholder settings, because no Role depends on them. */
 const NO_SETTINGS: ResourceSettings = {

@@ -85,3 +85,6 @@ export const LINEARIZABILITY: OwnGoTool = {
   name: 'linearizability',
   folder: 'test/scenario/linearizability',
 };
+
+/** The Go client of the recipes in the manual. */
+export const GO_CLIENT: OwnGoTool = { name: 'go-client', folder: 'test/e2e/applications/go-client' };

@@ -2,6 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { join, matchesGlob } from 'node:path';
+import { ensureApplications } from './ensure-applications.ts';
 import { ensureMinio } from './ensure-conda-tool.ts';
 import {
   ensureEarlierRelease,
@@ -12,7 +13,16 @@ import {
 } from './ensure-earlier-release.ts';
 import { ensureGoTool, ensureOwnGoTool } from './ensure-go-tool.ts';
 import { AZURITE, ensureNpmTool } from './ensure-npm-tool.ts';
-import { FAKE_GCS, type GoTool, HELM, LINEARIZABILITY, PROMETHEUS, PROMTOOL, VERSITYGW } from './go-tools.ts';
+import {
+  FAKE_GCS,
+  GO_CLIENT,
+  type GoTool,
+  HELM,
+  LINEARIZABILITY,
+  PROMETHEUS,
+  PROMTOOL,
+  VERSITYGW,
+} from './go-tools.ts';
 import { PREPARED_TOOLS } from './prepared-tools.ts';
 
 /** Older patch releases that behave differently from the tested ones when a member's URLs change. */
@@ -30,10 +40,10 @@ const root = join(import.meta.dirname, '..', '..');
 const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
   goTool(FAKE_GCS, 'test/contract/{gcs-store,broken-transfers}.test.ts'),
-  goTool(HELM, 'test/integration/*'),
+  goTool(HELM, 'test/{integration/*,e2e/chart-*}'),
   goTool(
     PROMTOOL,
-    'test/{integration/{alerts,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',
+    'test/{integration/{alerts,etcd-chart-values,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',
   ),
   goTool(PROMETHEUS, 'test/e2e/on-call/*'),
   {
@@ -41,6 +51,8 @@ const TOOLS: readonly TestTool[] = [
     files: 'test/contract/{azure-store,broken-transfers}.test.ts',
     ensure: () => ensureNpmTool(AZURITE),
   },
+  { name: 'applications', files: 'test/e2e/applications/*', ensure: ensureApplications },
+  { name: GO_CLIENT.name, files: 'test/e2e/applications/*', ensure: () => ensureOwnGoTool(GO_CLIENT) },
   { name: 'minio', files: 'test/contract/minio.test.ts', ensure: ensureMinio },
   {
     name: LINEARIZABILITY.name,
@@ -49,7 +61,7 @@ const TOOLS: readonly TestTool[] = [
   },
   {
     name: 'kubernetes',
-    files: 'test/integration/*',
+    files: 'test/{integration/*,e2e/applications/*}',
     ensure: () => run(process.execPath, ['scripts/tools/ensure-kubernetes.ts']),
   },
   {

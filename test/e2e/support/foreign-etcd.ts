@@ -68,21 +68,19 @@ export type ForeignEtcd = {
   readonly etcdctl: (...args: string[]) => Promise<string>;
 };
 
-/** Starts the cluster. Bitnami's and Kamaji's layouts get authentication, and a user `app`. */
-export async function startForeignEtcd({ space }: Testbed, layout: Layout): Promise<ForeignEtcd> {
+/** Starts the cluster. Bitnami's and Kamaji's layouts get authentication, and a user `app`. If `isInstalled`, its objects already exist. */
+export async function startForeignEtcd(
+  { space }: Testbed,
+  layout: Layout,
+  isInstalled = false,
+): Promise<ForeignEtcd> {
   const { name, headless, size, flavor } = layout;
   const pods = Array.from({ length: size }, (_, ordinal) => `${name}-${ordinal}`);
   const hosts = pods.map((pod) => `${pod}.${headless}.${space.namespace}.svc.cluster.local`);
   const urls = hosts.map((host) => `${flavor === 'kamaji' ? 'https' : 'http'}://${host}:2379`);
-  if (flavor === 'kamaji') {
-    await applyKamajiCertificates(space, name, hosts);
-  } else if (flavor === 'bitnami') {
-    await applySecret(space, name, { 'etcd-root-password': ROOT_PASSWORD });
+  if (!isInstalled) {
+    await createObjects(space, layout, hosts);
   }
-  const items = objectsOf(layout, space.namespace, pods);
-  await space.kubectl.must(['create', '-f', '-'], {
-    input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
-  });
   await space.view.until('the foreign etcd serves', () => pods.every((pod) => space.view.pod(pod)?.ready));
   const files = { CACERT: '/pki/ca.crt', CERT: '/pki/root.pem', KEY: '/pki/root-key.pem' };
   const access: Variables =
@@ -115,6 +113,23 @@ export async function startForeignEtcd({ space }: Testbed, layout: Layout): Prom
     etcdctl,
     rootAccess: { variables, ...certificateVolumesOf(layout) },
   };
+}
+
+async function createObjects(space: TestNamespace, layout: Layout, hosts: readonly string[]): Promise<void> {
+  const { name, flavor } = layout;
+  if (flavor === 'kamaji') {
+    await applyKamajiCertificates(space, name, hosts);
+  } else if (flavor === 'bitnami') {
+    await applySecret(space, name, { 'etcd-root-password': ROOT_PASSWORD });
+  }
+  const items = objectsOf(
+    layout,
+    space.namespace,
+    hosts.map((_, ordinal) => `${name}-${ordinal}`),
+  );
+  await space.kubectl.must(['create', '-f', '-'], {
+    input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
+  });
 }
 
 function imageOf({ version }: Layout): string {
@@ -155,7 +170,7 @@ async function applyKamajiCertificates(
   });
 }
 
-function objectsOf(layout: Layout, namespace: string, pods: readonly string[]): readonly unknown[] {
+export function objectsOf(layout: Layout, namespace: string, pods: readonly string[]): readonly unknown[] {
   const { name, headless, size, claim, isBare } = layout;
   const labels = { app: name };
   const ports = [

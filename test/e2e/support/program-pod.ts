@@ -15,6 +15,8 @@ export type ProgramPod = {
   readonly probePath: string;
   /** Nodes on which the Pod must not run. */
   readonly notOn?: readonly string[];
+  /** A connection Secret, from which the program takes its address and its credentials. */
+  readonly connection?: string | undefined;
 };
 
 /** The port on which the programs listen. */
@@ -33,7 +35,7 @@ export async function startProgram({ testbed, space, name }: ClusterRef, program
       files.map((file) => [file, readFileSync(join(import.meta.dirname, file), 'utf8')]),
     ),
   };
-  const tlsSecret = await clientSecretFor(space, name);
+  const tlsSecret = program.connection ?? (await clientSecretFor(space, name));
   const items = [scripts, podOf(program, testbed.facts.image, name, tlsSecret)];
   await space.kubectl.must(['create', '-f', '-'], {
     input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
@@ -50,12 +52,24 @@ export async function renewCertificates({ space, name }: Pick<TestCluster, 'spac
 }
 
 function podOf(
-  { pod, files, environment = {}, probePath, notOn = [] }: ProgramPod,
+  { pod, files, environment = {}, probePath, notOn = [], connection }: ProgramPod,
   image: string,
   cluster: string,
   tlsSecret: string,
 ): unknown {
   const password = { secretKeyRef: { name: userSecretOf(cluster), key: 'password', optional: true } };
+  const fromConnection = Object.entries({
+    HOST: 'address',
+    ETCD_USER: 'username',
+    ETCD_PASSWORD: 'password',
+  }).map(([name, key]) => ({
+    name,
+    valueFrom: { secretKeyRef: { name: connection, key, optional: true } },
+  }));
+  const ownUser = [
+    { name: 'ETCD_USER', value: ETCD_USER },
+    { name: 'ETCD_PASSWORD', valueFrom: password },
+  ];
   return barePod(pod, {
     containers: [
       {
@@ -63,8 +77,7 @@ function podOf(
         env: [
           { name: 'PORT', value: String(PROGRAM_PORT) },
           { name: 'TLS_FOLDER', value: TLS_FOLDER },
-          { name: 'ETCD_USER', value: ETCD_USER },
-          { name: 'ETCD_PASSWORD', valueFrom: password },
+          ...(connection === undefined ? ownUser : fromConnection),
           ...Object.entries(environment).map(([key, value]) => ({ name: key, value })),
         ],
         readinessProbe: { httpGet: { path: probePath, port: PROGRAM_PORT }, periodSeconds: 1 },

@@ -14,8 +14,8 @@ export type Writer = {
   readonly section: (name: string) => Promise<void>;
   /** Resolves once `count` more writes were acknowledged. */
   readonly untilMore: (count: number) => Promise<void>;
-  /** Stops writing, reads all keys back, and prints a report. Fails if a write is lost or changed. */
-  readonly finish: () => Promise<WriterReport>;
+  /** Stops writing, reads all keys back, and prints a report. Fails if a write is changed, or more than `lostMax` are lost. */
+  readonly finish: (lostMax?: number) => Promise<WriterReport>;
 };
 
 const gapSchema = v.object({ ms: v.number(), since: v.string(), failures: v.record(v.string(), v.number()) });
@@ -37,13 +37,19 @@ const MORE_MS_MAX = 120_000;
 const FINISH_MS_MAX = 180_000;
 
 /** Starts a writer for `cluster` on a node that is not in `notOn`. Resolves after the first acknowledged write. */
-export async function startWriter(cluster: ClusterRef, notOn: readonly string[] = []): Promise<Writer> {
+export async function startWriter(
+  cluster: ClusterRef,
+  notOn: readonly string[] = [],
+  connection?: string,
+): Promise<Writer> {
   const { testbed, space, name } = cluster;
   const pod = `writer-${name}`;
   await startProgram(cluster, {
     pod,
     files: ['writer-program.ts', 'ledger.ts', 'gateway-client.ts'],
-    environment: { HOST: `${name}-client.${space.namespace}:${PORTS.client}` },
+    environment:
+      connection === undefined ? { HOST: `${name}-client.${space.namespace}:${PORTS.client}` } : {},
+    connection,
     probePath: '/progress',
     notOn,
   });
@@ -66,11 +72,11 @@ export async function startWriter(cluster: ClusterRef, notOn: readonly string[] 
       await callWriter('POST', `/section?name=${encodeURIComponent(section)}`, WAIT_SECONDS * 1_000);
     },
     untilMore,
-    finish: async () => {
+    finish: async (lostMax = 0) => {
       const report = v.parse(reportSchema, await callWriter('POST', '/finish', FINISH_MS_MAX));
       printReport(cluster, report);
       assert.deepEqual(
-        report.lost.slice(0, SHOWN_MAX),
+        report.lost.slice(lostMax, SHOWN_MAX),
         [],
         `${report.lost.length} acknowledged writes are lost`,
       );

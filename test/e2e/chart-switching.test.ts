@@ -1,0 +1,83 @@
+/** Moves a release from Bitnami's layout to the etcd chart, and from the chart to an EtcdCluster, while clients write. */
+
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { e2eTest } from './support/e2e-test.ts';
+import type { Layout } from './support/foreign-etcd.ts';
+import { BITNAMI, objectsOf, ROOT_PASSWORD, startForeignEtcd } from './support/foreign-etcd.ts';
+import type { HelmRelease } from './support/helm-release.ts';
+import { NAME, openRelease } from './support/helm-release.ts';
+import { openPage } from './support/manual-page.ts';
+import { assertMoved, membershipOf, TARGET } from './support/migration-steps.ts';
+import type { Testbed } from './support/testbed.ts';
+import { startClients } from './support/unchanged-clients.ts';
+
+const LAYOUT: Layout = { ...BITNAMI, name: NAME, headless: `${NAME}-headless` };
+
+/** Installs a chart that has the objects of the Bitnami chart, with etcd's own image. */
+async function installOldChart({ folder, space }: Testbed, release: HelmRelease): Promise<void> {
+  const chart = join(folder, 'old');
+  mkdirSync(join(chart, 'templates'), { recursive: true });
+  writeFileSync(
+    join(chart, 'Chart.yaml'),
+    JSON.stringify({ apiVersion: 'v2', name: 'parent', version: '0.1.0' }),
+  );
+  const secret = {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: NAME },
+    data: { 'etcd-root-password': btoa(ROOT_PASSWORD) },
+  };
+  const objects = [
+    secret,
+    ...objectsOf(
+      LAYOUT,
+      space.namespace,
+      [0, 1, 2].map((ordinal) => `${NAME}-${ordinal}`),
+    ),
+  ];
+  writeFileSync(
+    join(chart, 'templates', 'all.yaml'),
+    objects.map((object) => JSON.stringify(object)).join('\n---\n'),
+  );
+  await release.helm('install', release.release, chart);
+}
+
+e2eTest(
+  'a release with Bitnami’s layout switches to the chart, and an EtcdCluster takes it over',
+  { minutes: 15 },
+  async (testbed) => {
+    const release = await openRelease(testbed);
+    await installOldChart(testbed, release);
+    const source = await startForeignEtcd(testbed, LAYOUT, true);
+    const before = await membershipOf(source.etcdctl);
+    let clients = await startClients(testbed, source, [`http://${NAME}:2379`]);
+
+    release.change({
+      version: LAYOUT.version,
+      extraEnvVars: [
+        { name: 'ETCD_HEARTBEAT_INTERVAL', value: '200' },
+        { name: 'ETCD_ELECTION_TIMEOUT', value: '2000' },
+      ],
+    });
+    await release.assertRefused({ auth: { rbac: { create: false } } }, /Set auth.rbac.create=true/);
+    await release.apply({});
+    // An old member does not transfer leadership before it stops, so etcd can cancel a watch.
+    await clients.finishWrites();
+    assert.deepEqual(await membershipOf(release.etcdctl), before);
+    assert.equal(await release.secret(NAME, 'etcd-root-password'), ROOT_PASSWORD);
+    assert.deepEqual((await release.etcdctl('user', 'list')).trim().split('\n'), ['app', 'root']);
+
+    await testbed.space.kubectl.must(['delete', 'pod/clients', 'configmap/clients']);
+    clients = await startClients(testbed, source, [`http://${NAME}:2379`]);
+    const { run } = openPage(testbed, 'install/etcd-chart.md');
+    await run('Move to the operator');
+    await assertMoved(testbed, before.clusterId, clients);
+    assert.equal(
+      JSON.parse(await testbed.space.kubectl.must(['get', 'etcd', TARGET, '-o=json'])).spec.etcd
+        .electionTimeoutMs,
+      2_000,
+    );
+  },
+);
