@@ -17,7 +17,7 @@ import { runRestoreJob } from './jobs/restore/run-restore-job.ts';
 import { receiveUpload } from './jobs/restore/uploaded-file.ts';
 import { runRestoreTest } from './jobs/verify/run-restore-test.ts';
 import { PERMANENT_EXIT_CODE } from './resources/backup/job-pod.ts';
-import { errorText } from './runtime/error-text.ts';
+import { errorCode, errorText } from './runtime/error-text.ts';
 import { createLogger } from './runtime/logger.ts';
 
 const TERMINATION_LOG = '/dev/termination-log';
@@ -52,7 +52,11 @@ process.exitCode = 1;
 run(process.env, logger, stop.signal).then(
   () => exit(0),
   (error: unknown) => {
-    logger.error({ err: error instanceof Error ? error : undefined }, errorText(error));
+    // A permanent error is the user's to fix, so a stack trace would only hide its message.
+    logger.error(
+      isPermanent(error) ? { code: errorCode(error) } : { err: error instanceof Error ? error : undefined },
+      errorText(error),
+    );
     const { reason, message } = problemOf(error);
     try {
       // The operator reads this message even if the Job could not reach the API server.

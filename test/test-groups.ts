@@ -220,7 +220,7 @@ export const SHARDS: readonly TestGroup[] = [
   e2eShard(
     'e2e-chart',
     'the etcd chart: its lifecycle, the switch from Bitnami, and the move to the operator',
-    ['chart-lifecycle', 'chart-switching'],
+    ['exclusive/chart-lifecycle', 'exclusive/chart-switching'],
     PLAIN,
   ),
   e2eShard(

@@ -34,11 +34,11 @@ if ('problems' in settings) {
   process.stderr.write(`${settings.problems.map((problem) => `e2e: ${problem}`).join('\n')}\n`);
   process.exit(2);
 }
-// The on-call tests wait for real alerts, so they run only if they are named explicitly.
+// The on-call and application tests need a route to Pods and Services, so they run only if they are named explicitly.
 const files =
   positionals.length > 0
     ? positionals.map((path) => relative(root, resolve(path)))
-    : filesOfSuite('e2e').filter((file) => !file.startsWith('test/e2e/on-call/'));
+    : filesOfSuite('e2e').filter((file) => !/^test\/e2e\/(on-call|applications)\//.test(file));
 const unknown = files.filter((file) => !filesOfSuite('e2e').includes(file));
 if (unknown.length > 0) {
   process.stderr.write(`e2e: not an end-to-end test file: ${unknown.join(', ')}\n`);

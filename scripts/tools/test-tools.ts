@@ -40,7 +40,7 @@ const root = join(import.meta.dirname, '..', '..');
 const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
   goTool(FAKE_GCS, 'test/contract/{gcs-store,broken-transfers}.test.ts'),
-  goTool(HELM, 'test/{integration/*,e2e/chart-*}'),
+  goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*}'),
   goTool(
     PROMTOOL,
     'test/{integration/{alerts,etcd-chart-values,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',

@@ -50,7 +50,7 @@ export function mustSucceed(what: string, outcome: Outcome<unknown>): void {
 /** `why` is what the step waits for. Without it, the step has made progress and is repeated immediately. */
 export type Progress = { readonly kind: 'done' } | { readonly kind: 'again'; readonly why?: string };
 
-const POLL_MS = 500;
+const POLL_MS = 1_000;
 /** After a minute, a wait is probably for the user. */
 const SLOW_POLL_MS = 5_000;
 const SLOW_AFTER_MS = 60_000;

@@ -33,16 +33,26 @@ export type ObservedRelease = ObservedCluster & {
 /** Agents respond from memory. */
 const STATUS_TIMEOUT_MS = 2_000;
 
-export async function observeRelease(context: ChartContext, signal: AbortSignal): Promise<ObservedRelease> {
+/** With `if-needed`, the PVCs are read only before the cluster is created and for a restore. */
+export async function observeRelease(
+  context: ChartContext,
+  pvcs: 'always' | 'if-needed',
+  signal: AbortSignal,
+): Promise<ObservedRelease> {
   const { name, namespace, size } = context.config;
   const parts = { cluster: name, claims: `${DATA_VOLUME}-${name}`, etcdContainer: ETCD_CONTAINER };
   const podNames = everyPodNameOf(name);
-  const [liveSet, liveRecord, pods, claims] = await Promise.all([
+  const [liveSet, liveRecord, pods] = await Promise.all([
     readObject(context, STATEFUL_SET, name, signal),
     readObject(context, CONFIG_MAP, chartNamesOf(name).formation, signal),
     Promise.all(podNames.map((pod) => readObject(context, POD, pod, signal))),
-    Promise.all(podNames.map((_, ordinal) => readObject(context, CLAIM, claimNameOf(name, ordinal), signal))),
   ]);
+  const readsPvcs = pvcs === 'always' || liveRecord === undefined || context.config.restore !== null;
+  const claims = await Promise.all(
+    (readsPvcs ? podNames : []).map((_, ordinal) =>
+      readObject(context, CLAIM, claimNameOf(name, ordinal), signal),
+    ),
+  );
   return {
     nowMs: Date.now(),
     cluster: {

@@ -46,7 +46,7 @@ async function prepare(
   signal: AbortSignal,
 ): Promise<Refusal | undefined> {
   const { config } = context;
-  const observed = await observeRelease(context, signal);
+  const observed = await observeRelease(context, 'always', signal);
   const { liveSet, statefulSet, pods } = observed;
   if (statefulSet?.deleting) {
     return { message: `The StatefulSet ${config.name} is still being deleted.`, isFinal: false };

@@ -64,7 +64,7 @@ export async function runSetup(environment: Environment, logger: Logger, signal:
 
 async function advance(deps: SetupDeps, signal: AbortSignal): Promise<Progress> {
   const { config } = deps;
-  const observed = await deps.agents.addTo(await observeRelease(deps, signal), signal);
+  const observed = await deps.agents.addTo(await observeRelease(deps, 'if-needed', signal), signal);
   const isCurrent = readChartAnnotation(observed.liveSet)?.templateDigest === config.templateDigest;
   if (!isCurrent) {
     return { kind: 'again', why: `Waiting for the StatefulSet ${config.name} of this revision.` };

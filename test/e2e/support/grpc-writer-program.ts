@@ -10,6 +10,8 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 
 const TIMEOUT_MS = 1_000;
+/** etcd hashes the password. On a busy machine, abandoned attempts would keep it too busy to finish any. */
+const AUTHENTICATE_TIMEOUT_MS = 5_000;
 const PAUSE_MS = 40;
 const {
   ETCDCTL_ENDPOINTS = '',
@@ -44,7 +46,8 @@ async function call(
     te: 'trailers',
     ...(token && { token }),
   };
-  const stream = session.request(headers, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+  const timeoutMs = method.startsWith('Auth/') ? AUTHENTICATE_TIMEOUT_MS : TIMEOUT_MS;
+  const stream = session.request(headers, { signal: AbortSignal.timeout(timeoutMs) });
   let status: Readonly<Record<string, unknown>> = {};
   for (const event of ['response', 'trailers']) {
     stream.on(event, (received) => {

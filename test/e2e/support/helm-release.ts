@@ -51,8 +51,15 @@ export async function openRelease(testbed: Testbed) {
   };
   const secret = async (name: string, key: string) =>
     atob(JSON.parse(await kubectl.must(['get', 'secret', name, '-o=json'])).data[key]);
+  const untilReady = (size: number) =>
+    view.until(`${size} members are ready`, () =>
+      ordinalsOf(9).every((ordinal) => {
+        const pod = view.pod(`${NAME}-${ordinal}`);
+        return ordinal < size ? pod?.ready && !pod.deleting : pod === undefined;
+      }),
+    );
   return {
-    ...{ helm, run, secret, change },
+    ...{ helm, run, secret, change, untilReady },
     release: RELEASE,
     /** Merges `changes` into the values, and installs or upgrades with one command. */
     apply: async (changes: object) => {
@@ -78,17 +85,9 @@ export async function openRelease(testbed: Testbed) {
       const user = `--user=root:${await secret(`${NAME}-connection`, 'password')}`;
       return kubectl.must(['exec', `${NAME}-0`, '-c', 'etcd', '--', 'etcdctl', user, ...args]);
     },
-    untilReady: (size: number) =>
-      view.until(`${size} members are ready`, () =>
-        ordinalsOf(9).every((ordinal) => {
-          const pod = view.pod(`${NAME}-${ordinal}`);
-          return ordinal < size ? pod?.ready && !pod.deleting : pod === undefined;
-        }),
-      ),
-    /** Ends the Pods without waiting for their grace period, because the agents have lost their permissions. */
     uninstall: async () => {
       await helm('uninstall', RELEASE);
-      await kubectl.must(['delete', 'pods', `--selector=etcd.etcd.io/cluster=${NAME}`, '--grace-period=1']);
+      await untilReady(0);
     },
     backUp: async (job: string) => {
       await kubectl.must(['create', 'job', job, `--from=cronjob/${NAME}-backup`]);

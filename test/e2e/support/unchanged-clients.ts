@@ -42,13 +42,16 @@ export async function startClients(
     volumeMounts: [...volumeMounts, { name: 'program', mountPath: '/work' }],
   });
   const [, lease = ''] = (await source.etcdctl('lease', 'grant', String(LEASE_SECONDS))).split(' ');
-  await source.etcdctl('put', '/leased', 'x', `--lease=${lease}`);
+  await source.etcdctl('del', '--prefix', '/w/');
+  const { header } = JSON.parse(
+    await source.etcdctl('put', '/leased', 'x', `--lease=${lease}`, '--write-out=json'),
+  );
   const pod = barePod(POD, {
     containers: [
       container('lease', source.image, ['etcdctl', 'lease', 'keep-alive', lease]),
       // It waits for input, and so keeps running if the other clients end.
       { ...container('shell', source.image, ['etcdctl', 'watch', '--interactive']), stdin: true },
-      container('watch', source.image, ['etcdctl', 'watch', '--prefix', '/w/', '--rev=1']),
+      container('watch', source.image, ['etcdctl', 'watch', '--prefix', '/w/', `--rev=${header.revision}`]),
       {
         ...container('write', facts.image, ['/usr/local/bin/node', `/work/${PROGRAM}`]),
         readinessProbe: {

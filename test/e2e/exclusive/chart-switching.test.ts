@@ -3,15 +3,15 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { e2eTest } from './support/e2e-test.ts';
-import type { Layout } from './support/foreign-etcd.ts';
-import { BITNAMI, objectsOf, ROOT_PASSWORD, startForeignEtcd } from './support/foreign-etcd.ts';
-import type { HelmRelease } from './support/helm-release.ts';
-import { NAME, openRelease } from './support/helm-release.ts';
-import { openPage } from './support/manual-page.ts';
-import { assertMoved, membershipOf, TARGET } from './support/migration-steps.ts';
-import type { Testbed } from './support/testbed.ts';
-import { startClients } from './support/unchanged-clients.ts';
+import { e2eTest } from '../support/e2e-test.ts';
+import type { Layout } from '../support/foreign-etcd.ts';
+import { BITNAMI, objectsOf, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
+import type { HelmRelease } from '../support/helm-release.ts';
+import { NAME, openRelease } from '../support/helm-release.ts';
+import { openPage } from '../support/manual-page.ts';
+import { assertMoved, membershipOf, TARGET } from '../support/migration-steps.ts';
+import type { Testbed } from '../support/testbed.ts';
+import { startClients } from '../support/unchanged-clients.ts';
 
 const LAYOUT: Layout = { ...BITNAMI, name: NAME, headless: `${NAME}-headless` };
 

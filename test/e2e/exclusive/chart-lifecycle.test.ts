@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { parseAllDocuments } from 'yaml';
-import { issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
-import { applySecret, newCa } from './support/certificate-fixtures.ts';
-import { e2eTest } from './support/e2e-test.ts';
-import { backupValues, loseVolume, NAME, openRelease } from './support/helm-release.ts';
-import type { Testbed } from './support/testbed.ts';
-import { startWriter } from './support/writer.ts';
+import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
+import { applySecret, newCa } from '../support/certificate-fixtures.ts';
+import { e2eTest } from '../support/e2e-test.ts';
+import { backupValues, loseVolume, NAME, openRelease } from '../support/helm-release.ts';
+import type { Testbed } from '../support/testbed.ts';
+import { startWriter } from '../support/writer.ts';
 
 const writerOf = (testbed: Testbed) =>
   startWriter({ testbed, space: testbed.space, name: NAME }, [], `${NAME}-connection`);
@@ -103,7 +103,8 @@ e2eTest('rollback, reinstall and helm template keep the cluster', { minutes: 15 
   }
 
   await kubectlOn('delete', false);
-  await kubectl.must(['delete', 'pods,pvc', `--selector=etcd.etcd.io/cluster=${NAME}`, '--grace-period=1']);
+  await release.untilReady(0);
+  await kubectl.must(['delete', 'pvc', `--selector=etcd.etcd.io/cluster=${NAME}`]);
   await release.assertRefused({}, /its PVCs are gone/);
   await kubectl.must(['delete', 'configmaps,secrets', `--selector=etcd.etcd.io/cluster=${NAME}`]);
   await release.apply({ restore: { name: 'disaster' } });
