@@ -47,3 +47,7 @@ export function mergeSchemas(base: SchemaNode, extra: SchemaNode): SchemaNode {
   }
   return { ...base, properties };
 }
+
+export function strings(...names: readonly string[]): Readonly<Record<string, SchemaNode>> {
+  return Object.fromEntries(names.map((name) => [name, STRING]));
+}

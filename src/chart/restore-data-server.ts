@@ -4,15 +4,18 @@ import { randomUUID } from 'node:crypto';
 import { serveData } from '../adapters/transfer/serve-data-directory.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import { folderOf, historyIdOf } from '../backup-catalog/backup-names.ts';
-import { problemOf } from '../jobs/job-runtime/job-errors.ts';
+import { isPermanent, problemOf } from '../jobs/job-runtime/job-errors.ts';
 import { prepareCopy } from '../jobs/restore/prepare-data-to-serve.ts';
 import { quotaFitting } from '../model/disk-space-budget.ts';
 import { podNameOf } from '../model/member-names-and-urls.ts';
 import type { JobFacts } from '../model/restore/state-machine-types.ts';
 import type { Transaction } from '../model/restore-progress-record.ts';
 import { PORTS } from '../resources/ports.ts';
+import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 import type { BackupPick, RestoreJobConfig } from '../resources/restore/restore-job-config.ts';
 import { POD_ADDRESS_VARIABLE, RESTORE_PORT } from '../resources/restore/restore-job-config.ts';
+import { pause } from '../runtime/abort-signals.ts';
+import { errorText } from '../runtime/error-text.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import type { TlsMaterial } from '../runtime/tls-material.ts';
 import type { ChartConfig } from './config.ts';
@@ -22,11 +25,16 @@ import { storeFieldsOf } from './take-backup.ts';
 
 type RestoreValues = NonNullable<ChartConfig['restore']>;
 
+/** The retries outlast the restart of a store or a Pod. */
+const ATTEMPTS_MAX = 6;
+const RETRY_MS = 10_000;
+
 export class RestoreDataServer {
   readonly #context: ChartContext;
   readonly #identity: TlsMaterial | undefined;
   readonly #stop = new AbortController();
   #facts: JobFacts = { kind: 'absent' };
+  #attempts = 0;
 
   constructor(context: ChartContext, identity: TlsMaterial | undefined) {
     this.#context = context;
@@ -37,14 +45,31 @@ export class RestoreDataServer {
     return this.#facts;
   }
 
-  start(restore: RestoreValues, active: Transaction, maxLearners: number): void {
+  /** A failed attempt makes the server absent again, until the last attempt. */
+  start(
+    restore: RestoreValues,
+    active: Transaction,
+    maxLearners: number,
+    observed: Pick<ObservedCluster, 'pods'>,
+  ): void {
+    const { config, logger } = this.#context;
+    const { signal } = this.#stop;
     this.#facts = {
       kind: 'working',
       progress: { reason: 'Downloading', message: 'Downloading and verifying the data to restore.' },
     };
-    this.#serve(jobConfigOf(this.#context.config, restore, active, maxLearners), this.#stop.signal).catch(
-      (error: unknown) => {
-        this.#facts = { kind: 'failed', failure: problemOf(error) };
+    // The survivor's Pod has just been replaced, so DNS caches may still have its old address.
+    const address = observed.pods.find(({ name }) => name === active.survivor?.name)?.podIP;
+    this.#serve(jobConfigOf(config, restore, active, { maxLearners, address }), signal).catch(
+      async (error: unknown) => {
+        this.#attempts += 1;
+        if (isPermanent(error) || this.#attempts >= ATTEMPTS_MAX) {
+          this.#facts = { kind: 'failed', failure: problemOf(error) };
+          return;
+        }
+        logger.warn({ why: errorText(error) }, 'failed to prepare the data; retrying');
+        await pause(RETRY_MS, signal);
+        this.#facts = { kind: 'absent' };
       },
     );
   }
@@ -78,13 +103,14 @@ function jobConfigOf(
   config: ChartConfig,
   restore: RestoreValues,
   active: Transaction,
-  maxLearners: number,
+  { maxLearners, address }: { readonly maxLearners: number; readonly address: string | undefined },
 ): RestoreJobConfig {
   const { name, namespace, version, backup, security } = config;
   const member = active.survivor?.name ?? podNameOf(name, 0);
   const host = memberHostIn(config, member);
   const isSecure = security !== 'none';
-  const url = isSecure ? `https://${host}:${PORTS.agentTls}/data` : `http://${host}:${PORTS.agent}/data`;
+  const agent = address === undefined ? host : urlHostOf(address);
+  const url = isSecure ? `https://${agent}:${PORTS.agentTls}/data` : `http://${agent}:${PORTS.agent}/data`;
   return {
     restore: { name: restore.name, namespace, uid: active.uid, generation: 1 },
     ...(backup === null ? { store: null, isEncrypted: false } : storeFieldsOf(backup)),

@@ -52,7 +52,7 @@ export class RestoreDriver {
     }
     const { restores, formation } = facts.stored;
     if (action.kind === 'start-job' && config.restore !== null && restores?.active !== undefined) {
-      this.#server.start(config.restore, restores.active, formation.maxLearners);
+      this.#server.start(config.restore, restores.active, formation.maxLearners, observed);
     }
     return restores?.active === undefined
       ? resultOf(facts)

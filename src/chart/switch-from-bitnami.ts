@@ -49,7 +49,7 @@ const setSchema = v.object({
   }),
 });
 
-export type OldCluster = {
+type OldCluster = {
   readonly clusterId: EtcdId;
   /** The Pods, with the versions that they really run. */
   readonly pods: readonly ObservedPod[];

@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
 
-export const CHART_ANNOTATION = 'etcd.etcd.io/chart';
+const CHART_ANNOTATION = 'etcd.etcd.io/chart';
 
 /** `password` is authentication without TLS. The other values name the source of the server certificate. */
 export const chartSecuritySchema = v.picklist([

@@ -9,8 +9,10 @@ const LINES_MAX = 300;
 const EXPORTED = /^export (?:async )?(?:function\*?|const|class|type) (\w+)/gm;
 
 describe('a source file', () => {
-  it('has at most 300 lines', () => {
-    const long = ALL_FILES.filter(({ lines }) => lines > LINES_MAX);
+  it('has at most 300 lines, unless it is generated', () => {
+    const long = ALL_FILES.filter(
+      ({ path, lines }) => lines > LINES_MAX && !path.startsWith('src/api/generated/'),
+    );
     assert.deepEqual(
       long.map(({ path, lines }) => `${path}: ${lines}`),
       [],

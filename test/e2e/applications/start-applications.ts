@@ -18,7 +18,7 @@ import type { MountedConnection } from './outside-access.ts';
 export type Application = { readonly name: string; readonly check: () => Promise<unknown> };
 
 const run = promisify(execFile);
-const NOBODY = 65_534;
+const UNPRIVILEGED_ID = 65_534;
 const CHECK_MS_MAX = 10_000;
 
 /** Starts a program in the directory of its connection Secret. Its output goes to the artifacts of the test. */
@@ -117,7 +117,7 @@ export async function startPatroni(testbed: Testbed, connection: MountedConnecti
     'Patroni',
     connection,
     [join(bin, 'patroni'), 'patroni.yaml'],
-    process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {},
+    process.getuid?.() === 0 ? { uid: UNPRIVILEGED_ID, gid: UNPRIVILEGED_ID } : {},
   );
   const check = async () => {
     const signal = AbortSignal.timeout(CHECK_MS_MAX);

@@ -11,7 +11,8 @@
 {{- include "etcd.applyCommonValues" (dict "root" $root "spec" $spec) -}}
 {{- $usesStore := and (or $restores (eq .task "backup")) (include "etcd.store" $root) -}}
 
-{{- $labels := dict "app.kubernetes.io/name" (printf "etcd-%s" .task) "app.kubernetes.io/instance" $root.Release.Name "etcd.etcd.io/target-cluster" $name (printf "%s-client" $name) "true" -}}
+{{- /* The labels differ from those of the operator's Jobs, because an operator would clean up such Pods. */ -}}
+{{- $labels := dict "app.kubernetes.io/name" (printf "etcd-%s" .task) "app.kubernetes.io/instance" $root.Release.Name "etcd.etcd.io/chart-job" $name (printf "%s-client" $name) "true" -}}
 {{- $_ := set $job.template "metadata" (dict "labels" (merge $labels $values.jobs.podLabels $values.commonLabels) "annotations" $values.jobs.podAnnotations) -}}
 {{- $account := printf "%s-%s" $name .task -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}

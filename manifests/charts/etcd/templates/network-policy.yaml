@@ -11,7 +11,7 @@ spec:
     # The members and the Jobs of this release can reach all ports.
     - from:
         - podSelector: {matchLabels: {etcd.etcd.io/cluster: {{ quote $name }}}}
-        - podSelector: {matchLabels: {etcd.etcd.io/target-cluster: {{ quote $name }}}}
+        - podSelector: {matchLabels: {etcd.etcd.io/chart-job: {{ quote $name }}}}
     # The members and the Jobs of an EtcdCluster in this namespace can take the release over.
     - from:
         - podSelector: {matchLabels: {app.kubernetes.io/managed-by: quorate}}

@@ -4,5 +4,5 @@
 ---
 apiVersion: batch/v1
 kind: Job
-metadata: {{- include "etcd.metadata" (dict "root" . "suffix" (include "etcd.setupJob" . | trimPrefix $name) "labels" (dict "etcd.etcd.io/setup" $name)) | nindent 2 }}
+metadata: {{- include "etcd.metadata" (dict "root" . "suffix" (include "etcd.setupJob" . | trimPrefix $name)) | nindent 2 }}
 spec: {{- include "etcd.job" (dict "root" . "task" "setup") | nindent 2 }}
