@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assertPrepared } from './prepared-tools.ts';
 
-const CONDA_PACKAGES = ['postgresql=18.6', 'coredns=1.8.4', 'python=3.12', 'pip'];
+const CONDA_PACKAGES = ['postgresql=18.6', 'python=3.12', 'pip'];
 const PYTHON_PACKAGES = [
   'patroni[etcd3]==4.1.5',
   'psycopg2-binary==2.9.13',

@@ -88,3 +88,5 @@ export const LINEARIZABILITY: OwnGoTool = {
 
 /** The Go client of the recipes in the manual. */
 export const GO_CLIENT: OwnGoTool = { name: 'go-client', folder: 'test/e2e/applications/go-client' };
+
+export const COREDNS: OwnGoTool = { name: 'coredns', folder: 'test/e2e/applications/coredns' };

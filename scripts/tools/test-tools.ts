@@ -14,6 +14,7 @@ import {
 import { ensureGoTool, ensureOwnGoTool } from './ensure-go-tool.ts';
 import { AZURITE, ensureNpmTool } from './ensure-npm-tool.ts';
 import {
+  COREDNS,
   FAKE_GCS,
   GO_CLIENT,
   type GoTool,
@@ -52,7 +53,11 @@ const TOOLS: readonly TestTool[] = [
     ensure: () => ensureNpmTool(AZURITE),
   },
   { name: 'applications', files: 'test/e2e/applications/*', ensure: ensureApplications },
-  { name: GO_CLIENT.name, files: 'test/e2e/applications/*', ensure: () => ensureOwnGoTool(GO_CLIENT) },
+  ...[GO_CLIENT, COREDNS].map((tool) => ({
+    name: tool.name,
+    files: 'test/e2e/applications/*',
+    ensure: () => ensureOwnGoTool(tool),
+  })),
   { name: 'minio', files: 'test/contract/minio.test.ts', ensure: ensureMinio },
   {
     name: LINEARIZABILITY.name,

@@ -1,10 +1,12 @@
 /** The restore state machine's view of a local cluster, read from its volumes. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { readLastEntry } from '../../adapters/etcd/read-last-wal-entry.ts';
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { type EtcdId, quorumOf } from '../../model/member.ts';
 import { memberNameOf } from '../../model/member-names-and-urls.ts';
 import type { ClusterFacts, StoredState } from '../../model/restore/state-machine-types.ts';
+import { entriesSinceStart } from '../../model/restore-revision-bump.ts';
 import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/surviving-member.ts';
 import { namesOf, pathsOf } from './cluster-paths-and-addresses.ts';
 import { desiredSizeOf } from './fake-api-state.ts';
@@ -54,7 +56,7 @@ export async function localClusterFacts(
     revision: 0,
     appliedIndex: Math.max(
       0,
-      ...survivors.map(({ last }) => (last && 'index' in last ? Number(last.index) : 0)),
+      ...survivors.map(({ last }) => (last && 'index' in last ? entriesSinceStart(BigInt(last.index)) : 0)),
     ),
   };
 }

@@ -9,6 +9,8 @@ import { createWriteStream, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ensureApplications } from '../../../scripts/tools/ensure-applications.ts';
+import { ensureOwnGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
+import { COREDNS } from '../../../scripts/tools/go-tools.ts';
 import { kubernetesBinDirectory } from '../../../scripts/tools/kubernetes-binaries.ts';
 import { findFreePort } from '../../../src/jobs/restore/etcd-process.ts';
 import type { Testbed } from '../support/testbed.ts';
@@ -146,7 +148,7 @@ export async function startCoreDns(testbed: Testbed, connection: MountedConnecti
   const port = await findFreePort();
   const corefile = `example.test:${port} {\n bind 127.0.0.1\n etcd {\n endpoint ${connection.values['endpoint']}\n tls tls.crt tls.key ca.crt\n }\n}\n`;
   writeFileSync(join(connection.folder, 'Corefile'), corefile);
-  start(testbed, 'CoreDNS', connection, [join(ensureApplications(), 'coredns')]);
+  start(testbed, 'CoreDNS', connection, [await ensureOwnGoTool(COREDNS)]);
   const resolver = new Resolver({ timeout: CHECK_MS_MAX, tries: 1 });
   resolver.setServers([`127.0.0.1:${port}`]);
   return {
