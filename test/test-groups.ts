@@ -213,7 +213,7 @@ export const SHARDS: readonly TestGroup[] = [
     env: { SIM_MIGRATION_FACTOR: '10' },
   }),
   e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
-    ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'related-objects', 'standalone'],
+    ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'related-objects', 'standalone', 'compaction'],
     ...['waiting/changing-users', 'waiting/expired-certificates', 'waiting/replacing-ca'],
     ...['waiting/turning-tls', 'waiting/unusable-certificates'],
   ]),

@@ -85,6 +85,6 @@ export async function followAdvice(cluster: TestCluster): Promise<void> {
   assert.equal(spawnSync('sh', ['-c', `${cluster.testbed.facts.kubectl}${command}`]).status, 0, command);
 }
 
-function messageIfTrue({ status }: TestCluster, type: string): string | undefined {
+export function messageIfTrue({ status }: TestCluster, type: string): string | undefined {
   return status().conditions?.find((each) => each.type === type && each.status === 'True')?.message;
 }

@@ -8,6 +8,7 @@ import { ETCD_BACKUP } from '../../../api/custom-resource-kinds.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { readBackup } from '../../../resources/read/parse-backup-resource.ts';
+import { errorText } from '../../../runtime/error-text.ts';
 import { sentenceOf } from '../../backup/diagnose-stuck-backup-pods.ts';
 import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
@@ -35,7 +36,7 @@ const POLL_MS = 2_000;
 /** Waits for the final backup. If it fails or cannot be taken, the deletion continues with a Warning. */
 export const awaitFinalBackup: Step<FinalBackupContext> = {
   name: 'last-backup',
-  run: async (context, signal) => {
+  run: failOnError(async (context, signal) => {
     const { observed, announce } = context;
     const { cluster, name, nowMs } = observed;
     const backup = await finalBackup(context, signal);
@@ -50,13 +51,13 @@ export const awaitFinalBackup: Step<FinalBackupContext> = {
     const volumes = isEphemeral(observed) ? '' : ' The volumes are retained.';
     announce('WithoutBackup', `Deleting ${name} without a final backup: ${sentenceOf(why)}${volumes}`);
     return CONTINUE;
-  },
+  }),
 };
 
 /** With a final backup, the StatefulSet retains the volumes, and they are deleted here only if that backup has completed. */
 export const deleteBackedUpVolumes: Step<FinalBackupContext> = {
   name: 'volumes',
-  run: async (context, signal) => {
+  run: failOnError(async (context, signal) => {
     const { cluster, claims, namespace } = context.observed;
     if (
       cluster.spec.storage?.retentionPolicy?.whenDeleted !== 'Delete' ||
@@ -74,8 +75,14 @@ export const deleteBackedUpVolumes: Step<FinalBackupContext> = {
       }
     }
     return CONTINUE;
-  },
+  }),
 };
+
+/** Turns a failed request for the backup into a failed step, so that the deletion is reported and retried. */
+function failOnError(run: Step<FinalBackupContext>['run']): Step<FinalBackupContext>['run'] {
+  return (context, signal) =>
+    run(context, signal).catch((error: unknown) => ({ kind: 'failed', why: errorText(error) }));
+}
 
 /** Returns the state of the final backup, or undefined if the spec requests none or the cluster never had data. */
 async function finalBackup(
