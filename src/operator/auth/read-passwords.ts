@@ -1,4 +1,5 @@
 /** Reads the passwords of a cluster's users from Secrets, each of which is fetched by name. */
+
 import { isUtf8 } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
@@ -7,6 +8,7 @@ import type { AuthSpec } from '../../api/types/security-spec.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
+import { opaqueSecret } from '../../resources/connection-secret.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import { ClusterSecrets, SecretsError, secretsFailureOf } from '../objects/cluster-secrets.ts';
@@ -96,9 +98,8 @@ async function ensureRootPassword(
     return stored;
   }
   const password = newPassword();
-  const data = { [USER_KEY]: base64Of(ROOT), [PASSWORD_KEY]: base64Of(password) };
-  const metadata = metadataOf(names.rootSecret);
-  await own.write(before, { apiVersion: 'v1', kind: 'Secret', metadata, type: 'Opaque', data }, signal);
+  const entries = { [USER_KEY]: ROOT, [PASSWORD_KEY]: password };
+  await own.write(before, opaqueSecret(metadataOf(names.rootSecret), entries), signal);
   return password;
 }
 
@@ -152,8 +153,4 @@ function whyUnusable(bytes: Buffer): string | undefined {
     return `has a password of ${bytes.length} bytes, but etcd allows at most ${PASSWORD_BYTES_MAX}`;
   }
   return isUtf8(bytes) ? undefined : 'has a password that is not valid UTF-8';
-}
-
-function base64Of(text: string): string {
-  return Buffer.from(text).toString('base64');
 }

@@ -1,10 +1,12 @@
 /** Parses and builds the contents of a cluster's certificate Secrets. */
+
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import type { StoredLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { certificatesIn, isKeyOf, isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import type { LeafName, Side } from '../../model/mounted-certificate-state.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
+import { opaqueSecret } from '../../resources/connection-secret.ts';
 import { type ClusterCa, ownBundleOf, signerOf, trustBundleOf } from './cluster-ca.ts';
 
 const SINCE_ANNOTATION = 'etcd.etcd.io/authority-since';
@@ -173,8 +175,5 @@ function secretOf(
   type: string,
   texts: Readonly<Record<string, string>>,
 ): KubeObject {
-  const data = Object.fromEntries(
-    Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
-  );
-  return { apiVersion: 'v1', kind: 'Secret', metadata, type, data };
+  return { ...opaqueSecret(metadata, texts), type };
 }
