@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { createGcsStore } from '../../src/adapters/backup-store/gcs-store.ts';
 import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
 import type { SeenRequest } from '../support/faulty-http-proxy.ts';
 import { GCS_TOKEN, startGcsServer } from './gcs-server.ts';
-import { behindProxy } from './server-process.ts';
+import { behindProxy, setEnvironment } from './server-process.ts';
 
 const NEVER = new AbortController().signal;
 
@@ -37,6 +40,16 @@ describe('a Google Cloud Storage bucket', () => {
       [`Bearer ${GCS_TOKEN}`],
     );
     assert.match(seen[0]?.url ?? '', /kmsKeyName=the-key/);
+  });
+
+  it('does not run the gcloud program to find a project', async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'quorate-gcloud-'));
+    t.after(() => rmSync(directory, { recursive: true }));
+    writeFileSync(join(directory, 'gcloud'), '#!/bin/sh\n: > "$0.ran"\n', { mode: 0o755 });
+    const settings = await startGcsServer(t);
+    setEnvironment(t, { PATH: directory });
+    await assertRoundTrip(createGcsStore(settings));
+    assert.deepEqual(readdirSync(directory), ['gcloud']);
   });
 
   it('retries a deletion after a 503', async (t) => {

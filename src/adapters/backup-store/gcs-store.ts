@@ -63,6 +63,8 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
 
 function createClient({ endpoint, serviceAccount }: GcsSettings): Storage {
   return new Storage({
+    // Requests for objects do not name a project. Without a value, the library runs `gcloud` to find one.
+    projectId: 'unused',
     // Uploads ignore this option, and are authenticated only at hosts below googleapis.com.
     ...(endpoint === undefined ? {} : { apiEndpoint: endpoint, useAuthWithCustomEndpoint: true }),
     ...(serviceAccount === undefined ? {} : { credentials: parseCredentials(serviceAccount) }),
