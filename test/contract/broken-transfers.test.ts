@@ -7,7 +7,7 @@ import type { BackupStore } from '../../src/adapters/backup-store/backup-store.t
 import { createGcsStore } from '../../src/adapters/backup-store/gcs-store.ts';
 import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
 import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
-import type { SeenRequest } from '../support/faulty-http-proxy.ts';
+import type { Fault, SeenRequest } from '../support/faulty-http-proxy.ts';
 import { seededBytes } from '../support/test-seed.ts';
 import { startAzureServer } from './azure-server.ts';
 import { startGcsServer } from './gcs-server.ts';
@@ -56,6 +56,14 @@ describe('a transfer', { concurrency: true }, () => {
           assert.ok(downloads >= 3);
         });
       }
+
+      it('resumes a download although the first attempt to reconnect gets no response', async (t) => {
+        const { proxy, store } = await open(t);
+        const faults: Fault[] = [{ kind: 'cut-answer', afterBytes: 100_000 }, { kind: 'silence' }];
+        proxy.injectFaults('', (seen) => (isDownload(seen) ? faults.shift() : undefined) ?? { kind: 'none' });
+        assert.ok(BYTES.equals(await allOf(await store.read('a.db', NEVER))));
+        assert.deepEqual(faults, []);
+      });
 
       it('fails with a code if every download is cut', async (t) => {
         const { proxy, store } = await open(t);

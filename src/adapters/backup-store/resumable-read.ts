@@ -43,15 +43,22 @@ export async function* resumableRead(
       const mapped = errorOf(
         isClosedEarly(error) ? connectionError('the connection was closed', 'ECONNRESET') : error,
       );
-      if (!(mapped instanceof StoreError && mapped.isTransient) || connections === CONNECTIONS_MAX) {
+      if (!isTransient(mapped) || connections === CONNECTIONS_MAX) {
         throw mapped;
       }
     }
     if (count === bytes) {
       return;
     }
-    body = await reopen(count);
+    // The Azure SDK does not retry a request that gets no response.
+    body = await reopen(count).catch((error: unknown) =>
+      isTransient(error) && !signal.aborted ? reopen(count) : Promise.reject(error),
+    );
   }
+}
+
+function isTransient(error: unknown): boolean {
+  return error instanceof StoreError && error.isTransient;
 }
 
 /**
