@@ -1,10 +1,12 @@
 /** Records the result of each test as a line of JSON, for the summary of a test group. */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { type TestOutcome, verdictOf } from './test-outcome.ts';
+import { failureText, type TestOutcome, verdictOf } from './test-outcome.ts';
 
 /** The reporters append to the file that this variable names. */
 export const RECORDS_FILE = 'QUORATE_TEST_RECORDS';
+
+const FAILURE_CHARS_MAX = 300;
 
 export type TestRecord = {
   /** The test file that was run. A shared module may have registered the test. */
@@ -13,6 +15,8 @@ export type TestRecord = {
   readonly verdict: ReturnType<typeof verdictOf>;
   readonly seconds: number;
   readonly skipReason?: string;
+  /** The beginning of the error of a failed test, on one line. */
+  readonly failure?: string;
 };
 
 export function recordTest(event: TestOutcome): void {
@@ -29,6 +33,9 @@ export function recordTest(event: TestOutcome): void {
     verdict: verdictOf(event),
     seconds: data.details.duration_ms / 1_000,
     ...(typeof data.skip === 'string' ? { skipReason: data.skip } : {}),
+    ...(event.type === 'test:fail'
+      ? { failure: failureText(event.data.details.error).replaceAll(/\s+/g, ' ').slice(0, FAILURE_CHARS_MAX) }
+      : {}),
   };
   appendFileSync(path, `${JSON.stringify(record)}\n`);
 }

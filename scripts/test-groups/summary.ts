@@ -56,7 +56,7 @@ function findingLines({ group, steps }: GroupResult): readonly string[] {
         ({ file, name, skipReason }) => `SKIPPED ${file}: ${name}: ${skipReason ?? 'no reason given'}`,
       ),
       ...(notRunBecause === undefined ? [] : [`NOT RUN ${label}: ${notRunBecause}`]),
-      ...withVerdict('failed').map(({ file, name }) => `FAILED ${file}: ${name}`),
+      ...withVerdict('failed').map(({ file, name, failure }) => `FAILED ${file}: ${name}: ${failure}`),
       ...problems.map((problem) => `FAILED ${label}: ${problem}`),
     ];
   });
