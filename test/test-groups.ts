@@ -10,7 +10,7 @@ const AUTH = { QUORATE_E2E_SECURITY: 'auth' };
 const PLAIN = { QUORATE_E2E_SECURITY: 'plain' };
 
 const CORE_SCENARIOS = [
-  ...['forming', 'joining', 'leaving', 'identity', 'restoring', 'demo'],
+  ...['forming', 'leaving', 'identity', 'restoring', 'demo'],
   ...['histories', 'histories/check-history'],
 ];
 
@@ -18,6 +18,7 @@ const OTHER_SCENARIOS = [
   ...['address-families', 'bad-input', 'bench', 'demo-over-ipv6', 'differing-data', 'failing-starts'],
   ...[
     'installation',
+    'joining',
     'kill-points',
     'late-data',
     'local-cluster-commands',
@@ -45,6 +46,9 @@ const VERSIONED_SCENARIOS = [
   ...['rolled-back', 'scaling-in-at-risk', 'space', 'unusable-data'],
 ];
 
+/** These contract tests do not use etcd, and the shards of the etcd minors run them. */
+const STORE_CONTRACTS = ['azure-store', 'gcs-store', 'broken-transfers'];
+
 function smokeTest(minor: string): Step {
   return {
     suite: 'scenario',
@@ -63,7 +67,7 @@ export const GATE: readonly TestGroup[] = [
     steps: [
       { command: ['make', '--no-print-directory', 'check'] },
       { suite: 'unit' },
-      { suite: 'contract', except: ['old-etcd-patches', 'minio'], env: etcd('3.6') },
+      { suite: 'contract', except: ['old-etcd-patches', 'minio', ...STORE_CONTRACTS], env: etcd('3.6') },
       {
         suite: 'simulation',
         except: ['operator/million-steps', 'operator/planted-bugs', 'migration/planted-bugs'],
