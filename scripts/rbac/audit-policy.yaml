@@ -9,9 +9,11 @@ rules:
     userGroups: ['system:serviceaccounts:kube-system']
   - level: Metadata
     userGroups: ['system:serviceaccounts']
-  # After a namespace is deleted, its accounts lose their permissions one by one, so denials are expected.
+  # Denials are expected after an account's namespace or RoleBinding is deleted.
   - level: Metadata
     verbs: [delete]
     resources:
       - resources: [namespaces]
+      - group: rbac.authorization.k8s.io
+        resources: [rolebindings]
   - level: None

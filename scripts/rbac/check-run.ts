@@ -85,7 +85,7 @@ function checkJobs(
   { calls, isTestNamespace, isFullRun }: AuditedRun,
 ): readonly PermissionReport[] {
   const own = calls.flatMap((call) => {
-    const found = ofJob(call, isTestNamespace);
+    const found = CHART_JOB_ACCOUNT.test(call.account) ? undefined : ofJob(call, isTestNamespace);
     return found?.kind === kind ? [found.call] : [];
   });
   return own.length === 0 ? [] : [checkAccount(`the ${kind} Jobs`, jobRights(kind), own, {}, isFullRun)];
@@ -129,22 +129,33 @@ function checkAccount(
 }
 
 /**
- * Returns the calls that RBAC denied. Ignores denials that tests trigger on purpose, and denials in a namespace that is
- * being deleted, where accounts lose their permissions one by one.
+ * Returns the calls that RBAC denied. Ignores denials that tests trigger on purpose, denials in a namespace that is
+ * being deleted, and denials after `helm uninstall` has deleted the RoleBinding of Pods that are still running.
  */
 function findDenials({ calls, operator, isTestNamespace }: AuditedRun): readonly string[] {
   const deletedNamespaces = new Set<string>();
+  const unbound = new Set<string>();
   const found = new Set<string>();
   for (const call of calls) {
     const { resource, verb, namespace = '', name = '', account } = call;
     if (resource === 'namespaces' && verb === 'delete') {
       deletedNamespaces.add(name);
     }
+    if (resource === 'rolebindings' && verb === 'delete') {
+      unbound.add(`system:serviceaccount:${namespace}:${name}`);
+    }
     const isOperatorCall = account === operator?.account;
     const isExpected =
       isOperatorCall && Object.hasOwn(EXPECTED_DENIALS, callText({ ...call, name: undefined }));
-    const isOurs = isOperatorCall || asAgentCall(call, isTestNamespace) !== undefined;
-    if (isOurs && !call.isAllowed && !isExpected && !deletedNamespaces.has(namespace)) {
+    const isOurs =
+      isOperatorCall || CHART_JOB_ACCOUNT.test(account) || asAgentCall(call, isTestNamespace) !== undefined;
+    if (
+      isOurs &&
+      !call.isAllowed &&
+      !isExpected &&
+      !deletedNamespaces.has(namespace) &&
+      !unbound.has(account)
+    ) {
       found.add(`${account} was denied: ${callText(call)}`);
     }
   }

@@ -52,6 +52,22 @@ describe('the permission check of a test run', () => {
     assert.equal(Object.keys(OPERATOR_EXCEPTIONS).length, 3);
   });
 
+  it('accepts the calls of the chart’s Jobs, and denials only after an uninstall', () => {
+    const check = (...calls: AuditedCall[]) => problems(calls, { isFullRun: false });
+    const byJob = inTest({ account: 'system:serviceaccount:e2e-a:shop-etcd-backup', resource: 'configmaps' });
+    assert.deepEqual(check(byJob), []);
+    assertProblems(check({ ...byJob, isAllowed: false }), /was denied/);
+    const denied = byAgent({ resource: 'pods', name: 'my-etcd-2', isAllowed: false });
+    const uninstall = inTest({
+      account: 'user',
+      verb: 'delete',
+      resource: 'rolebindings',
+      name: 'my-etcd-agent',
+    });
+    assertProblems(check(denied, uninstall), /was denied/);
+    assert.deepEqual(check(uninstall, denied), []);
+  });
+
   it('reports unused permissions, but only for a full run', () => {
     assertProblems(problems(AGENTS), /operator.*never used.*: list pods$/);
     assert.match(
