@@ -7,3 +7,7 @@ export type StreamDigest = {
   /** In hexadecimal. */
   readonly sha256: string;
 };
+
+export async function* streamOf(chunks: readonly Uint8Array[]): ByteStream {
+  yield* chunks;
+}

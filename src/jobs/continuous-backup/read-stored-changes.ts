@@ -3,6 +3,7 @@ import { mayDecrypt } from '../../backup-catalog/backup-revision-history.ts';
 import { BackupKeyError } from '../../backup-catalog/find-backups-for-revision.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
+import { streamOf } from '../../runtime/byte-stream.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { ChangesUnreadableError, decodeChanges } from '../backup-format/change-segment-codec.ts';
 import { decompressStream, isDecompressionError } from '../backup-format/compression.ts';
@@ -11,6 +12,7 @@ import type { BackupKey } from '../backup-format/encryption-keys.ts';
 import { keysOf } from '../backup-format/encryption-keys.ts';
 import { LeaseGrants } from '../backup-format/lease-grants.ts';
 import type { Change } from '../backup-format/revision-change-types.ts';
+import { readAhead } from './read-ahead.ts';
 
 type ReadChangesDeps = { readonly store: BackupStore; readonly key: BackupKey | undefined };
 
@@ -28,8 +30,8 @@ export async function* readChanges(
 ): AsyncGenerator<Change, void, undefined> {
   const grants = new LeaseGrants();
   let reached = from;
-  for (const segment of segments) {
-    for await (const change of readSegment(deps, clusterId, segment, signal)) {
+  for await (const [segment, content] of readAhead(deps.store, segments, signal)) {
+    for await (const change of readSegment(deps, clusterId, segment, content, signal)) {
       if (change.revision > reached + 1n) {
         throw unusableError(segment, `it is missing revision ${reached + 1n}`);
       }
@@ -50,6 +52,7 @@ async function* readSegment(
   { store, key }: ReadChangesDeps,
   clusterId: EtcdId,
   segment: Segment,
+  content: readonly Uint8Array[] | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<Change, void, undefined> {
   const { name, keyId } = segment;
@@ -60,7 +63,7 @@ async function* readSegment(
     );
   }
   for (const each of keys) {
-    const stored = await store.read(name, signal);
+    const stored = content === undefined ? await store.read(name, signal) : streamOf(content);
     try {
       yield* decodeChanges(
         decompressStream(each === undefined ? stored : decryptStream(stored, each.bytes)),

@@ -1,6 +1,7 @@
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
+import { streamOf } from '../../runtime/byte-stream.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { storeAndVerify } from '../backup/store-and-verify.ts';
 import { encodeHeader } from '../backup-format/change-segment-codec.ts';
@@ -20,7 +21,7 @@ export async function writeSegment(
   signal: AbortSignal,
 ): Promise<void> {
   const { store, key } = deps;
-  const packed = compressStream(chunksOf([encodeHeader(clusterId), ...changes]));
+  const packed = compressStream(streamOf([encodeHeader(clusterId), ...changes]));
   try {
     await storeAndVerify(
       store,
@@ -37,8 +38,4 @@ export async function writeSegment(
       signal.throwIfAborted();
     }
   }
-}
-
-async function* chunksOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array, void, undefined> {
-  yield* chunks;
 }

@@ -30,6 +30,9 @@ export type BuildDataOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' |
   readonly version: EtcdVersion;
 };
 
+/** The download continues while this much data waits to be written. */
+const WRITE_BEHIND_BYTES = 4 * 1024 ** 2;
+
 /**
  * Builds the data directory. The directory appears only when it is complete and verified, even if this process is
  * killed.
@@ -52,10 +55,11 @@ export async function buildData(
     const file = join(folder, 'snapshot.db');
     const restored = join(folder, 'data');
     const snapshot = await readSnapshot(deps.store, manifest, deps.key, signal);
-    await pipeline(snapshot, createWriteStream(file), { signal });
+    await pipeline(snapshot, createWriteStream(file, { highWaterMark: WRITE_BEHIND_BYTES }), { signal });
+    // The backup checked etcd's trailing hash, and the manifest's checksum has just shown that no byte has changed.
     const source =
       replay === undefined
-        ? { file, skipsHashCheck: false }
+        ? { file, skipsHashCheck: true }
         : await replayChanges(deps.etcdutl, file, replay, join(folder, 'replay'), signal);
     const revision = replay?.revision ?? BigInt(manifest.etcd.revision);
     await restoreSnapshot(deps.etcdutl, { ...data, ...source, revision, dataDirectory: restored }, signal);

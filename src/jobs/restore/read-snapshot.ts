@@ -34,7 +34,8 @@ export async function readSnapshot(
   const sealed = verifyStream(await store.read(stored.name, signal), stored, stored.name);
   const packed = encryption === null || key === undefined ? sealed : decryptStream(sealed, key.bytes);
   const plain = compression === 'zstd' ? decompressStream(packed) : packed;
-  const verified = verifyStream(plain, snapshot, `the snapshot in ${stored.name}`);
+  const isVerified = plain === sealed && snapshot.sha256 === stored.sha256;
+  const verified = isVerified ? plain : verifyStream(plain, snapshot, `the snapshot in ${stored.name}`);
   return mapDamageErrors(verified, stored.name);
 }
 
