@@ -60,7 +60,13 @@ export function formatRestoreSource(source: RestoreSource): string {
 }
 
 /** A served file, with its path relative to the data directory. */
-export type RestoredFile = { readonly path: string; readonly bytes: number; readonly sha256: string };
+export type RestoredFile = {
+  readonly path: string;
+  readonly bytes: number;
+  readonly sha256: string;
+  /** Set if only zeros follow this first part, as in a preallocated WAL segment. Older receivers ignore it. */
+  readonly head?: { readonly bytes: number; readonly sha256: string };
+};
 
 const listSchema = v.array(
   v.object({
@@ -68,6 +74,9 @@ const listSchema = v.array(
     path: v.pipe(v.string(), v.regex(/^member\/(snap|wal)\/[0-9a-zA-Z._-]+$/)),
     bytes: v.pipe(v.number(), v.integer(), v.minValue(0)),
     sha256: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)),
+    head: v.exactOptional(
+      v.object({ bytes: v.pipe(v.number(), v.safeInteger(), v.minValue(0)), sha256: v.string() }),
+    ),
   }),
 );
 

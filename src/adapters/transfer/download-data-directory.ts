@@ -119,19 +119,25 @@ function tlsOf({ certificate, key, ca }: TlsMaterial): ConnectionOptions {
 
 async function fetchFile(
   directory: string,
-  { path, bytes, sha256 }: RestoredFile,
+  { path, head, ...whole }: RestoredFile,
   body: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): Promise<void> {
+  const { bytes, sha256 } = head ?? whole;
   const hash = createHash('sha256');
   const file = await open(join(directory, path), 'wx', FILE_MODE);
   let count = 0;
   try {
     for await (const chunk of body) {
       signal.throwIfAborted();
-      hash.update(chunk);
-      count += chunk.length;
-      await file.writeFile(chunk);
+      const part = head === undefined ? chunk : chunk.subarray(0, bytes - count);
+      hash.update(part);
+      count += part.length;
+      await file.writeFile(part);
+      if (count === head?.bytes) {
+        await file.truncate(whole.bytes);
+        break;
+      }
     }
     await file.sync();
   } finally {

@@ -1,7 +1,7 @@
 /** Serves a data directory that no process is writing to. */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import {
   createServer as createPlain,
   type IncomingMessage,
@@ -18,6 +18,8 @@ import { type ListenAddress, listenAt } from '../../runtime/listen-address.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { trustAnchors } from '../../runtime/trust-anchors.ts';
 import { readCertificate } from '../pki/read-certificate.ts';
+
+const CHUNK_BYTES = 256 * 1024;
 
 type ServedData = {
   /** The SHA-256 digest of the file list. The operator records it for the agents that download the files. */
@@ -88,18 +90,24 @@ async function listFiles(directory: string): Promise<readonly RestoredFile[]> {
   const paths = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   const files: RestoredFile[] = [];
   for (const path of paths.toSorted()) {
-    const hash = createHash('sha256');
-    for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
-      hash.update(chunk);
-    }
-    const { size } = await stat(path);
-    files.push({
-      path: relative(directory, path).split(sep).join('/'),
-      bytes: size,
-      sha256: hash.digest('hex'),
-    });
+    files.push({ path: relative(directory, path).split(sep).join('/'), ...(await digestsOf(path)) });
   }
   return files;
+}
+
+async function digestsOf(path: string): Promise<Omit<RestoredFile, 'path'>> {
+  const zeros = Buffer.alloc(CHUNK_BYTES);
+  const hash = createHash('sha256');
+  let bytes = 0;
+  let head = { bytes, sha256: hash.copy().digest('hex') };
+  for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES }) as AsyncIterable<Buffer>) {
+    hash.update(chunk);
+    bytes += chunk.length;
+    if (!chunk.equals(zeros.subarray(0, chunk.length))) {
+      head = { bytes, sha256: hash.copy().digest('hex') };
+    }
+  }
+  return { bytes, sha256: hash.digest('hex'), ...(head.bytes < bytes ? { head } : {}) };
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Tests the transfer of restored data to an agent, with both sides configured as in a cluster with TLS. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +15,13 @@ import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 
 const DAY_MS = 86_400_000;
 const PORT = 2384;
+/** A preallocated segment with zeros inside its data. */
+const WAL = Buffer.concat([
+  Buffer.from('a'),
+  Buffer.alloc(600_000),
+  Buffer.from('log'),
+  Buffer.alloc(8_000_000),
+]);
 const ca = await issueCa('ca', Date.now(), DAY_MS);
 
 /** Issues a certificate like an agent's: valid as client and as server, and without host names. */
@@ -35,7 +42,8 @@ async function servedBy(t: TestContext, commonName: string): Promise<RestoreSour
   mkdirSync(join(data, 'member', 'snap'), { recursive: true });
   mkdirSync(join(data, 'member', 'wal'));
   writeFileSync(join(data, 'member', 'snap', 'db'), 'all the keys');
-  writeFileSync(join(data, 'member', 'wal', '0-0.wal'), 'a log');
+  writeFileSync(join(data, 'member', 'wal', '0-0.wal'), WAL);
+  writeFileSync(join(data, 'member', 'wal', '0.tmp'), Buffer.alloc(WAL.length));
   const addresses = await claimLoopbackAddresses();
   const host = addresses.of(0);
   const served = await serveData(data, { host, port: PORT, identity: await identityOf(commonName) });
@@ -51,6 +59,12 @@ async function fetchedBy(t: TestContext, commonName: string, source: RestoreSour
   const options = { volume, identity: await identityOf(commonName), checkFreeSpace: async () => undefined };
   const fetched = await fetchRestored(source, options, t.signal);
   assert.ok(fetched.kind === 'fetched');
+  const [segment, spare] = ['0-0.wal', '0.tmp'].map((name) =>
+    join(volume, fetched.place, 'member', 'wal', name),
+  );
+  assert.ok(readFileSync(segment ?? '').equals(WAL));
+  assert.ok(readFileSync(spare ?? '').equals(Buffer.alloc(WAL.length)));
+  assert.ok(statSync(segment ?? '').blocks * 512 < 1_000_000, 'the trailing zeros are not written');
   return readFileSync(join(volume, fetched.place, 'member', 'snap', 'db'), 'utf8');
 }
 
