@@ -110,6 +110,11 @@ export class Cycle {
     if (course.kind === 'rest' || isPausedByHook) {
       return pollIntervalOf(decision, view.nowMs - (this.#current?.sinceMs ?? view.nowMs));
     }
+    if (observer.hasReusedAnswers) {
+      // This Pod may have been replaced since, and its successor may be joining under the same name (F16).
+      observer.invalidate();
+      return 0;
+    }
     return this.#act(view, decision, signal);
   }
 
@@ -117,7 +122,7 @@ export class Cycle {
     const { logger, observer, clock, perform } = this.#deps;
     const startedMs = clock.nowMs();
     const result = await perform(view, decision, signal);
-    observer.invalidateVolume();
+    observer.invalidate();
     this.#failing = trackPersistentFailure(this.#failing, decision, result, clock.nowMs());
     switch (result.kind) {
       case 'done':

@@ -112,7 +112,7 @@ export function createLoop(
     self: selfOf(config),
   };
   const observer = new Observer(parts);
-  const recordRemoval = createRemovalRecorder(volume, () => observer.invalidateVolume(), signal);
+  const recordRemoval = createRemovalRecorder(volume, () => observer.invalidate(), signal);
   const graceMs = config.graceSeconds * 1_000;
   const hook = singleFlight(async () => {
     const calledAtMs = clock.nowMs();

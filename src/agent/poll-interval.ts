@@ -21,7 +21,7 @@ export function pollIntervalOf(decision: Decision, sinceMs: number): number {
     return SETTLED_MS;
   }
   if (decision.stage === 'starting') {
-    return Math.min(WAITING_MS_MAX, CHANGING_MS + sinceMs / 8);
+    return Math.min(WAITING_MS_MAX, CHANGING_MS + sinceMs / 4);
   }
   if (sinceMs >= ENDLESS_WAIT_AFTER_MS) {
     return ENDLESS_WAITING_MS;
@@ -29,7 +29,7 @@ export function pollIntervalOf(decision: Decision, sinceMs: number): number {
   if (sinceMs >= LONG_WAIT_AFTER_MS) {
     return LONG_WAITING_MS;
   }
-  return Math.min(WAITING_MS_MAX, CHANGING_MS + sinceMs / 8);
+  return Math.min(WAITING_MS_MAX, CHANGING_MS + sinceMs / 4);
 }
 
 /** A learner that has just started catches up within a few tens of milliseconds. */

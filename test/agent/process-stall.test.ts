@@ -121,3 +121,13 @@ describe('an agent that stalls after observing', () => {
     );
   });
 });
+
+it('F16: an agent reads its own Pod again before it acts, although it has a recent answer', async (t) => {
+  const agent = anObservedAgent(1, 3);
+  agent.gate.ask();
+  await agent.observer.observe(emptyHistory(0), false, t.signal);
+  agent.cluster.calls.length = 0;
+  const { decided } = await untilItActs(t, agent);
+  assert.deepEqual(decided, ['write-marker', 'write-marker']);
+  assert.ok(agent.cluster.calls.includes('readPod demo-1'));
+});

@@ -74,6 +74,16 @@ export function planObservation(view: MemberView, confirming: boolean): Observat
   }
 }
 
+/**
+ * Returns whether the next view may reuse recent answers of the API server. Only a member that is forming or joining
+ * observes often enough to benefit. Existing data is always started on fresh answers, because a restore may fence it.
+ */
+export function mayReuseApiAnswers({ etcd, volume, history }: MemberView): boolean {
+  return etcd.kind === 'at-gate'
+    ? volume.kind === 'readable' && volume.wal.kind === 'none'
+    : history.stage !== 'serving' && history.stage !== 'out';
+}
+
 /** Returns whether a live migration runs, or may run because the record has not been read yet. */
 function mayBeMigrating(view: MemberView): boolean {
   return versionedRecordOf(view) === undefined

@@ -28,3 +28,5 @@ export type ClusterApi = {
   swapRecord(record: FormationRecord, resourceVersion: string, signal: AbortSignal): Promise<SwapOutcome>;
   readPod(podName: string, signal: AbortSignal): Promise<Known<SiblingPod>>;
 };
+
+export type ClusterReads = Omit<ClusterApi, 'swapRecord'>;

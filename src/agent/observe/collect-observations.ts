@@ -1,25 +1,25 @@
-import type { Resolver } from '../../adapters/dns/resolver.ts';
 import type { EtcdPerformanceApi } from '../../adapters/etcd/read-performance-metrics.ts';
 import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
-import type { History, MemberView, OwnName, Self } from '../../model/agent-observed-state.ts';
+import type { History, MemberView, Self } from '../../model/agent-observed-state.ts';
 import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
 import { type Known, known, unknown } from '../../model/known-or-unknown-value.ts';
 import type { LocalEtcd } from '../../model/local-etcd-state.ts';
-import type { EtcdId } from '../../model/member.ts';
 import type { VotersReport } from '../../model/member-list-query-result.ts';
-import { dnsNameOf } from '../../model/member-names-and-urls.ts';
 import type { Volume } from '../../model/member-volume-state.ts';
 import type { CertificatesFinding } from '../../model/mounted-certificate-state.ts';
 import type { Sibling } from '../../model/peer-pod-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AgentConfig } from '../config.ts';
 import type { Rules } from '../decide/decision-functions.ts';
-import { listedOrdinals, peerOrdinalsToQuery } from '../decide/membership/peers-to-query.ts';
+import {
+  listedOrdinals,
+  peerOrdinalsToQuery,
+  trustedClusterIdOf,
+} from '../decide/membership/peers-to-query.ts';
 import { migrationOf } from '../decide/migration/join-source.ts';
 import type { ObservationPlan } from '../decide/plan-next-queries.ts';
-import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
+import { mayReuseApiAnswers } from '../decide/plan-next-queries.ts';
 import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
-import type { PodAddresses } from '../pod-addresses.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
 import { WalEndMonitor } from './last-wal-entry-monitor.ts';
 import type { LocalEtcdProbe } from './local-etcd-probe.ts';
@@ -27,6 +27,9 @@ import { EtcdPerformanceMonitor } from './performance-monitor.ts';
 import { type SiblingSurveyDeps, surveySiblings } from './query-other-pods.ts';
 import { surveyVoters, type VotersSurveyDeps } from './query-voters-for-membership.ts';
 import { readIntent } from './read-desired-state.ts';
+import { RecentApiAnswers } from './recent-api-answers.ts';
+import type { OwnNameDeps } from './resolve-own-name.ts';
+import { resolveOwnName } from './resolve-own-name.ts';
 import type { SourceMonitorDeps } from './source-monitor.ts';
 import { SourceMonitor } from './source-monitor.ts';
 import { statusesOfVoters } from './voter-statuses.ts';
@@ -34,17 +37,16 @@ import { WalMonitor } from './wal-v2-entry-monitor.ts';
 
 export type ObserverDeps = VotersSurveyDeps &
   SourceMonitorDeps &
+  OwnNameDeps &
   SiblingSurveyDeps & {
     readonly rules: Pick<Rules, 'planObservation'>;
     readonly clock: Clock;
     readonly self: Self;
     readonly config: Pick<AgentConfig, 'clusterUid' | 'formCommand'>;
-    readonly podAddresses: PodAddresses;
     readonly volume: VolumeStore;
     readonly certificates: Pick<MemberCertificates, 'refresh'>;
     readonly etcd: LocalEtcdProbe;
     readonly api: ClusterApi;
-    readonly resolver: Resolver;
     readonly etcdPace: EtcdPerformanceApi;
   };
 
@@ -71,6 +73,9 @@ export class Observer {
   readonly #logEnds: WalEndMonitor;
   readonly #pace: EtcdPerformanceMonitor;
   readonly #source: SourceMonitor;
+  /** The answers about the StatefulSet, the formation record and this Pod. No action is based on reused ones. */
+  readonly #api: RecentApiAnswers;
+  readonly #otherPods: RecentApiAnswers;
   /** The cached formation record. Only a formed record is cached, because it never changes within a generation. */
   #formed: Known<VersionedRecord> = NOT_QUERIED;
   #last: MemberView | undefined;
@@ -82,6 +87,8 @@ export class Observer {
     this.#logEnds = new WalEndMonitor(deps);
     this.#pace = new EtcdPerformanceMonitor(deps);
     this.#source = new SourceMonitor(deps);
+    this.#api = new RecentApiAnswers(deps.api, deps.clock);
+    this.#otherPods = new RecentApiAnswers(deps.api, deps.clock);
     const { clusterUid, formCommand } = deps.config;
     this.#self = {
       ...deps.self,
@@ -100,6 +107,9 @@ export class Observer {
       confirming,
     );
     const queries = this.#isRecheckRequested ? { ...needed, api: true } : needed;
+    const isFresh = confirming || this.#isRecheckRequested || !mayReuseApiAnswers(local);
+    this.#api.startView(isFresh);
+    this.#otherPods.startView(isFresh);
     this.#isRecheckRequested = false;
     const remote = await clock.bounded(VIEW_MS_MAX, signal, (viewSignal) =>
       this.#observeRemote(local, queries, viewSignal),
@@ -113,6 +123,11 @@ export class Observer {
     };
     this.#last = view;
     return view;
+  }
+
+  /** Whether the last view contains earlier answers of the API server, which justify waiting but no action. */
+  get hasReusedAnswers(): boolean {
+    return Number.isFinite(this.#api.oldestMs);
   }
 
   /** Makes the next observation read the formation record, which a settled member otherwise never does. */
@@ -141,17 +156,23 @@ export class Observer {
       queries.brief ? clock.bounded(shortTimeoutMs, viewSignal, run) : run(viewSignal);
     const [intent, record] = queries.api
       ? await query(SHORT_API_TIMEOUT_MS, (scope) =>
-          Promise.all([readIntent(this.#deps, scope), this.#readRecord(scope)]),
+          Promise.all([readIntent({ ...this.#deps, api: this.#api }, scope), this.#readRecord(scope)]),
         )
       : [NOT_QUERIED, this.#formed];
     const known = { ...local, intent, record, applied: this.#applied() };
-    return query(SHORT_TIMEOUT_MS, (scope) => this.#queryOthers(known, queries, scope));
+    const view = await query(SHORT_TIMEOUT_MS, (scope) => this.#queryOthers(known, queries, scope));
+    if (this.hasReusedAnswers && progressOf(view) !== progressOf(this.#last)) {
+      // Another Pod has created data or begun to serve, so the formation record has probably changed.
+      this.#api.startView(true);
+      return this.#observeRemote(local, queries, viewSignal);
+    }
+    return { ...view, askedAtMs: Math.min(view.askedAtMs, this.#otherPods.oldestMs) };
   }
 
   async #queryOthers(view: MemberView, queries: ObservationPlan, signal: AbortSignal): Promise<MemberView> {
     const [voters, ownName] = await Promise.all([
       this.#queryVoters(view, queries, signal),
-      queries.ownName ? this.#readOwnName(signal) : ('unasked' as const),
+      queries.ownName ? resolveOwnName(this.#deps, signal) : ('unasked' as const),
     ]);
     const siblings = await this.#querySiblings(view, voters, queries, signal);
     const voterStatuses = queries.voterStatuses
@@ -209,13 +230,14 @@ export class Observer {
 
   #volumeTouched = false;
 
-  /** Must be called after every write to the volume. */
-  invalidateVolume(): void {
+  /** Must be called after every action, because it may have written to the volume or to the formation record. */
+  invalidate(): void {
     this.#volumeTouched = true;
+    this.#api.discard();
   }
 
   async #readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>> {
-    const record = await this.#deps.api.readRecord(signal);
+    const record = await this.#api.readRecord(signal);
     if (record.known && record.value !== 'absent' && record.value.record.phase === 'Formed') {
       this.#formed = known(record.value, record.observedAtMs);
     }
@@ -226,7 +248,7 @@ export class Observer {
     if (queries.voters === 'none') {
       return { kind: 'unasked' };
     }
-    const clusterId = this.#trustedClusterId(view);
+    const clusterId = trustedClusterIdOf(view);
     if (clusterId === null && queries.voters === 'peers') {
       return { kind: 'unasked' };
     }
@@ -237,28 +259,6 @@ export class Observer {
       { ordinals, clusterId, contacts: queries.contacts, migration: migrationOf(view) },
       signal,
     );
-  }
-
-  /**
-   * Returns the ID of the cluster whose responses are trusted: from the formation record, or else from the volume
-   * marker.
-   */
-  #trustedClusterId(view: MemberView): EtcdId | null {
-    const record = recordOf(view);
-    if (record?.phase === 'Formed') {
-      return record.clusterId;
-    }
-    const fromMarker = markerOf(view)?.clusterId ?? null;
-    return fromMarker ?? (view.etcd.kind === 'running' ? view.etcd.status.clusterId : null);
-  }
-
-  async #readOwnName(signal: AbortSignal): Promise<OwnName> {
-    const { resolver, self, podAddresses } = this.#deps;
-    const found = await resolver.addressesOf(dnsNameOf(self.names, self.ordinal), signal, 'fresh');
-    if (found.kind !== 'found') {
-      return 'unpublished';
-    }
-    return found.addresses.some((address) => podAddresses.includes(address)) ? 'published' : 'elsewhere';
   }
 
   async #querySiblings(
@@ -277,6 +277,16 @@ export class Observer {
     }
     ordinals.delete(view.self.ordinal);
     const { siblings: agents, siblingPods: pods, reach } = queries;
-    return surveySiblings(this.#deps, { ordinals: [...ordinals], pods, agents, reach }, signal);
+    return surveySiblings(
+      { ...this.#deps, api: this.#otherPods },
+      { ordinals: [...ordinals], pods, agents, reach },
+      signal,
+    );
   }
+}
+
+/** Returns 2 if another Pod serves, 1 if another Pod has data, and otherwise 0. */
+function progressOf(view: MemberView | undefined): number {
+  const agents = (view?.siblings ?? []).flatMap(({ agent }) => (agent.kind === 'answers' ? [agent] : []));
+  return agents.some(({ stage }) => stage === 'serving') ? 2 : Number(agents.some(({ hasData }) => hasData));
 }

@@ -8,7 +8,7 @@ import type { TlsSettings } from '../tls/tls-settings.ts';
 import type { AgentAddress, AgentHttp, AgentReportStatus } from './peer-agent-http-client.ts';
 
 export type SiblingSurveyDeps = {
-  readonly api: ClusterApi;
+  readonly api: Pick<ClusterApi, 'readPod'>;
   readonly agents: AgentHttp;
   readonly names: ClusterNames;
   readonly agentPort: number;

@@ -64,7 +64,7 @@ describe('an observation', () => {
     await observer.observe(HISTORY, false, t.signal);
     await observer.observe(HISTORY, false, t.signal);
     assert.deepEqual(volume.operations, ['read']);
-    observer.invalidateVolume();
+    observer.invalidate();
     await observer.observe(HISTORY, false, t.signal);
     assert.deepEqual(volume.operations, ['read', 'read']);
   });
@@ -96,11 +96,12 @@ describe('an observation', () => {
     assert.deepEqual(view.record.value.record, formed());
   });
 
-  it('does not keep a record in any other phase', async (t) => {
-    const { observer, cluster, gate } = anObservedAgent(1, 3);
+  it('keeps a record in any other phase for only two seconds', async (t) => {
+    const { observer, cluster, gate, clock } = anObservedAgent(1, 3);
     gate.ask();
     const before = await observer.observe(HISTORY, false, t.signal);
     assert.ok(before.record.known);
+    clock.advance(2_001);
     cluster.fail('unreachable');
     assert.equal((await observer.observe(HISTORY, false, t.signal)).record.known, false);
   });

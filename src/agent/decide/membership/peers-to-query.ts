@@ -1,6 +1,8 @@
 import type { MemberView, Self } from '../../../model/agent-observed-state.ts';
+import type { EtcdId } from '../../../model/member.ts';
 import type { VotersReport } from '../../../model/member-list-query-result.ts';
 import { ORDINAL_MAX, ordinalOfMember } from '../../../model/member-names-and-urls.ts';
+import { markerOf, recordOf } from '../startup/volume-data-ownership.ts';
 
 /** The size that is assumed if the desired size is unknown. Most clusters have this size. */
 const ASSUMED_SIZE = 3;
@@ -29,4 +31,14 @@ export function peerOrdinalsToQuery(
 export function listedOrdinals(voters: VotersReport | undefined, self: Self): readonly number[] {
   const members = voters !== undefined && 'members' in voters ? voters.members : [];
   return members.flatMap((member) => ordinalOfMember(self.names, member) ?? []);
+}
+
+/** Returns the ID of the cluster whose responses are trusted: from the formation record, or else from the volume marker. */
+export function trustedClusterIdOf(view: MemberView): EtcdId | null {
+  const record = recordOf(view);
+  if (record?.phase === 'Formed') {
+    return record.clusterId;
+  }
+  const fromMarker = markerOf(view)?.clusterId ?? null;
+  return fromMarker ?? (view.etcd.kind === 'running' ? view.etcd.status.clusterId : null);
 }
