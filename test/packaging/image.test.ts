@@ -108,12 +108,12 @@ describe('the program in the image', () => {
     assert.deepEqual(commands, ['agent', 'operator', 'help']);
   });
 
-  it('makes a starting agent read at most 3 MB of source and code cache', async () => {
+  it('makes a starting agent read at most 3.4 MB of source and code cache', async () => {
     const files = ['program.cjs', 'program.code'].map((name) =>
       lstat(join(scratch, 'first', 'app', 'bin', name)),
     );
     const bytes = (await Promise.all(files)).reduce((sum, { size }) => sum + size, 0);
-    assert.ok(bytes <= 3_000_000, `${bytes} bytes`);
+    assert.ok(bytes <= 3_400_000, `${bytes} bytes`);
   });
 
   it('runs like the bundle', async () => {

@@ -68,11 +68,12 @@ env:
   MALLOC_TRIM_THRESHOLD_: "32768"
   UV_THREADPOOL_SIZE: "2"
 
-# The compute resources of the operator. There is no default CPU limit: the operator is mostly idle, and
-# throttling during a burst of work would delay every cluster.
+# The compute resources of the operator. The CPU request lets the operator renew its Lease on an overloaded
+# node. There is no default CPU limit: the operator is mostly idle, and throttling during a burst of work
+# would delay every cluster.
 resources:
   requests:
-    cpu: 10m
+    cpu: 100m
     memory: 96Mi
   limits:
     memory: 512Mi

@@ -1,7 +1,6 @@
 import type { Clock } from '../../../runtime/clock.ts';
 import { type Attempt, LeaseLock, type LeaseLockOptions } from './lease-lock.ts';
 
-/** Except for the renew period, the defaults are those of client-go (0.35), which every Kubernetes component uses. */
 type ElectionTimes = {
   /** Another process may take a Lease that has not changed for this long. */
   readonly leaseDurationMs: number;
@@ -19,9 +18,10 @@ type ElectionTimes = {
   readonly renewPeriodMs: number;
 };
 
+/** With client-go's 15 s and 10 s, an operator on an overloaded node loses its Lease (docs/reference/benchmarks.md). */
 const ELECTION_TIMES: ElectionTimes = {
-  leaseDurationMs: 15_000,
-  renewDeadlineMs: 10_000,
+  leaseDurationMs: 30_000,
+  renewDeadlineMs: 25_000,
   retryPeriodMs: 2_000,
   renewPeriodMs: 5_000,
 };

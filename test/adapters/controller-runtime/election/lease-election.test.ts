@@ -18,7 +18,7 @@ describe('a lease election', () => {
     assert.deepEqual(a.notifications, [{ kind: 'leading' }]);
     assert.equal(a.term()?.signal.aborted, false);
     const first = recordOf(leases);
-    assert.partialDeepStrictEqual(first, { holder: 'a', durationSeconds: 15, transitions: 0 });
+    assert.partialDeepStrictEqual(first, { holder: 'a', durationSeconds: 30, transitions: 0 });
     assert.match(first?.renewTime ?? '', /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/);
     leases.calls.length = 0;
     await time.advance(10_000);
@@ -61,7 +61,7 @@ describe('a lease election', () => {
     const a = aCandidate(t, 'a', leases, time, { isObedient: false });
     await time.advance(0);
     a.stop.abort();
-    await time.advance(10_000);
+    await time.advance(25_000);
     assert.equal(a.ended(), 'stopped');
     assert.equal(recordOf(leases)?.holder, 'a', 'the Lease is left to expire');
   });
@@ -75,7 +75,7 @@ describe('a lease election', () => {
     const spec = { ...Object(lease['spec']), renewTime: '2099-01-01T00:00:00.000000Z' };
     leases.put(NAME, { ...lease, spec });
     const b = aCandidate(t, 'b', leases, time);
-    await time.advance(14_000);
+    await time.advance(29_000);
     assert.equal(b.term(), undefined);
     await time.advance(2_000);
     assert.equal(b.term()?.signal.aborted, false);
@@ -101,12 +101,12 @@ describe('a lease election', () => {
 });
 
 describe('a leader with API server problems', () => {
-  it('stops ten seconds after its last renewal if the API server does not respond, before another can lead', async (t) => {
+  it('stops 25 seconds after its last renewal if the API server does not respond, before another can lead', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(1_999);
     leases.mode = 'hanging';
-    await time.advance(8_000);
+    await time.advance(23_000);
     assert.equal(a.term()?.signal.aborted, false);
     await time.advance(1);
     assert.equal(a.term()?.signal.aborted, true);
@@ -119,7 +119,7 @@ describe('a leader with API server problems', () => {
     const a = aCandidate(t, 'a', leases, time);
     await time.advance(0);
     leases.mode = { kind: 'unknown', why: 'connection refused' };
-    await time.advance(7_900);
+    await time.advance(22_900);
     leases.mode = 'healthy';
     await time.advance(60_000);
     assert.equal(a.term()?.signal.aborted, false);
