@@ -10,9 +10,12 @@ export type EtcdProbes = {
 };
 
 /**
- * One year at one probe per second. etcd might wait a long time for its configuration, and must not be killed for that.
+ * At least one year. etcd might wait a long time for its configuration, and must not be killed for that.
  */
 const STARTUP_FAILURES_MAX = 365 * 24 * 60 * 60;
+
+/** The agent holds the startup probe open during a normal start, because each failed probe causes a Warning Event. */
+const STARTUP_WAIT_SECONDS = 20;
 
 /** Longer than the probe timeout, so that each failure takes exactly one period. */
 const LIVENESS_PERIOD_SECONDS = 20;
@@ -35,7 +38,12 @@ const LEARNER_UNREADY_SINCE_PATCH = 19;
  */
 export function etcdProbesOf(version: EtcdVersion): EtcdProbes {
   return {
-    startupProbe: { ...STARTED, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: STARTUP_FAILURES_MAX },
+    startupProbe: {
+      ...STARTED,
+      periodSeconds: 1,
+      timeoutSeconds: STARTUP_WAIT_SECONDS + 5,
+      failureThreshold: STARTUP_FAILURES_MAX,
+    },
     livenessProbe: {
       ...livenessOf(version),
       periodSeconds: LIVENESS_PERIOD_SECONDS,
@@ -46,7 +54,7 @@ export function etcdProbesOf(version: EtcdVersion): EtcdProbes {
   };
 }
 
-const STARTED: Handler = { httpGet: { path: '/started', port: PORTS.agent } };
+const STARTED: Handler = { httpGet: { path: `/started?wait=${STARTUP_WAIT_SECONDS}s`, port: PORTS.agent } };
 
 /**
  * Returns the liveness check. Older patch releases have no check that is independent of cluster state, so only the port

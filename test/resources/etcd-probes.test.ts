@@ -13,7 +13,7 @@ describe('the probes of etcd', () => {
   for (const version of [...TESTED_ETCD_VERSIONS, '3.5.19', '3.6.0']) {
     it(`query the agent for the startup of etcd ${version}, and then etcd’s metrics listener`, () => {
       const { startupProbe, livenessProbe, readinessProbe } = probesOf(version);
-      assert.deepEqual(handlerOf(startupProbe), { httpGet: { path: '/started', port: 2382 } });
+      assert.deepEqual(handlerOf(startupProbe), { httpGet: { path: '/started?wait=20s', port: 2382 } });
       assert.deepEqual(handlerOf(livenessProbe), { httpGet: { path: '/livez', port: 2381 } });
       assert.deepEqual(handlerOf(readinessProbe), { httpGet: { path: '/readyz', port: 2381 } });
     });

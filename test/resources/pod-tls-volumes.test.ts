@@ -86,7 +86,7 @@ describe('TLS in the Pods', () => {
 
   it('queries the agent for the startup probe, because the kubelet cannot query etcd', () => {
     const { startupProbe } = podTemplate(aResolvedSpec(SPEC, {}, {}, TLS)).spec.containers[0] ?? {};
-    assert.deepEqual(startupProbe, { ...startupProbe, httpGet: { path: '/started', port: 2382 } });
+    assert.deepEqual(startupProbe, { ...startupProbe, httpGet: { path: '/started?wait=20s', port: 2382 } });
   });
 
   it('adds nothing to a cluster without TLS', () => {

@@ -9,9 +9,9 @@ import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { whileDown } from './support/suspend-member.ts';
 import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
-async function probe({ local, t }: Scenario): Promise<number> {
+async function probe({ local, t }: Scenario, query = ''): Promise<number> {
   const host = podAddressOf(local().template.block, 0);
-  const answer = await fetch(`http://${host}:${PORTS.agent}/started`, { signal: t.signal });
+  const answer = await fetch(`http://${host}:${PORTS.agent}/started${query}`, { signal: t.signal });
   await answer.text();
   return answer.status;
 }
@@ -26,7 +26,11 @@ test('F68: the startup probe fails while etcd waits at the gate, even if the pre
   await whileDown(scenario, 0, () => occupant.listen({ host, port: PORTS.metrics }));
   await scenario.journal.waitForLine(0, { reason: 'PortTaken' });
   assert.equal(await probe(scenario), 503);
+  assert.equal(await probe(scenario, '?wait=1s'), 503);
+  assert.equal(await probe(scenario, '?wait=soon'), 400);
+  const waiting = probe(scenario, '?wait=60s');
   occupant.close();
+  assert.equal(await waiting, 200);
   await waitUntilHealthy(scenario, 1);
   assert.equal(await probe(scenario), 200);
 });

@@ -14,8 +14,10 @@ import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import type { LeaveVerdict } from '../decide/leave/prestop-decision-types.ts';
 import type { RecoveryDataEndpoints } from './recovery-data-endpoints.ts';
 import type { StatusPublisher } from './status-long-poll-publisher.ts';
+import type { StartedDeps } from './wait-until-started.ts';
+import { waitUntilStarted } from './wait-until-started.ts';
 
-export type StatusServerDeps = {
+export type StatusServerDeps = StartedDeps & {
   readonly board: StatusPublisher;
   readonly registry: Registry;
   readonly logger: Logger;
@@ -23,8 +25,6 @@ export type StatusServerDeps = {
   readonly isReady: (signal: AbortSignal) => Promise<{ readonly ready: boolean; readonly why: string }>;
   /** Checks whether this member can connect to the peer port of another ordinal. */
   readonly canReach: (ordinal: number, signal: AbortSignal) => Promise<boolean>;
-  /** Checks whether etcd serves its client port and has no startup defragmentation pending. */
-  readonly hasStarted: (signal: AbortSignal) => Promise<boolean>;
   /** Makes the agent read the formation record in its next cycle. */
   readonly recheck: () => void;
   /** Runs the preStop hook. Concurrent calls share one verdict. */
@@ -52,7 +52,8 @@ type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
  *
  * - `/livez`: the process is alive. Never queries etcd, so that an unhealthy etcd cannot get its agent restarted.
  * - `/readyz`: voter of a formed cluster, and a linearizable read works. For users and dashboards, not probes.
- * - `/started`: whether clients may be sent to etcd. This is the startup probe of the etcd container.
+ * - `/started`: whether clients may be sent to etcd. This is the startup probe of the etcd container. `?wait=20s`
+ *   waits for the start.
  * - `/status`: the full status as JSON. `?since=ETAG&wait=30s` waits for a change.
  * - `/reach?ordinal=N`: whether this member can connect to member N.
  * - `/recheck`: makes the agent read the formation record in its next cycle. It changes nothing else.
@@ -119,11 +120,7 @@ function probeRoutesOf(deps: StatusServerDeps): ReadonlyMap<string, Route> {
   return new Map<string, Route>([
     ['/livez', async () => text(200, 'ok\n')],
     ['/readyz', async (_url, signal) => readiness(await deps.isReady(signal))],
-    [
-      '/started',
-      async (_url, signal) =>
-        (await deps.hasStarted(signal)) ? text(200, 'ok\n') : text(503, 'etcd is not serving yet\n'),
-    ],
+    ['/started', async (url, signal) => started(deps, url, signal)],
     ['/leave', async () => json(200, summaryOf(await deps.leave()))],
   ]);
 }
@@ -206,14 +203,21 @@ function readiness(answer: { readonly ready: boolean; readonly why: string }): R
   return text(answer.ready ? 200 : 503, `${answer.why}\n`);
 }
 
+async function started(deps: StatusServerDeps, url: URL, signal: AbortSignal): Promise<Reply> {
+  const waitMs = waitMsOf(url);
+  if (waitMs === undefined) {
+    return invalidWait(url);
+  }
+  return (await waitUntilStarted(deps, waitMs, signal))
+    ? text(200, 'ok\n')
+    : text(503, 'etcd is not serving yet\n');
+}
+
 async function status(deps: StatusServerDeps, url: URL, signal: AbortSignal): Promise<Reply> {
   const since = url.searchParams.get('since');
-  const waitMs = waitMsOf(url.searchParams.get('wait') ?? '0s');
+  const waitMs = waitMsOf(url);
   if (waitMs === undefined) {
-    return text(
-      400,
-      `wait is "${url.searchParams.get('wait')}"; it must be a number of seconds, such as 30s\n`,
-    );
+    return invalidWait(url);
   }
   return json(
     200,
@@ -230,8 +234,12 @@ async function reach(deps: StatusServerDeps, url: URL, signal: AbortSignal): Pro
   return json(200, { reachable: await deps.canReach(ordinal, signal) });
 }
 
-function waitMsOf(value: string): number | undefined {
-  const match = /^([0-9]{1,4})s?$/.exec(value);
+function invalidWait({ searchParams }: URL): Reply {
+  return text(400, `wait is "${searchParams.get('wait')}"; it must be a number of seconds, such as 30s\n`);
+}
+
+function waitMsOf({ searchParams }: URL): number | undefined {
+  const match = /^([0-9]{1,4})s?$/.exec(searchParams.get('wait') ?? '0s');
   return match === null ? undefined : Math.min(Number(match[1]) * 1_000, WAIT_MS_MAX);
 }
 

@@ -564,10 +564,10 @@ spec:
                 port: 2382
           startupProbe:
             httpGet:
-              path: /started
+              path: /started?wait=20s
               port: 2382
             periodSeconds: 1
-            timeoutSeconds: 5
+            timeoutSeconds: 25
             failureThreshold: 31536000
           livenessProbe:
             httpGet:

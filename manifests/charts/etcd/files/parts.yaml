@@ -218,10 +218,10 @@ pods:
                 port: 2382
           startupProbe:
             httpGet:
-              path: "/started"
+              path: "/started?wait=20s"
               port: 2382
             periodSeconds: 1
-            timeoutSeconds: 5
+            timeoutSeconds: 25
             failureThreshold: 31536000
           livenessProbe:
             httpGet:
@@ -484,10 +484,10 @@ pods:
                 port: 2382
           startupProbe:
             httpGet:
-              path: "/started"
+              path: "/started?wait=20s"
               port: 2382
             periodSeconds: 1
-            timeoutSeconds: 5
+            timeoutSeconds: 25
             failureThreshold: 31536000
           livenessProbe:
             httpGet:
@@ -784,10 +784,10 @@ pods:
                 port: 2382
           startupProbe:
             httpGet:
-              path: "/started"
+              path: "/started?wait=20s"
               port: 2382
             periodSeconds: 1
-            timeoutSeconds: 5
+            timeoutSeconds: 25
             failureThreshold: 31536000
           livenessProbe:
             httpGet:
