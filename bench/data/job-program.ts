@@ -1,6 +1,7 @@
 /** The code that is measured. `run-job.ts` bundles it like quorate itself and runs it in a separate process. */
 
-import { createReadStream, readFileSync } from 'node:fs';
+import { createReadStream, createWriteStream, readFileSync } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
 import type { BackupStore } from '../../src/adapters/backup-store/backup-store.ts';
 import { openStore } from '../../src/adapters/backup-store/open-store.ts';
 import type { StoreSettings } from '../../src/adapters/backup-store/store-settings.ts';
@@ -23,7 +24,7 @@ export type JobConfig = { readonly store: StoreSettings } & (
     }
   /** Runs until SIGTERM. */
   | { readonly work: 'archive'; readonly clientUrls: readonly string[] }
-  | { readonly work: 'upload'; readonly file: string; readonly name: string }
+  | { readonly work: 'upload' | 'download'; readonly file: string; readonly name: string }
   | {
       readonly work: 'restore';
       readonly programs: { readonly etcd: string; readonly etcdutl: string };
@@ -118,7 +119,9 @@ export async function run(config: JobConfig): Promise<void> {
     await archive(store, config.clientUrls);
   } else if (config.work === 'upload') {
     await store.write(config.name, createReadStream(config.file), NEVER);
-  } else {
+  } else if (config.work === 'download') {
+    await pipeline(await store.read(config.name, NEVER), createWriteStream(config.file));
+  } else if (config.work === 'restore') {
     await restore(store, config);
   }
   await store.close();

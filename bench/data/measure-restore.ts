@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { startEtcd } from '../../test/support/etcd-process.ts';
 import { type DataEnvironment, NEVER_ABORTED } from './environment.ts';
-import { run } from './measure-backup.ts';
+import { REFERENCE_SNAPSHOT, run } from './measure-backup.ts';
 import { type JobUsage, runJob } from './run-job.ts';
 
 /** Selects a loopback address that the three members do not use. */
@@ -20,15 +20,21 @@ export async function restoreAndServe(environment: DataEnvironment, signal: Abor
   return { ms: performance.now() - startedMs, peakMB };
 }
 
-/** Measures the baseline: `etcdutl snapshot restore` of a local file, until the member has accepted a write. */
+/** Measures the baseline: a download and `etcdutl snapshot restore`, until the member has accepted a write. */
 export async function restoreWithEtcdutl(
   environment: DataEnvironment,
-  file: string,
   signal: AbortSignal,
-): Promise<{ readonly ms: number }> {
+): Promise<JobUsage> {
   using directory = mkdtempDisposableSync(join(environment.folder, 'etcdutl-'));
   const data = join(directory.path, 'data');
   const startedMs = performance.now();
+  const { program, store } = environment;
+  const file = join(directory.path, 'snapshot.db');
+  const { peakMB } = await runJob(
+    program,
+    { work: 'download', store, file, name: REFERENCE_SNAPSHOT },
+    signal,
+  );
   const peerUrl = peerUrlOf(environment);
   await run(
     environment.programs.etcdutl,
@@ -40,7 +46,7 @@ export async function restoreWithEtcdutl(
     signal,
   );
   await serve(environment, data);
-  return { ms: performance.now() - startedMs };
+  return { ms: performance.now() - startedMs, peakMB };
 }
 
 function peerUrlOf({ address }: DataEnvironment): string {

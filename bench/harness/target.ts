@@ -35,6 +35,10 @@ export function timesBaseline(factor: number): Target {
   return relativeTarget(`≤ ${factor}× baseline`, (median, baseline) => median <= factor * baseline);
 }
 
+export function shareOfBaseline(share: number): Target {
+  return relativeTarget(`≥ ${share}× baseline`, (median, baseline) => median >= share * baseline);
+}
+
 export function baselinePlus(seconds: number): Target {
   return relativeTarget(`≤ baseline + ${seconds} s`, (median, baseline) => median <= baseline + seconds);
 }

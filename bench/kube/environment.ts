@@ -1,10 +1,12 @@
 /** The namespace in which the clusters are measured, with functions to observe them. Times are epoch milliseconds. */
 import { type AgentLine, parseAgentLine } from '../../src/playground/local/agent-log-line.ts';
+import { PORTS } from '../../src/resources/ports.ts';
 import type { ClusterAccess } from '../../test/e2e/support/cluster-access.ts';
 import { createEtcdGateway } from '../../test/e2e/support/etcd-gateway.ts';
 import { plaintextRequester } from '../../test/e2e/support/etcd-request.ts';
 import type { Kubectl } from '../../test/e2e/support/kubectl.ts';
 import type { ObservedChange } from '../../test/e2e/support/namespace-view.ts';
+import { sumMetric } from '../harness/metrics.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import {
   type ClusterDeps,
@@ -17,6 +19,7 @@ import type { Prober } from './prober.ts';
 
 export type KubeEnvironment = ClusterDeps & {
   readonly prober: Prober;
+  readonly kubectl: Kubectl;
   /** Returns a cluster with an unused name, without creating it in Kubernetes. */
   readonly cluster: (kind: ClusterKind) => MeasuredCluster;
   /** Returns the time at which the status reported `size` ready members for the current spec. */
@@ -33,11 +36,15 @@ export type KubeEnvironment = ClusterDeps & {
   readonly waitUntilDeleted: (pod: string) => Promise<number>;
   /** Returns the resident memory of the Pod's agent. */
   readonly agentBytes: (pod: string) => Promise<number>;
+  /** Returns the CPU time and the API calls of the Pod's agent since its start. */
+  readonly agentCost: (pod: string) => Promise<AgentCost>;
   /** Returns the log of the Pod's agent. */
   readonly agentLines: (pod: string) => Promise<readonly AgentLine[]>;
   /** Measures the operator's resource usage for one minute. */
   readonly measureOperator: () => Promise<OperatorCost>;
 };
+
+export type AgentCost = { readonly cpuSeconds: number; readonly apiCalls: number };
 
 export type EnvironmentDeps = ClusterDeps & {
   readonly access: ClusterAccess;
@@ -73,6 +80,7 @@ export function createEnvironment(deps: EnvironmentDeps): KubeEnvironment {
     successorOf: (pod) => successorOf(deps, pod),
     waitUntilDeleted: (pod) => waitUntilDeleted(deps, pod),
     agentBytes: (pod) => agentBytes(deps, pod),
+    agentCost: (pod) => agentCost(deps, pod),
     agentLines: async (pod) =>
       (await deps.kubectl.must(['logs', pod, '-c', 'agent']))
         .split('\n')
@@ -124,6 +132,18 @@ async function waitUntilDeleted({ view }: EnvironmentDeps, pod: string): Promise
   await view.until(`Pod ${pod} is gone`, () => view.pod(pod)?.uid !== uid);
   const gone = view.history.findLast(({ kind, object }) => kind === 'Pod' && object.metadata.uid === uid);
   return gone?.atMs ?? Date.now();
+}
+
+async function agentCost({ access, view, signal }: EnvironmentDeps, pod: string): Promise<AgentCost> {
+  const place = { namespace: view.namespace, pod, port: PORTS.agent };
+  const reply = await access.askPod(place, { method: 'GET', path: '/metrics' }, signal);
+  if (reply.kind !== 'answered' || reply.status !== 200) {
+    throw new Error(`failed to read the metrics of ${pod}: ${JSON.stringify(reply)}`);
+  }
+  return {
+    cpuSeconds: sumMetric(reply.body, 'process_cpu_seconds_total'),
+    apiCalls: sumMetric(reply.body, 'quorate_agent_api_calls_total'),
+  };
 }
 
 /** Reads /proc/1/status in the agent container, in which the agent is PID 1 and Node is available. */

@@ -1,13 +1,16 @@
 /** The groups of the Kubernetes benchmark, with their figures and targets. */
+
 import { buildFigure } from '../harness/figure.ts';
 import type { FigureGroup } from '../harness/groups.ts';
-import { samplesOf } from '../harness/sample.ts';
+import { ordinalsBelow } from '../harness/ordinals.ts';
+import { mapSamples, samplesOf } from '../harness/sample.ts';
 import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
-import { allAtMost, baselinePlus, medianAtMost, timesBaseline } from '../harness/target.ts';
-import type { KubeEnvironment } from './environment.ts';
-import { measureConcurrentForming, measureForming } from './measure-forming.ts';
+import { allAtMost, baselinePlus, medianAtMost, shareOfBaseline, timesBaseline } from '../harness/target.ts';
+import type { AgentCost, KubeEnvironment } from './environment.ts';
+import { measureConcurrentForming, measureForming, measureThroughput } from './measure-forming.ts';
 import { measureLeaderPod, measureLostVolume } from './measure-healing.ts';
 import { measureJoin } from './measure-join.ts';
+import { measureRecovery, RECOVERY_STATES } from './measure-recovery.ts';
 import { measureScaling, type ScalingStep } from './measure-scaling.ts';
 import type { ClusterKind } from './measured-cluster.ts';
 import type { OperatorCost } from './operator-cost.ts';
@@ -17,6 +20,8 @@ export const KUBE_GROUPS = {
   forming: measureFormingGroup,
   scaling: measureScalingGroup,
   healing: measureHealingGroup,
+  recovery: measureRecoveryGroup,
+  throughput: measureThroughputGroup,
   crowd: measureCrowdGroup,
   encryption: measureEncryptionGroup,
 };
@@ -32,15 +37,52 @@ const AGAINST_PLAIN: Kinds = { product: 'quorate', floor: 'plain' };
 const TLS_AGAINST_PLAINTEXT: Kinds = { product: 'encrypted', floor: 'quorate' };
 
 async function measureFormingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
-  const runs = await compare(context, 'forming', AGAINST_PLAIN, (kind) => measureForming(environment, kind));
+  const costs: AgentCost[] = [];
+  const runs = await compare(context, 'forming', AGAINST_PLAIN, (kind) =>
+    measureForming(environment, kind, 3, async (name) => {
+      const pods = kind === 'plain' ? [] : ordinalsBelow(3).map((ordinal) => `${name}-${ordinal}`);
+      costs.push(...(await Promise.all(pods.map(environment.agentCost))));
+    }),
+  );
+  const single = await compare(context, 'forming one member', AGAINST_PLAIN, (kind) =>
+    measureForming(environment, kind, 1),
+  );
+  const agents = { product: samplesOf(costs) };
   const own = { product: runs.product };
   return {
-    title: 'Forming a three-member cluster',
+    title: 'Forming a cluster',
     notes: [
-      'Measured from the Kubernetes API request until three voters have started and a write through the Service is acknowledged. The baseline is a plain StatefulSet of the official image with a static member list.',
+      'Measured from the Kubernetes API request until all voters have started and a write through the Service is acknowledged. The baseline is a plain StatefulSet of the official image with a static member list.',
     ],
     figures: [
-      buildFigure('apply → 3 voters and a write', 's', runs, (run) => run.healthyMs / 1e3, timesBaseline(2)),
+      buildFigure(
+        'apply → 3 voters and a write',
+        's',
+        runs,
+        (run) => run.healthyMs / 1e3,
+        timesBaseline(1.5),
+      ),
+      buildFigure(
+        'apply → 1 voter and a write',
+        's',
+        single,
+        (run) => run.healthyMs / 1e3,
+        timesBaseline(1.2),
+      ),
+      buildFigure(
+        'agent, CPU time until Running',
+        's',
+        agents,
+        (cost) => cost.cpuSeconds,
+        medianAtMost(0.5, 's'),
+      ),
+      buildFigure(
+        'agent, API calls until Running',
+        'calls',
+        agents,
+        (cost) => cost.apiCalls,
+        medianAtMost(20, 'calls'),
+      ),
       buildFigure('status lag', 's', own, (run) => (run.statusLagMs ?? 0) / 1e3, allAtMost(2, 's')),
     ],
   };
@@ -55,7 +97,12 @@ async function measureScalingGroup(environment: KubeEnvironment, context: RunCon
   const statusLag = worst((step) => step.statusLagMs / 1e3);
   const servingLag = worst((step) => step.servingLagMs / 1e3);
   const longestGap = worst((step) => step.longestGapMs);
+  const gaps = {
+    product: mapSamples(runs.product, (run) => (run[0] as ScalingStep).longestGapMs),
+    floor: mapSamples(runs.product, (run) => (run[0] as ScalingStep).undisturbedGapMs),
+  };
   return {
+    floorName: 'undisturbed',
     title: 'Scaling one cluster',
     notes: [
       'Measured from the size change until etcd lists exactly that many voters and all of them have started.',
@@ -67,6 +114,7 @@ async function measureScalingGroup(environment: KubeEnvironment, context: RunCon
       buildFigure('5 → 3, members removed', 's', runs, seconds(2), medianAtMost(2, 's')),
       buildFigure('status lag, worst step', 's', runs, statusLag, allAtMost(2, 's')),
       buildFigure('lag until all members are ready, worst step', 's', runs, servingLag),
+      buildFigure('longest write gap, 1 → 3', 'ms', gaps, Number, timesBaseline(2)),
       buildFigure('longest write gap, worst step', 'ms', runs, longestGap),
     ],
   };
@@ -81,7 +129,13 @@ async function measureHealingGroup(environment: KubeEnvironment, context: RunCon
     title: 'Recovery of a three-member cluster',
     notes: ['A plain StatefulSet never recovers a member whose volume is lost.'],
     figures: [
-      buildFigure('leader Pod deleted → voter again', 's', pod, (run) => run.backMs / 1e3, baselinePlus(1.5)),
+      buildFigure(
+        'leader Pod deleted → voter again',
+        's',
+        pod,
+        (run) => run.backMs / 1e3,
+        timesBaseline(1.4),
+      ),
       buildFigure(
         'longest write gap meanwhile',
         'ms',
@@ -91,6 +145,42 @@ async function measureHealingGroup(environment: KubeEnvironment, context: RunCon
       ),
       buildFigure('volume lost: Pod gone → 3 voters', 's', volume, (ms) => ms / 1e3, allAtMost(10, 's')),
     ],
+  };
+}
+
+async function measureRecoveryGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
+  const runs = await repeat(context, 'recovery', () => measureRecovery(environment));
+  return {
+    title: 'Recovery from quorum loss',
+    notes: [
+      'Two of three volumes are lost. The time before the first state is for the command and the operator.',
+    ],
+    figures: [
+      buildFigure(
+        'kubectl etcd recover → a write',
+        's',
+        runs,
+        (run) => run.writableMs / 1e3,
+        medianAtMost(12, 's'),
+      ),
+      ...RECOVERY_STATES.map((state) =>
+        buildFigure(`state ${state}`, 's', runs, (run) => (run.stateMs[state] ?? 0) / 1e3),
+      ),
+    ],
+  };
+}
+
+async function measureThroughputGroup(
+  environment: KubeEnvironment,
+  context: RunContext,
+): Promise<FigureGroup> {
+  const runs = await compare(context, 'throughput', AGAINST_PLAIN, (kind) =>
+    measureThroughput(environment, kind),
+  );
+  return {
+    title: 'Write throughput of three members on 1Gi volumes',
+    notes: [],
+    figures: [buildFigure('64 writers', 'per second', runs, Number, shareOfBaseline(0.95))],
   };
 }
 
@@ -107,7 +197,7 @@ async function measureCrowdGroup(environment: KubeEnvironment, context: RunConte
     title: 'Five three-member clusters at once',
     notes: ['The operator is measured for one minute while it manages five idle clusters.'],
     figures: [
-      buildFigure('until the last cluster is healthy', 's', runs, (ms) => ms / 1e3, medianAtMost(12, 's')),
+      buildFigure('until the last cluster is healthy', 's', runs, (ms) => ms / 1e3, timesBaseline(2)),
       buildFigure(
         'operator, resident memory',
         'MB',
@@ -128,7 +218,7 @@ async function measureEncryptionGroup(
 ): Promise<FigureGroup> {
   const residentBytes: number[] = [];
   const formed = await compare(context, 'forming', TLS_AGAINST_PLAINTEXT, (kind) =>
-    measureForming(environment, kind, async (name) => {
+    measureForming(environment, kind, 3, async (name) => {
       if (kind === 'encrypted') {
         residentBytes.push(await environment.agentBytes(`${name}-0`));
       }

@@ -1,9 +1,10 @@
+import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { KubeEnvironment } from './environment.ts';
 import type { ClusterKind, MeasuredCluster } from './measured-cluster.ts';
 import type { Endpoint } from './prober-program.ts';
 
 export type FormingResult = {
-  /** From the create request until three voters have started and a write through the Service is acknowledged. */
+  /** From the create request until all voters have started and a write through the Service is acknowledged. */
   readonly healthyMs: number;
   /** From then until the status reports Running. Undefined for a plain StatefulSet. */
   readonly statusLagMs: number | undefined;
@@ -11,19 +12,20 @@ export type FormingResult = {
 
 const SIZE = 3;
 
-/** Creates a three-member cluster, calls `inspect` when the cluster is healthy, and deletes the cluster. */
+/** Creates a cluster, calls `inspect` when the cluster is healthy, and deletes the cluster. */
 export async function measureForming(
   environment: KubeEnvironment,
   kind: ClusterKind,
+  size: number,
   inspect: (name: string) => Promise<void> = () => Promise.resolve(),
 ): Promise<FormingResult> {
   const cluster = environment.cluster(kind);
-  const createdMs = await cluster.create(SIZE);
+  const createdMs = await cluster.create(size);
   const healthyMs = await environment.prober.waitUntilHealthy({
     door: await cluster.clientEndpoint(),
-    voters: SIZE,
+    voters: size,
   });
-  const runningMs = kind !== 'plain' ? await environment.waitUntilRunning(cluster.name, SIZE) : undefined;
+  const runningMs = kind !== 'plain' ? await environment.waitUntilRunning(cluster.name, size) : undefined;
   await inspect(cluster.name);
   await cluster.remove();
   return {
@@ -69,5 +71,17 @@ export async function createHealthyCluster(
   if (cluster.kind !== 'plain') {
     await environment.waitUntilRunning(cluster.name, SIZE);
   }
+  const { view } = environment;
+  await view.until(`the Pods of ${cluster.name} are ready`, () =>
+    ordinalsBelow(SIZE).every((ordinal) => view.pod(`${cluster.name}-${ordinal}`)?.ready),
+  );
   return endpoint;
+}
+
+/** Returns the writes per second of a new three-member cluster. */
+export async function measureThroughput(environment: KubeEnvironment, kind: ClusterKind): Promise<number> {
+  const cluster = environment.cluster(kind);
+  const perSecond = await environment.prober.throughput(await createHealthyCluster(environment, cluster));
+  await cluster.remove();
+  return perSecond;
 }

@@ -1,3 +1,4 @@
+import { pause } from '../../src/runtime/abort-signals.ts';
 import type { KubeEnvironment } from './environment.ts';
 
 export type ScalingStep = {
@@ -10,6 +11,8 @@ export type ScalingStep = {
   /** From then until the status reports all members as ready. */
   readonly servingLagMs: number;
   readonly longestGapMs: number;
+  /** The longest write gap afterwards, in a period of the same length. */
+  readonly undisturbedGapMs: number;
 };
 
 const SIZES = [1, 3, 5, 3] as const;
@@ -36,6 +39,9 @@ export async function measureScaling(environment: KubeEnvironment): Promise<read
         runningMs: await environment.waitUntilRunning(cluster.name, to),
       };
     });
+    const [, undisturbed] = await environment.prober.whileWriting(endpoint, () =>
+      pause(times.runningMs - times.editedMs, environment.signal),
+    );
     scaled.push({
       from,
       to,
@@ -43,6 +49,7 @@ export async function measureScaling(environment: KubeEnvironment): Promise<read
       statusLagMs: Math.max(0, times.reportedMs - times.listedMs),
       servingLagMs: Math.max(0, times.runningMs - times.listedMs),
       longestGapMs: written.longestGapMs,
+      undisturbedGapMs: undisturbed.longestGapMs,
     });
     from = to;
   }

@@ -8,6 +8,8 @@
  * - `POST /whole` `{door, voters, without}` responds when etcd lists exactly `voters` members and has then
  *   acknowledged a write. All members must be voters that have started, and none may have the ID `without`.
  * - `POST /serves` `{door}` responds when the member has served a linearizable read.
+ * - `POST /writable` `{door}` responds when etcd has acknowledged a write.
+ * - `POST /throughput` `{door}` writes as fast as possible, and returns the writes per second.
  * - `POST /members` `{door}` returns the member IDs.
  * - `POST /writing` `{door}` starts writing continuously.
  * - `POST /written` stops writing and returns the statistics.
@@ -18,7 +20,7 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Much shorter than the measured times, but long enough to use little CPU. */
-const POLL_MS = 10;
+const POLL_MS = 50;
 const REQUEST_MS_MAX = 1_000;
 /** Shorter than the timeout of the API server's proxy. The caller repeats a request that times out. */
 const ANSWER_MS_MAX = 25_000;
@@ -26,6 +28,9 @@ const ANSWER_MS_MAX = 25_000;
 /** Each writer sends one write at a time. With several writers, one hanging write does not look like an outage. */
 const WRITERS = 8;
 const WRITE_INTERVAL_MS = 40;
+
+const THROUGHPUT_WRITERS = 64;
+const THROUGHPUT_MS = 10_000;
 
 export type Endpoint = {
   readonly base: string;
@@ -44,7 +49,7 @@ type ProbeRequest = {
   readonly without?: string;
 };
 
-const plainAgent = new Agent({ keepAlive: true, maxSockets: WRITERS });
+const plainAgent = new Agent({ keepAlive: true, maxSockets: THROUGHPUT_WRITERS });
 const secureAgents = new Map<string, SecureAgent>();
 let writing: Writing | undefined;
 
@@ -63,6 +68,10 @@ async function handle(path: string, request: ProbeRequest, response: ServerRespo
       return reply(response, await until(() => isHealthy(request)));
     case '/serves':
       return reply(response, await until(() => serves(request.door)));
+    case '/writable':
+      return reply(response, await until(() => put(request.door, 'whole')));
+    case '/throughput':
+      return reply(response, { perSecond: await measureThroughput(request.door) });
     case '/members':
       return reply(response, { ids: (await listMembers(request.door)).map(({ ID }) => ID) });
     case '/writing':
@@ -116,6 +125,19 @@ async function serves(endpoint: Endpoint): Promise<boolean> {
 async function put(endpoint: Endpoint, key: string): Promise<boolean> {
   await post(endpoint, '/v3/kv/put', { key: base64(`bench/${key}`), value: base64('1') });
   return true;
+}
+
+async function measureThroughput(endpoint: Endpoint): Promise<number> {
+  let acknowledged = 0;
+  const endMs = Date.now() + THROUGHPUT_MS;
+  const runWriter = async (number: number): Promise<void> => {
+    while (Date.now() < endMs) {
+      const isDone = await put(endpoint, `lane-${number}`).catch(() => false);
+      acknowledged += isDone ? 1 : 0;
+    }
+  };
+  await Promise.all(Array.from({ length: THROUGHPUT_WRITERS }, (_, number) => runWriter(number)));
+  return (acknowledged * 1_000) / THROUGHPUT_MS;
 }
 
 export type Written = {

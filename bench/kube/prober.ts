@@ -13,6 +13,10 @@ export type Prober = {
   readonly waitUntilHealthy: (options: HealthCriteria) => Promise<number>;
   /** Returns the time at which the member first served a linearizable read. */
   readonly waitUntilServing: (endpoint: Endpoint) => Promise<number>;
+  /** Returns the time at which the cluster first acknowledged a write. */
+  readonly waitUntilWritable: (endpoint: Endpoint) => Promise<number>;
+  /** Returns the writes per second that 64 writers reach. */
+  readonly throughput: (endpoint: Endpoint) => Promise<number>;
   /** Returns the member IDs in decimal. */
   readonly members: (endpoint: Endpoint) => Promise<readonly string[]>;
   /** Writes to the endpoint while `act` runs. */
@@ -46,6 +50,7 @@ const CLOCK_SAMPLES = 7;
 
 const timeSchema = v.object({ atMs: v.optional(v.number()) });
 const nowSchema = v.object({ atMs: v.number() });
+const throughputSchema = v.object({ perSecond: v.number() });
 const membersSchema = v.object({ ids: v.array(v.string()) });
 const writtenSchema = v.object({ acknowledged: v.number(), failed: v.number(), longestGapMs: v.number() });
 
@@ -92,6 +97,9 @@ export async function startProber(deps: ProberDeps): Promise<Prober> {
   return {
     waitUntilHealthy: (options) => until('/whole', options),
     waitUntilServing: (endpoint) => until('/serves', { door: endpoint }),
+    waitUntilWritable: (endpoint) => until('/writable', { door: endpoint }),
+    throughput: async (endpoint) =>
+      v.parse(throughputSchema, await post('/throughput', { door: endpoint })).perSecond,
     members: async (endpoint) => v.parse(membersSchema, await post('/members', { door: endpoint })).ids,
     whileWriting: async (endpoint, act) => {
       await post('/writing', { door: endpoint });
