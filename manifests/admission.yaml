@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:62beb64083a9c865027f5d31baebee7f21dc49c136983c9a155e9ad1e8555e49
+# Sources: sha256:680be9dbb361f78ddc29c29b2cbbd3efdb54b219b2dd8052a0a4f41be9cddc86
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

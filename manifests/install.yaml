@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:62beb64083a9c865027f5d31baebee7f21dc49c136983c9a155e9ad1e8555e49
+# Sources: sha256:680be9dbb361f78ddc29c29b2cbbd3efdb54b219b2dd8052a0a4f41be9cddc86
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -1927,8 +1927,10 @@ spec:
                         - Always
                         - AfterCompaction
                     snapshotCount:
-                      description: "The number of committed entries between two raft snapshots. When absent: 100000 in etcd 3.5,
-                        10000 since 3.6."
+                      description: "The number of committed entries between two raft snapshots. If that many entries of the maximum
+                        request size do not fit on the volume, the agent lowers the value, but not below 2000,
+                        and reports the value in `status.members[].loweredSettings`. When absent: 100000 in
+                        etcd 3.5, 10000 since 3.6."
                       type: integer
                       format: int64
                       minimum: 1
@@ -2749,6 +2751,31 @@ spec:
                         description: The number of raft entries by which the member lags behind the leader.
                         type: integer
                         format: int64
+                      loweredSettings:
+                        description: The etcd flags that the agent lowered so that the member fits on its volume.
+                        type: array
+                        items:
+                          description: An etcd flag that is lower than requested.
+                          type: object
+                          required:
+                            - name
+                            - requested
+                            - effective
+                          properties:
+                            name:
+                              description: The name of the flag, such as `snapshot-count`.
+                              type: string
+                            requested:
+                              description: The value from the spec, or etcd's default. 0 means unlimited.
+                              type: integer
+                              format: int64
+                            effective:
+                              description: The value that etcd uses.
+                              type: integer
+                              format: int64
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - name
                       reason:
                         description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod
                           cannot run.
@@ -4427,8 +4454,10 @@ spec:
                             - Always
                             - AfterCompaction
                         snapshotCount:
-                          description: "The number of committed entries between two raft snapshots. When absent: 100000 in etcd 3.5,
-                            10000 since 3.6."
+                          description: "The number of committed entries between two raft snapshots. If that many entries of the maximum
+                            request size do not fit on the volume, the agent lowers the value, but not below
+                            2000, and reports the value in `status.members[].loweredSettings`. When absent:
+                            100000 in etcd 3.5, 10000 since 3.6."
                           type: integer
                           format: int64
                           minimum: 1
@@ -5950,7 +5979,7 @@ spec:
             limits:
               memory: 512Mi
             requests:
-              cpu: 10m
+              cpu: 100m
               memory: 96Mi
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:

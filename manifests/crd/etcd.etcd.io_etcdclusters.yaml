@@ -837,8 +837,10 @@ spec:
                         - Always
                         - AfterCompaction
                     snapshotCount:
-                      description: "The number of committed entries between two raft snapshots. When absent: 100000 in etcd 3.5,
-                        10000 since 3.6."
+                      description: "The number of committed entries between two raft snapshots. If that many entries of the maximum
+                        request size do not fit on the volume, the agent lowers the value, but not below 2000,
+                        and reports the value in `status.members[].loweredSettings`. When absent: 100000 in
+                        etcd 3.5, 10000 since 3.6."
                       type: integer
                       format: int64
                       minimum: 1
@@ -1659,6 +1661,31 @@ spec:
                         description: The number of raft entries by which the member lags behind the leader.
                         type: integer
                         format: int64
+                      loweredSettings:
+                        description: The etcd flags that the agent lowered so that the member fits on its volume.
+                        type: array
+                        items:
+                          description: An etcd flag that is lower than requested.
+                          type: object
+                          required:
+                            - name
+                            - requested
+                            - effective
+                          properties:
+                            name:
+                              description: The name of the flag, such as `snapshot-count`.
+                              type: string
+                            requested:
+                              description: The value from the spec, or etcd's default. 0 means unlimited.
+                              type: integer
+                              format: int64
+                            effective:
+                              description: The value that etcd uses.
+                              type: integer
+                              format: int64
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - name
                       reason:
                         description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod
                           cannot run.

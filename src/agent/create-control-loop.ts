@@ -73,6 +73,7 @@ export function selfOf({
     ordinal,
     podUid,
     etcdVersion,
+    etcdOptions,
     quotaBytes,
     comparesHashes,
     ...(canStopEtcd ? { canStopEtcd } : {}),

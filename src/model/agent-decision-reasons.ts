@@ -102,6 +102,7 @@ export const REASONS = [
   'OrphanedMember',
   'LearnerNeverStarted',
   'LearnerSilent',
+  'WalLarge',
   'VolumeFilling',
   'SpaceExhausted',
   'SpaceReclaimed',

@@ -109,6 +109,8 @@ export type Decision = DecisionBase &
     | { readonly kind: 'defragment'; readonly clientUrl: string }
     | { readonly kind: 'hand-over'; readonly target: EtcdId; readonly leaderUrl: string }
     | { readonly kind: 'raise-space-alarm'; readonly memberId: EtcdId }
+    /** Proposes no-op raft entries, which bring the next raft snapshot forward. */
+    | { readonly kind: 'trigger-snapshot'; readonly entries: number }
     | { readonly kind: 'disarm-space-alarm' | 'disarm-corrupt-alarm' }
   );
 

@@ -4,6 +4,7 @@ import type { VersionedRecord } from './cluster-formation-record.ts';
 import type { ContainerTermination } from './container-termination.ts';
 import type { DefragAtStart } from './defrag-at-startup.ts';
 import type { DiskLatency } from './disk-latency.ts';
+import type { EtcdOptions } from './etcd-options.ts';
 import type { EtcdVersion } from './etcd-version.ts';
 import type { Known } from './known-or-unknown-value.ts';
 import type { LogEnd } from './last-wal-entry.ts';
@@ -41,6 +42,8 @@ export type Self = {
   readonly etcdVersion: EtcdVersion;
   /** The desired backend quota, in bytes. `quotaOn` returns the quota that etcd gets. */
   readonly quotaBytes: number;
+  /** The user's etcd options, before they are fitted to the volume. */
+  readonly etcdOptions?: EtcdOptions;
   /** Whether the voters' hashes are compared even if etcd has not raised an alarm. */
   readonly comparesHashes: boolean;
 };

@@ -103,6 +103,10 @@ const agentStatusSchema = v.object({
   room: v.exactOptional(
     v.object({ leftBytes: v.number(), neededBytes: v.number(), quotaBytes: v.exactOptional(v.number()) }),
   ),
+  /** The etcd flags that the agent lowers to fit the volume. Absent if there are none, and in older agents. */
+  loweredSettings: v.exactOptional(
+    v.array(v.object({ name: v.string(), requested: v.number(), effective: v.number() })),
+  ),
   /** The recent WAL sync latency, in ms. Absent if there are few writes, and in older agents. */
   diskPace: v.exactOptional(v.object({ quickerMs: v.number(), slowerMs: v.number() })),
   /**

@@ -34,12 +34,14 @@ const REQUEST_BYTES_DEFAULT = 1.5 * 1024 ** 2;
 export const QUOTA_BYTES_DEFAULT = 2 * 1024 ** 3;
 const RETAINED_FILES_DEFAULT = 5;
 
-/**
- * The minimum space for the WAL: the segments above, plus 50 maximum-size requests between two snapshots. At 600 disk
- * writes per second, a snapshot every 50 entries costs etcd 3.5 up to a quarter of its throughput, and has no
- * measurable cost on 3.6.
- */
+/** The minimum space for the WAL: the segments above, plus 80 MB of entries between two snapshots. */
 export const LOG_BYTES_MIN = 400_000_000;
+
+/**
+ * The lowest `snapshot-count` that the budget sets, because more frequent snapshots reduce write throughput. If this
+ * many entries do not fit on the volume, the agent triggers the snapshot early (`decideSnapshot`).
+ */
+export const SNAPSHOT_ENTRIES_MIN = 2_000;
 
 /**
  * The additional space that the WAL can use if clients write at full speed (30 s at 140 MB/s). etcd purges old segments
@@ -83,22 +85,56 @@ export type QuotaInputs = Pick<VolumeSpace, 'sizeBytes' | 'databaseBytes'> & {
 export function fitOptionsToVolume(space: QuotaInputs, options: EtcdOptions, minor: number): EtcdOptions {
   const desiredBytes = options.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const quotaBytes = quotaOn(space, desiredBytes);
-  const spare = space.sizeBytes * USABLE_SHARE - LOG_SEGMENTS * LOG_SEGMENT_BYTES - 2 * quotaBytes;
-  const growthBytes = Math.max(spare, LOG_BYTES_MIN - LOG_SEGMENTS * LOG_SEGMENT_BYTES);
+  const growthBytes = logGrowthBytes(space.sizeBytes, quotaBytes);
   const requestBytes = Number(options.extraArgs['max-request-bytes'] ?? REQUEST_BYTES_DEFAULT);
-  const entries = Math.max(1, Math.floor(growthBytes / requestBytes));
-  const desiredEntries = options.snapshotCount ?? (minor === 5 ? 100_000 : 10_000);
-  const logFiles = Math.max(2, 1 + Math.floor(growthBytes / LOG_SEGMENT_BYTES));
+  const entries = Math.max(SNAPSHOT_ENTRIES_MIN, Math.floor(growthBytes / requestBytes));
   return {
     ...options,
     ...(quotaBytes < desiredBytes ? { quotaBackendBytes: quotaBytes } : {}),
-    ...(entries < desiredEntries ? { snapshotCount: entries } : {}),
+    ...(entries < desiredEntriesOf(options, minor) ? { snapshotCount: entries } : {}),
     extraArgs: {
       ...options.extraArgs,
-      ...limitRetainedFiles('max-wals', options, logFiles),
+      ...limitRetainedFiles('max-wals', options, logSegmentsFitting(space.sizeBytes, quotaBytes)),
       ...limitRetainedFiles('max-snapshots', options, RETAINED_FILES_DEFAULT),
     },
   };
+}
+
+function desiredEntriesOf({ snapshotCount }: EtcdOptions, minor: number): number {
+  return snapshotCount ?? (minor === 5 ? 100_000 : 10_000);
+}
+
+/** Returns the space for the entries between two snapshots. */
+function logGrowthBytes(sizeBytes: number, quotaBytes: number): number {
+  return (
+    Math.max(sizeBytes * USABLE_SHARE - 2 * quotaBytes, LOG_BYTES_MIN) - LOG_SEGMENTS * LOG_SEGMENT_BYTES
+  );
+}
+
+/** Returns how many WAL segments etcd can start after a snapshot until the next snapshot is due. At least 2. */
+export function logSegmentsFitting(sizeBytes: number, quotaBytes: number): number {
+  return 1 + Math.floor(logGrowthBytes(sizeBytes, quotaBytes) / LOG_SEGMENT_BYTES);
+}
+
+/** An etcd flag that `fitOptionsToVolume` lowered. A requested value of 0 means unlimited. */
+export type LoweredSetting = {
+  readonly name: string;
+  readonly requested: number;
+  readonly effective: number;
+};
+
+/** Returns the flags that `fitOptionsToVolume` lowers, whether they are set or default. */
+export function loweredSettings(space: QuotaInputs, options: EtcdOptions, minor: number): LoweredSetting[] {
+  const flagsOf = (each: EtcdOptions): Readonly<Record<string, number>> => ({
+    'quota-backend-bytes': each.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT,
+    'snapshot-count': desiredEntriesOf(each, minor),
+    'max-wals': Number(each.extraArgs['max-wals'] ?? RETAINED_FILES_DEFAULT),
+    'max-snapshots': Number(each.extraArgs['max-snapshots'] ?? RETAINED_FILES_DEFAULT),
+  });
+  const fitted = flagsOf(fitOptionsToVolume(space, options, minor));
+  return Object.entries(flagsOf(options))
+    .map(([name, requested]) => ({ name, requested, effective: fitted[name] ?? requested }))
+    .filter(({ requested, effective }) => requested !== effective);
 }
 
 /**

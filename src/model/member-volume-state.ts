@@ -50,7 +50,12 @@ export type VolumeSpace = {
   readonly leftBytes: number;
   /** The size of etcd's database, or 0 if there is none. */
   readonly databaseBytes: number;
+  /** The part of the WAL that etcd cannot purge yet. Absent if no segment was started after the last snapshot. */
+  readonly walBacklog?: WalBacklog;
 };
+
+/** The raft index of the last snapshot (0 if there is none), and the number of WAL segments started after it. */
+export type WalBacklog = { readonly snapshotIndex: bigint; readonly segments: number };
 
 /** One member's volume, as its agent last read it. */
 export type Volume =

@@ -4,9 +4,12 @@ import {
   fitOptionsToVolume,
   LOG_BYTES_MIN,
   LOG_SEGMENT_BYTES,
+  logSegmentsFitting,
+  loweredSettings,
   QUOTA_BYTES_DEFAULT,
   quotaFitting,
   quotaOn,
+  SNAPSHOT_ENTRIES_MIN,
   USABLE_SHARE,
   VOLUME_BYTES_MIN,
 } from '../../src/model/disk-space-budget.ts';
@@ -26,9 +29,11 @@ const withArgs = (extraArgs: EtcdOptions['extraArgs']): EtcdOptions => ({ extraA
  * Returns the most disk space that etcd uses with these options, if clients write no faster than it purges old WAL
  * segments.
  */
-function mostOf(options: EtcdOptions): number {
+function mostOf(options: EtcdOptions, sizeBytes: number): number {
   const quota = options.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
-  const sinceSnapshot = (options.snapshotCount ?? 10_000) * REQUEST_BYTES;
+  const count = options.snapshotCount ?? 10_000;
+  const untilTriggered = logSegmentsFitting(sizeBytes, quota) * LOG_SEGMENT_BYTES;
+  const sinceSnapshot = count > SNAPSHOT_ENTRIES_MIN ? count * REQUEST_BYTES : untilTriggered;
   const kept = Number(options.extraArgs['max-wals'] ?? 5) * LOG_SEGMENT_BYTES;
   return 2 * quota + 3 * LOG_SEGMENT_BYTES + Math.max(sinceSnapshot, kept - LOG_SEGMENT_BYTES);
 }
@@ -42,7 +47,7 @@ describe('the disk space that etcd uses', () => {
           { ...DEFAULT_ETCD_OPTIONS, quotaBackendBytes },
           6,
         );
-        assert.ok(mostOf(options) <= sizeBytes * USABLE_SHARE, JSON.stringify(options));
+        assert.ok(mostOf(options, sizeBytes) <= sizeBytes * USABLE_SHARE, JSON.stringify(options));
       }),
     );
   });
@@ -106,8 +111,24 @@ describe('the number of retained old files', () => {
 
   it('counts the largest request that a user allows', () => {
     const countOf = (bytes: number) =>
-      fitOptionsToVolume(empty(VOLUME_BYTES_MIN), withArgs({ 'max-request-bytes': String(bytes) }), 6)
+      fitOptionsToVolume(empty(16 * GIBIBYTE), withArgs({ 'max-request-bytes': String(bytes) }), 6)
         .snapshotCount;
     assert.ok((countOf(8 * MEBIBYTE) ?? 0) < (countOf(REQUEST_BYTES) ?? 0));
+  });
+});
+
+describe('the settings that are lowered', () => {
+  it('include a snapshot count of 2000 on a small volume, also if the user set more', () => {
+    assert.deepEqual(loweredSettings(empty(GIBIBYTE), { snapshotCount: 5_000, extraArgs: {} }, 6), [
+      { name: 'quota-backend-bytes', requested: 2 * GIBIBYTE, effective: 269_762_048 },
+      { name: 'snapshot-count', requested: 5_000, effective: 2_000 },
+      { name: 'max-wals', requested: 5, effective: 2 },
+    ]);
+  });
+
+  it('are none if everything fits', () => {
+    const options = { quotaBackendBytes: MEBIBYTE, snapshotCount: 100, extraArgs: { 'max-wals': '2' } };
+    assert.deepEqual(loweredSettings(empty(GIBIBYTE), options, 6), []);
+    assert.deepEqual(loweredSettings(empty(50 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 6), []);
   });
 });

@@ -1,7 +1,11 @@
 /** F62, F63: etcd rejects writes before the volumes are full. No member crashes, and no data is lost. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/disk-space-budget.ts';
+import { dataDirectoryOf } from '../../src/adapters/volume/move-data-directory.ts';
+import { readWalBacklog } from '../../src/adapters/volume/read-wal-backlog.ts';
+import { LOG_SEGMENT_BYTES, quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/disk-space-budget.ts';
+import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
@@ -36,6 +40,28 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await scenario.journal.waitForLine(undefined, { decision: 'raise-space-alarm' }, 0);
     await assertWritable(scenario);
     await assertInvariants(scenario, { voters: 3, calls: FORMED });
+  });
+
+  test(`on a small volume, large writes do not accumulate in the WAL of etcd ${version}`, async (t) => {
+    const agentEnv = { QUORATE_VOLUME_BYTES: String(1024 ** 3) };
+    const scenario = await startCluster(t, { size: 1, version, agentEnv });
+    await waitUntilHealthy(scenario, 1);
+    const { journal, clients, clientUrl } = scenario;
+    assert.deepEqual(
+      journal.statuses.get(0)?.loweredSettings?.map(({ name }) => name),
+      ['quota-backend-bytes', 'snapshot-count', 'max-wals'],
+    );
+    for (let bytes = 0; bytes < 2.2 * LOG_SEGMENT_BYTES; bytes += LARGE.length) {
+      await clients.of(clientUrl(0)).put('large').value(LARGE);
+    }
+    await journal.waitForLine(0, { decision: 'trigger-snapshot' }, 0);
+    const dataDirectory = dataDirectoryOf(pathsOf(scenario.folder).volumeOf(0));
+    while (((await readWalBacklog(dataDirectory))?.segments ?? 0) > 1) {
+      t.signal.throwIfAborted();
+      await journal.next(100, t.signal);
+    }
+    await waitUntilHealthy(scenario, 1);
+    await assertInvariants(scenario, { voters: 1, calls: { add: 0, promote: 0 } });
   });
 }
 

@@ -26,6 +26,7 @@ import {
 } from './move-data-directory.ts';
 import { findDiscardedCopies, findPrunableCopies, pruneOldCopies } from './prune-quarantined-data.ts';
 import { readMarker } from './read-volume-identity-marker.ts';
+import { readWalBacklog } from './read-wal-backlog.ts';
 import { writeFileDurably } from './write-file-durably.ts';
 
 /**
@@ -35,7 +36,11 @@ import { writeFileDurably } from './write-file-durably.ts';
 export function createFileVolumeStore(root: string, clock: Clock, requestedBytes?: number): VolumeStore {
   const markerPath = join(root, MARKER_FILE);
   const databasePath = join(dataDirectoryOf(root), 'member/snap/db');
-  const measure = () => measureSpace(root, databasePath, requestedBytes);
+  const measure = async (): Promise<VolumeSpace> => {
+    const space = await measureSpace(root, databasePath, requestedBytes);
+    const walBacklog = space.databaseBytes === 0 ? undefined : await readWalBacklog(dataDirectoryOf(root));
+    return walBacklog === undefined ? space : { ...space, walBacklog };
+  };
   const copies = createCopyReader(join(root, QUARANTINE));
   return {
     read: (signal) => readVolume(root, markerPath, copies, measure, signal),

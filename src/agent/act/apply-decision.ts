@@ -23,6 +23,7 @@ import type { MemberCertificates } from '../tls/member-certificates.ts';
 import type { ActionResult } from './action-result.ts';
 import { type ChangeVolumeDeps, changeVolume } from './apply-volume-decision.ts';
 import type { MembershipCalls } from './membership-calls.ts';
+import { proposeNoOpEntries } from './propose-no-op-entries.ts';
 
 export type PerformDeps = ChangeVolumeDeps & {
   readonly rules: Pick<Rules, 'isOutdated'>;
@@ -115,6 +116,8 @@ async function applyDecision(
       return resultOfAnswer(
         await deps.maintenance.raiseSpaceAlarm(ownUrlOf(config), decision.memberId, signal),
       );
+    case 'trigger-snapshot':
+      return proposeNoOpEntries(deps.members, ownUrlOf(config), decision.entries, signal);
     case 'disarm-space-alarm':
       return resultOfAnswer(await deps.maintenance.disarmAlarms(ownUrlOf(config), 'NOSPACE', signal));
     case 'disarm-corrupt-alarm':

@@ -2,6 +2,8 @@ import { createHash } from 'node:crypto';
 import type { Decision } from '../../model/agent-decision.ts';
 import type { MemberView, Self } from '../../model/agent-observed-state.ts';
 import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
+import { loweredSettings } from '../../model/disk-space-budget.ts';
+import { DEFAULT_ETCD_OPTIONS } from '../../model/etcd-options.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
 import { type EtcdId, isStarted, type Member } from '../../model/member.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
@@ -12,6 +14,7 @@ import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { foreignPeerUrlOf, listsOtherPods } from '../decide/data/detect-copied-volume.ts';
 import { isLogMarkedClean } from '../decide/data/record-wal-free-of-v2-entries.ts';
+import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
 import { migrationOf } from '../decide/migration/join-source.ts';
 import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
@@ -119,6 +122,7 @@ function statusOf(
   const {
     log: _log,
     room: _room,
+    loweredSettings: _loweredSettings,
     diskPace: _diskPace,
     lastEntry: _lastEntry,
     isCopy: _isCopy,
@@ -146,6 +150,7 @@ function statusOf(
     ...(listsOtherPods(view) ? { isCopy: true } : {}),
     ...(view.source && { source: { endpoints: migrationOf(view)?.endpoints ?? [], report: view.source } }),
     ...(room === undefined ? {} : { room }),
+    ...loweredSettingsOf(view, before),
     ...(view.diskPace === undefined ? {} : { diskPace: view.diskPace }),
     members: membersOf(view) ?? before.members,
   };
@@ -194,6 +199,18 @@ function isUncompacted({ keyHistory, self }: MemberView, etcd: AgentStatus['etcd
     keyHistory !== undefined &&
     isHistoryUncompacted(keyHistory, { revision: Number(revision), inUseBytes, quotaBytes })
   );
+}
+
+/** etcd keeps the settings that it was started with, even if its volume grows. */
+function loweredSettingsOf(view: MemberView, before: StatusContent): Pick<AgentStatus, 'loweredSettings'> {
+  const { etcdOptions = DEFAULT_ETCD_OPTIONS, etcdVersion } = view.self;
+  const space = quotaInputsOf(view);
+  const isFixed = view.etcd.kind !== 'at-gate' && before.etcd.state !== 'absent';
+  const lowered =
+    isFixed || space === undefined
+      ? (before.loweredSettings ?? [])
+      : loweredSettings(space, etcdOptions, etcdVersion.minor);
+  return lowered.length === 0 ? {} : { loweredSettings: lowered };
 }
 
 function lastEntryOf({ logEnd }: MemberView): Pick<AgentStatus, 'lastEntry'> {

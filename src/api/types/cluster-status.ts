@@ -138,6 +138,11 @@ export interface MemberStatus {
    * @format int64
    */
   readonly lagEntries?: number;
+  /**
+   * The etcd flags that the agent lowered so that the member fits on its volume.
+   * @listMapKey name
+   */
+  readonly loweredSettings?: readonly LoweredSetting[];
   /** A CamelCase code that states what the member's agent is currently doing, or why the member's Pod cannot run. */
   readonly reason?: string;
   /** A human-readable explanation of `reason`. */
@@ -147,6 +152,22 @@ export interface MemberStatus {
    * @dateTime
    */
   readonly observedAt?: string;
+}
+
+/** An etcd flag that is lower than requested. */
+export interface LoweredSetting {
+  /** The name of the flag, such as `snapshot-count`. */
+  readonly name: string;
+  /**
+   * The value from the spec, or etcd's default. 0 means unlimited.
+   * @format int64
+   */
+  readonly requested: number;
+  /**
+   * The value that etcd uses.
+   * @format int64
+   */
+  readonly effective: number;
 }
 
 /** Details of a lost quorum. */

@@ -206,6 +206,7 @@ const MUTATING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 
   'compare-hashes': { membershipKey: 'a0', clientUrls: [] },
   defragment: { clientUrl: AT_LEADER.leaderUrl },
   'raise-space-alarm': AT_LEADER,
+  'trigger-snapshot': { entries: 1 },
   'disarm-space-alarm': {},
   'disarm-corrupt-alarm': {},
 };

@@ -113,6 +113,11 @@ const HANDLINGS: Readonly<Record<DecisionKind, { decision: Decision; first: stri
     first: 'perform',
     again: 'perform',
   },
+  'trigger-snapshot': {
+    decision: { ...BASE, kind: 'trigger-snapshot', entries: 1 },
+    first: 'perform',
+    again: 'perform',
+  },
   'disarm-space-alarm': {
     decision: { ...BASE, kind: 'disarm-space-alarm' },
     first: 'perform',

@@ -36,6 +36,18 @@ function servingView(fields: Partial<MemberView> = {}): MemberView {
 }
 
 describe('the status of an agent', () => {
+  it('lists the settings that were lowered when etcd started, although the volume has grown since', () => {
+    const { board } = aBoard();
+    const loweredAfter = (gibibytes: number, etcd: MemberView['etcd']) => {
+      const space = { sizeBytes: gibibytes * 1024 ** 3, freeBytes: 1e9, leftBytes: 1e9, databaseBytes: 1 };
+      board.publish(servingView({ volume: { ...dataVolume(), space } as Volume, etcd }), SERVING, 0);
+      return board.status.loweredSettings?.map(({ name }) => name);
+    };
+    assert.deepEqual(loweredAfter(10, running()), ['snapshot-count']);
+    assert.deepEqual(loweredAfter(100, running()), ['snapshot-count']);
+    assert.equal(loweredAfter(100, { kind: 'at-gate', sinceMs: 0, failedStarts: 0 }), undefined);
+  });
+
   it('is empty before the first observation', () => {
     const { board } = aBoard();
     const { status } = board;

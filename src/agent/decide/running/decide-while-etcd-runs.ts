@@ -7,6 +7,7 @@ import { memberNameOf, ordinalOfMember } from '../../../model/member-names-and-u
 import { markLogClean } from '../data/record-wal-free-of-v2-entries.ts';
 import { decideFreeSpace, lacksFreeSpace } from '../disk-space/low-disk-space-protection.ts';
 import { isSpaceExhausted } from '../disk-space/nospace-alarm.ts';
+import { decideSnapshot } from '../disk-space/trigger-snapshot.ts';
 import { decidePeerUrl } from '../membership/correct-peer-url.ts';
 import { decidePromotion } from '../membership/promotion.ts';
 import { migrationOf } from '../migration/join-source.ts';
@@ -165,6 +166,12 @@ function describeRequiredVoters({ voters, self }: MemberView): string {
     : ` A quorum needs ${needed} of ${listed.map(({ name }) => name).join(', ')} to be running, which requires a cluster size of at least ${(ordinals[needed - 1] ?? 0) + 1}.`;
 }
 
+function protectVolume(view: MemberView, status: EtcdStatus): Decision | undefined {
+  return (
+    (isSpaceExhausted(status) ? undefined : decideFreeSpace(view, status)) ?? decideSnapshot(view, status)
+  );
+}
+
 function decideServing(view: MemberView, status: EtcdStatus): Decision {
   if (status.leaderId === null) {
     return wait(
@@ -178,7 +185,7 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
     return (
       decideAbort(view, 'serving') ??
       decideCutover(view, status) ??
-      (isSpaceExhausted(status) ? undefined : decideFreeSpace(view, status)) ??
+      protectVolume(view, status) ??
       settled(view, status)
     );
   }
@@ -187,9 +194,7 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
     return correction;
   }
   const first =
-    defragBeforeReady(view, status) ??
-    pruneQuarantine(view, status) ??
-    (isSpaceExhausted(status) ? undefined : decideFreeSpace(view, status));
+    defragBeforeReady(view, status) ?? pruneQuarantine(view, status) ?? protectVolume(view, status);
   if (first !== undefined) {
     return first;
   }

@@ -141,7 +141,7 @@ function withoutRole({ role: _, ...row }: MemberStatus): MemberStatus {
 function fromEtcd(
   context: Context,
   pod: ObservedPod,
-  { etcd }: AgentStatus,
+  { etcd, loweredSettings }: AgentStatus,
   listed: MemberStatus | undefined,
 ): Partial<MemberStatus> {
   if (etcd.memberId === null || etcd.state !== 'running') {
@@ -156,6 +156,7 @@ function fromEtcd(
     dbSizeBytes: etcd.dbSizeBytes,
     raftIndex: etcd.raftIndex,
     ...(lagEntries === undefined ? {} : { lagEntries }),
+    ...(loweredSettings === undefined ? {} : { loweredSettings }),
   };
 }
 

@@ -66,7 +66,36 @@ function siblingWith(ordinal: number, left: Left): Sibling {
 
 const NOSPACE = 'memberID:161 alarm:NOSPACE ';
 
+/** Returns a voter on a 1Gi volume whose last snapshot was `entries` entries and `segments` WAL files ago. */
+function aViewWithWal(segments: number, entries: bigint): MemberView {
+  const walBacklog = { snapshotIndex: 7n, segments };
+  const space = {
+    sizeBytes: 1024 ** 3,
+    freeBytes: AMPLE_BYTES,
+    leftBytes: AMPLE_BYTES,
+    databaseBytes: 1,
+    walBacklog,
+  };
+  const volume = { ...volumeWith(AMPLE_BYTES), space } as Volume;
+  return aLeadingView({ volume }, { leaderId: memberId(1), raftAppliedIndex: 7n + entries });
+}
+
 export const FREE_SPACE_CASES: readonly DecisionCase[] = [
+  {
+    behaviour: 'triggers a snapshot if large entries have filled the space for the WAL',
+    view: aViewWithWal(2, 100n),
+    expected: 'trigger-snapshot WalLarge',
+  },
+  {
+    behaviour: 'triggers no snapshot while the WAL fits',
+    view: aViewWithWal(1, 100n),
+    expected: 'settled Serving',
+  },
+  {
+    behaviour: 'triggers no snapshot that is already due',
+    view: aViewWithWal(2, 2_001n),
+    expected: 'settled Serving',
+  },
   {
     behaviour: 'raises the alarm before the volumes are full',
     view: aViewWithFreeSpace(SHORT_BYTES, [SHORT_BYTES, SHORT_BYTES]),

@@ -39,6 +39,12 @@ describe('the members in the status', () => {
     });
   });
 
+  it('list the settings that their agents lowered', () => {
+    const loweredSettings = [{ name: 'snapshot-count', requested: 10_000, effective: 2_000 }];
+    const cluster = anObservedCluster().withAgentStatus(2, { loweredSettings });
+    assert.deepEqual(rowOf(cluster, 'demo-2')?.loweredSettings, loweredSettings);
+  });
+
   it('are not ready as learners, regardless of Pod readiness', () => {
     const learning = anObservedCluster()
       .withAgentStatus(2, { etcd: { isLearner: true } })
