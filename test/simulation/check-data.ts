@@ -143,7 +143,9 @@ export function checkQuarantine(
   }
   // Data that is discarded for a restore just as the restore is rolled back is moved back with all other data.
   const isComingBack = pod.volume.discarded.some((copy) => copy.data === data);
-  if (!isOfRecord || !isListed || pod.volume.isMarkerDamaged || isComingBack) {
+  // The seed's disk can be rolled back to a blank WAL after the seed has listed itself, and before the cluster is formed.
+  const isBlankSeed = record?.phase === 'Forming' && data.log.length === 0;
+  if (!isOfRecord || !isListed || pod.volume.isMarkerDamaged || isComingBack || isBlankSeed) {
     return;
   }
   if (!hadQuorum(world, cluster, evidence.sinceMs)) {
