@@ -93,7 +93,9 @@ async function findStatus(
 ): Promise<SurveyedMember['status']> {
   const problems: string[] = [];
   for (const clientUrl of candidateUrls(subject)) {
-    const answer = await maintenance.status(clientUrl, signal);
+    // The first call also connects and checks the password, which can use up its deadline on a busy member.
+    const first = await maintenance.status(clientUrl, signal);
+    const answer = first.kind === 'answered' ? first : await maintenance.status(clientUrl, signal);
     if (answer.kind === 'answered' && answer.value.memberId === subject.member.id) {
       const { version, revision = 0n, dbSizeBytes, errors } = answer.value;
       return { clientUrl, version, revision: Number(revision), dbSizeBytes, errors: [...errors] };
