@@ -121,12 +121,13 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       const second = await joinedLearner(t, etcd, 1);
       await promoted(t, etcd, second);
       etcd.freeze(1);
+      // This call comes first: after one election timeout, the leader steps down and rejects the transfer.
+      const moved = await etcd.members.moveLeader(etcd.clientUrl(0), second, t.signal);
+      assert.equal(moved.kind, 'unknown', 'a timeout is not a rejection');
       const list = await etcd.members.listMembers(etcd.clientUrl(0), true, t.signal);
       assert.equal(list.kind, 'unknown');
       const local = await etcd.members.listMembers(etcd.clientUrl(0), false, t.signal);
       assert.equal(local.kind, 'answered');
-      const moved = await etcd.members.moveLeader(etcd.clientUrl(0), second, t.signal);
-      assert.equal(moved.kind, 'unknown', 'a timeout is not a rejection');
       etcd.thaw(1);
       await until(
         async () => (await etcd.members.listMembers(etcd.clientUrl(0), true, t.signal)).kind === 'answered',
