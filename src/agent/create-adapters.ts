@@ -1,5 +1,6 @@
 /** Creates all of the agent's connections to external systems. This is the only module that names the adapters. */
 
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { dnsPacketResolver } from '../adapters/dns/dns-packet-resolver.ts';
@@ -167,9 +168,10 @@ function openApi(config: AgentConfig, clock: Clock, http: HttpClient): ClusterAp
     http,
     clock,
     apiUrl: config.apiUrl,
+    // The kubelet keeps both files in memory, so reading them never blocks.
     readAccess: async () => ({
-      ...(apiTokenFile === undefined ? {} : { token: (await readFile(apiTokenFile, 'utf8')).trim() }),
-      ...(apiCaFile === undefined ? {} : { ca: await readFile(apiCaFile, 'utf8') }),
+      ...(apiTokenFile === undefined ? {} : { token: readFileSync(apiTokenFile, 'utf8').trim() }),
+      ...(apiCaFile === undefined ? {} : { ca: readFileSync(apiCaFile, 'utf8') }),
     }),
     namespace: config.names.namespace,
     statefulSet: config.names.cluster,

@@ -10,7 +10,7 @@ import {
 } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent, request as openSecure } from 'node:https';
 import type { LookupFunction } from 'node:net';
-import { signalWithTimeout } from './abort-signals.ts';
+import { systemClock } from './clock.ts';
 import { errorCode, errorText } from './error-text.ts';
 import { noResponseText, readResponseText, sendHttpRequest } from './http-response.ts';
 import type { TlsMaterial } from './tls-material.ts';
@@ -86,7 +86,9 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
         agent: isSecure ? secure.agent() : plain,
         ...(lookup === undefined ? {} : { lookup }),
       };
-      return send(open, requestOptions, request, signalWithTimeout(signal, request.timeoutMs));
+      return systemClock.bounded(request.timeoutMs, signal, (scope) =>
+        send(open, requestOptions, request, scope),
+      );
     },
     close: async () => {
       plain.destroy();

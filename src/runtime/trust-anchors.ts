@@ -8,12 +8,22 @@ const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE---
 const TRUSTED_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 const LINE = /.{1,64}/g;
 
+/** Every request to the API server passes the same CAs, and parsing them takes a millisecond. */
+let last = { pem: '', anchors: '' };
+
 /**
  * Converts the CAs in `pem` so that Node trusts each CA as etcd does (Go's crypto/x509). OpenSSL requires a root above
  * an intermediate CA, unless the certificate is explicitly marked as trusted. Node has an option for this, but not for
  * servers, and gRPC does not pass the option on (Node 24, grpc-js 1.14).
  */
 export function trustAnchors(pem: string): string {
+  if (pem !== last.pem) {
+    last = { pem, anchors: markIntermediates(pem) };
+  }
+  return last.anchors;
+}
+
+function markIntermediates(pem: string): string {
   return pem.replace(PEM_CERTIFICATE, (each) => {
     const der = derOfIntermediate(each);
     if (der === undefined) {

@@ -1,5 +1,5 @@
 import type { CallOptions } from '@grpc/grpc-js';
-import { signalWithTimeout } from '../../runtime/abort-signals.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 
 /** The result of one unary call. On failure, `text` is the error message from etcd or gRPC. */
@@ -35,7 +35,10 @@ export async function callOnce<T>(
 async function settle<T>(call: Call<T>, deadlineMs: number, signal: AbortSignal): Promise<CallResult<T>> {
   try {
     const options = { deadline: Date.now() + deadlineMs };
-    return { ok: true, value: await call(options, signalWithTimeout(signal, deadlineMs)) };
+    return {
+      ok: true,
+      value: await systemClock.bounded(deadlineMs, signal, (scope) => call(options, scope)),
+    };
   } catch (error) {
     return { ok: false, text: errorText(error) };
   }

@@ -167,6 +167,7 @@ function createClient(
         : {}),
       // Proxy variables are meant for object stores. Members are dialed by address, which `no_proxy` rarely covers.
       'grpc.enable_http_proxy': 0,
+      'grpc.enable_channelz': 0,
       'grpc.initial_reconnect_backoff_ms': RECONNECT_MS_MIN,
       'grpc.min_reconnect_backoff_ms': RECONNECT_MS_MIN,
       'grpc.max_reconnect_backoff_ms': RECONNECT_MS_MAX,
