@@ -12,6 +12,17 @@ const LONG_WAIT_AFTER_MS = 10_000;
 const ENDLESS_WAITING_MS = 2_000;
 const ENDLESS_WAIT_AFTER_MS = 120_000;
 
+/**
+ * The waits for a container or for the seed, which take a second or more. Frequent polling would take CPU time from the
+ * awaited process on a shared node. The gate ends the pause as soon as the local etcd starts.
+ */
+const SLOW_WAITS: ReadonlySet<Decision['reason']> = new Set([
+  'EtcdNotAsking',
+  'VolumeUnheard',
+  'SeedTurn',
+  'SeedElsewhere',
+]);
+
 /** Returns the pause before the next observation, in ms, if `decision` has been unchanged for `sinceMs`. */
 export function pollIntervalOf(decision: Decision, sinceMs: number): number {
   if (decision.kind === 'settled') {
@@ -28,6 +39,9 @@ export function pollIntervalOf(decision: Decision, sinceMs: number): number {
   }
   if (sinceMs >= LONG_WAIT_AFTER_MS) {
     return LONG_WAITING_MS;
+  }
+  if (SLOW_WAITS.has(decision.reason)) {
+    return Math.min(LONG_WAITING_MS, Math.max(WAITING_MS_MAX, sinceMs / 4));
   }
   return Math.min(WAITING_MS_MAX, CHANGING_MS + sinceMs / 4);
 }

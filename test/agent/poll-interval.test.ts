@@ -7,7 +7,7 @@ import { type Decision, STAGES, type Stage } from '../../src/model/agent-decisio
 const HOUR_MS = 3_600_000;
 
 function waiting(stage: Stage): Decision {
-  return { kind: 'wait', stage, reason: 'SeedTurn', message: 'Wait.' };
+  return { kind: 'wait', stage, reason: 'JoinTurn', message: 'Wait.' };
 }
 
 describe('the polling interval of the loop', () => {
@@ -28,6 +28,13 @@ describe('the polling interval of the loop', () => {
         pauses.toSorted((a, b) => a - b),
         `${stage}: ${pauses}`,
       );
+    }
+  });
+
+  it('is at least 250 ms while the member waits for a container or for the seed', () => {
+    for (const reason of ['EtcdNotAsking', 'VolumeUnheard', 'SeedTurn', 'SeedElsewhere'] as const) {
+      const pauses = [0, 2_000, 9_000].map((ms) => pollIntervalOf({ ...waiting('forming'), reason }, ms));
+      assert.deepEqual(pauses, [250, 500, 1_000]);
     }
   });
 

@@ -170,9 +170,11 @@ export class Observer {
   }
 
   async #queryOthers(view: MemberView, queries: ObservationPlan, signal: AbortSignal): Promise<MemberView> {
+    // The name matters only once there is a cluster to register with.
+    const needsName = queries.ownName && trustedClusterIdOf(view) !== null;
     const [voters, ownName] = await Promise.all([
       this.#queryVoters(view, queries, signal),
-      queries.ownName ? resolveOwnName(this.#deps, signal) : ('unasked' as const),
+      needsName ? resolveOwnName(this.#deps, signal) : ('unasked' as const),
     ]);
     const siblings = await this.#querySiblings(view, voters, queries, signal);
     const voterStatuses = queries.voterStatuses

@@ -34,6 +34,8 @@ const STARTING_MS_MAX = DEFRAG_BLOCKED_SECONDS_MAX * 1_000;
 const STATUS_LATE_MS = 60;
 /** The metrics response is 160 KB, so it is not fetched on every observation during startup. */
 const BOOT_STATUS_EVERY_MS = 50;
+/** A starting voter needs no action from the agent, and responds to the status request as soon as it serves. */
+const STARTING_VOTER_EVERY_MS = 250;
 
 /** Observes the local etcd process through the gate and through status requests. */
 export class LocalEtcdProbe {
@@ -148,7 +150,9 @@ export class LocalEtcdProbe {
   /** Returns the cached boot status, and refreshes it from the metrics endpoint if it is stale. */
   async #readBoot(signal: AbortSignal): Promise<BootStatus> {
     const nowMs = this.#deps.clock.nowMs();
-    if (this.#boot === undefined || nowMs - this.#boot.readAtMs >= BOOT_STATUS_EVERY_MS) {
+    const isStartingVoter = this.#boot?.status.kind === 'alive' && !this.#served;
+    const everyMs = isStartingVoter ? STARTING_VOTER_EVERY_MS : BOOT_STATUS_EVERY_MS;
+    if (this.#boot === undefined || nowMs - this.#boot.readAtMs >= everyMs) {
       this.#boot = { status: await this.#deps.boot.read(signal), readAtMs: nowMs };
     }
     return this.#boot.status;

@@ -1,5 +1,5 @@
 import type { MemberView, Self } from '../../../model/agent-observed-state.ts';
-import type { EtcdId } from '../../../model/member.ts';
+import { type EtcdId, votersOf } from '../../../model/member.ts';
 import type { VotersReport } from '../../../model/member-list-query-result.ts';
 import { ORDINAL_MAX, ordinalOfMember } from '../../../model/member-names-and-urls.ts';
 import { markerOf, recordOf } from '../startup/volume-data-ownership.ts';
@@ -8,14 +8,21 @@ import { markerOf, recordOf } from '../startup/volume-data-ownership.ts';
 const ASSUMED_SIZE = 3;
 
 /**
- * Returns the ordinals that an agent queries if its own etcd is not a voter: all desired ordinals, and those in the
- * `last` member list. If the last query found no quorum, it returns all possible ordinals, because the voters may all
- * be leaving and waiting for this member to take over.
+ * Returns the ordinals that an agent queries if its own etcd is not a voter: the other voters in the `last` member
+ * list, because only a voter can confirm a list. Without such voters, it returns all desired and listed ordinals. If the
+ * last query found no quorum, it returns all possible ordinals, because the voters may all be leaving and waiting for
+ * this member to take over.
  */
 export function peerOrdinalsToQuery(
   { self, intent }: Pick<MemberView, 'self' | 'intent'>,
   last: VotersReport | undefined,
 ): readonly number[] {
+  const voters = (last?.kind === 'linearizable' ? votersOf(last.members) : [])
+    .flatMap((member) => ordinalOfMember(self.names, member) ?? [])
+    .filter((ordinal) => ordinal !== self.ordinal);
+  if (voters.length > 0) {
+    return voters;
+  }
   const foundNoQuorum = last !== undefined && last.kind !== 'unasked' && last.kind !== 'linearizable';
   const desiredSize = intent.known ? intent.value.replicas : ASSUMED_SIZE;
   const size = foundNoQuorum ? ORDINAL_MAX + 1 : desiredSize;
