@@ -12,7 +12,7 @@ import type { Log } from '../../runtime/logger.ts';
 import type { MembershipCalls } from '../act/membership-calls.ts';
 import type { Rules } from '../decide/decision-functions.ts';
 import { memberListSources } from '../decide/leave/choose-member-list-sources.ts';
-import { leaveBudgetMs } from '../decide/leave/decide-prestop-action.ts';
+import { leaveBudgetMs, staysInCluster } from '../decide/leave/decide-prestop-action.ts';
 import type { LeaveRequests, LeaveVerdict, LeaveView } from '../decide/leave/prestop-decision-types.ts';
 import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
@@ -137,9 +137,10 @@ async function tryRecordRemoval(deps: LeaveDeps, memberId: EtcdId): Promise<void
 
 async function buildLeaveView(deps: LeaveDeps, state: HookState, signal: AbortSignal): Promise<LeaveView> {
   // Query both in parallel, so that an unresponsive API does not make the voters' responses too old to act on.
+  const pendingIntent = readIntent(deps, signal);
   const [intent, observed] = await Promise.all([
-    readIntent(deps, signal),
-    observeCluster(deps, state.leavingSinceMs !== null, signal),
+    pendingIntent,
+    observeCluster(deps, pendingIntent, state.leavingSinceMs !== null, signal),
   ]);
   return {
     ...state,
@@ -152,10 +153,15 @@ async function buildLeaveView(deps: LeaveDeps, state: HookState, signal: AbortSi
 
 async function observeCluster(
   deps: LeaveDeps,
+  intent: Promise<LeaveView['intent']>,
   isLeaving: boolean,
   signal: AbortSignal,
 ): Promise<Pick<LeaveView, 'etcd' | 'volume' | 'voters' | 'raftIndexes'>> {
   const [etcd, volume] = await Promise.all([deps.etcd.observe(signal), deps.volume.read(signal)]);
+  // Without a leader, the query would time out, and a member that stays has no leadership to transfer.
+  if (etcd.kind === 'running' && etcd.status.leaderId === null && staysInCluster(deps.self, await intent)) {
+    return { etcd, volume, voters: { kind: 'unasked' }, raftIndexes: new Map() };
+  }
   const voters = await queryVoters(deps, etcd, volume, isLeaving, signal);
   return { etcd, volume, voters, raftIndexes: await raftIndexesOf(deps, voters, signal) };
 }

@@ -23,6 +23,9 @@ export function createSurvivorEtcd(
     // etcd validates all membership changes again. With a different limit, it would accept a rejected change or exit.
     ...(minor >= 6 ? { 'max-learners': maxLearners } : {}),
     'force-new-cluster': true,
+    // The only voter elects itself after one to two election timeouts.
+    'heartbeat-interval': 10,
+    'election-timeout': 100,
     // Disable the quota, so that all data of the member fits.
     'quota-backend-bytes': -1,
     // At shutdown, etcd logs an error for each listener that it closes.

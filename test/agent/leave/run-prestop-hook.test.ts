@@ -44,6 +44,20 @@ describe('the preStop hook', () => {
     assert.deepEqual(changes(), ['move-leader a0']);
   });
 
+  it('does not wait for a member list if its Pod is restarted while there is no leader', async (t) => {
+    const { deps, etcd, cluster } = createLeavingMember(t);
+    cluster.scale(3);
+    const local = await deps.etcd.observe(t.signal);
+    assert.ok(local.kind === 'running');
+    t.mock.method(deps.etcd, 'observe', async () => ({
+      ...local,
+      status: { ...local.status, leaderId: null },
+    }));
+    const verdict = await leave(deps, t.signal);
+    assert.deepEqual([verdict.kind, verdict.reason], ['stay', 'StillWanted']);
+    assert.ok(!etcd.calls.some((call) => call.startsWith('list ')), etcd.calls.join());
+  });
+
   it('lists again after an unanswered removal, and finds that the member is gone', async (t) => {
     const { go, changes, etcd } = createLeavingMember(t);
     etcd.loseNext('ack');

@@ -118,6 +118,11 @@ function ownDataOn(volume: Volume): Extract<Wal, { kind: 'present' }> | undefine
   return isMarkedAsRemoved(marker, volume.wal.memberId) ? undefined : volume.wal;
 }
 
+/** Returns whether the Pod is known to stop for another reason than a scale-down. */
+export function staysInCluster(self: Self, intent: LeaveView['intent']): boolean {
+  return intent.known && findReasonToStay(self, intent.value) !== undefined;
+}
+
 type StayReason = LeaveCause & { readonly transfersLeadership: boolean };
 
 /** Returns why the member stays in the cluster, or undefined if this is a scale-down. */
