@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { ByteStream } from '../../runtime/byte-stream.ts';
+import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 
 /** etcd appends the SHA-256 of the database to a snapshot, and `etcdutl snapshot restore` expects the hash there. */
 const HASH_BYTES = 32;
@@ -10,10 +10,14 @@ class SnapshotDamagedError extends Error {
 }
 
 /**
- * Passes a stream through unchanged, and verifies that it is a complete etcd snapshot.
+ * Passes a stream through unchanged, and verifies that it is a complete etcd snapshot. Then calls `onEnd` with the size
+ * and hash of the entire stream.
  * @throws SnapshotDamagedError at the end of the stream
  */
-export async function* verifySnapshotStream(bytes: ByteStream): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* verifySnapshotStream(
+  bytes: ByteStream,
+  onEnd?: (digest: StreamDigest) => void,
+): AsyncGenerator<Uint8Array, void, undefined> {
   const hash = createHash('sha256');
   // The most recent bytes are held back from the hash, because they might be the trailing hash itself.
   let tail = Buffer.alloc(0);
@@ -26,9 +30,10 @@ export async function* verifySnapshotStream(bytes: ByteStream): AsyncGenerator<U
     count += chunk.length;
     yield chunk;
   }
-  if (count <= HASH_BYTES || !hash.digest().equals(tail)) {
+  if (count <= HASH_BYTES || !hash.copy().digest().equals(tail)) {
     throw new SnapshotDamagedError(
       `the snapshot was truncated or modified in transit: the ${count} bytes received do not end with their SHA-256 checksum`,
     );
   }
+  onEnd?.({ bytes: count, sha256: hash.update(tail).digest('hex') });
 }

@@ -9,7 +9,6 @@ import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 import { compressStream } from '../backup-format/compression.ts';
 import { encryptStream } from '../backup-format/encryption.ts';
 import { type BackupKey, cipherOf } from '../backup-format/encryption-keys.ts';
-import { measureStream } from '../backup-format/stream-size-and-checksum.ts';
 import { verifySnapshotStream } from '../backup-format/verify-snapshot.ts';
 import { storeAndVerify } from './store-and-verify.ts';
 
@@ -36,7 +35,7 @@ export async function storeSnapshot(
   const { store, key, compression, onProgress } = deps;
   const file = `${name}.db${compression === 'zstd' ? '.zst' : ''}${key === undefined ? '' : '.enc'}`;
   const plain = Promise.withResolvers<StreamDigest>();
-  const checked = measureStream(verifySnapshotStream(reportProgress(snapshot, onProgress)), plain.resolve);
+  const checked = verifySnapshotStream(reportProgress(snapshot, onProgress), plain.resolve);
   const packed = compression === 'zstd' ? compressStream(checked) : checked;
   const sealed = key === undefined ? packed : encryptStream(packed, key.bytes);
   const stored = await storeAndVerify(store, file, sealed, signal);

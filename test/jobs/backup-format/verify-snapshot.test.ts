@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { verifySnapshotStream } from '../../../src/jobs/backup-format/verify-snapshot.ts';
 import { allOf, aSnapshot, flipped, inChunks } from '../byte-fixtures.ts';
@@ -9,6 +10,14 @@ describe('snapshot verification', () => {
     for (const chunkBytes of [1, 31, 32, 33, 4_999, 9_999]) {
       assert.deepEqual(await allOf(verifySnapshotStream(inChunks(snapshot, chunkBytes))), snapshot);
     }
+  });
+
+  it('reports the size and hash of the snapshot, including its trailing hash', async () => {
+    const snapshot = aSnapshot(5_000);
+    const digests: unknown[] = [];
+    await allOf(verifySnapshotStream(inChunks(snapshot, 33), (digest) => digests.push(digest)));
+    const sha256 = createHash('sha256').update(snapshot).digest('hex');
+    assert.deepEqual(digests, [{ bytes: snapshot.length, sha256 }]);
   });
 
   it('rejects a snapshot that was truncated or modified in transit', async () => {
