@@ -21,13 +21,19 @@ const CLIENT_NODE_UNUSED =
 const root = join(import.meta.dirname, '..');
 
 await Promise.all([
-  bundle('src/main.ts', 'quorate.cjs', 'THIRD_PARTY_LICENSES'),
+  // The package `long` would load V8's WebAssembly compiler into every agent. It also works without WebAssembly.
+  bundle('src/main.ts', 'quorate.cjs', 'THIRD_PARTY_LICENSES', { WebAssembly: 'undefined' }),
   bundle('src/job-main.ts', 'backup.cjs', 'THIRD_PARTY_LICENSES-BACKUP'),
   bundle('src/playground/main.ts', 'playground.cjs', 'THIRD_PARTY_LICENSES-PLAYGROUND'),
   bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', 'THIRD_PARTY_LICENSES-KUBECTL-ETCD'),
 ]);
 
-async function bundle(entry: string, program: string, notices: string): Promise<void> {
+async function bundle(
+  entry: string,
+  program: string,
+  notices: string,
+  globals: Readonly<Record<string, string>> = {},
+): Promise<void> {
   const { metafile } = await build({
     absWorkingDir: root,
     metafile: true,
@@ -48,7 +54,7 @@ async function bundle(entry: string, program: string, notices: string): Promise<
       'prom-client': join(root, 'scripts', 'slim', 'prom-client.cjs'),
       '@grpc/proto-loader': join(root, 'scripts', 'slim', 'proto-loader.cjs'),
     },
-    define: { 'import.meta.dirname': '__dirname', 'import.meta.url': 'ownUrl' },
+    define: { ...globals, 'import.meta.dirname': '__dirname', 'import.meta.url': 'ownUrl' },
     // The Azure SDK creates its own `require` from `import.meta.url`.
     banner: { js: "const ownUrl = require('node:url').pathToFileURL(__filename).href;" },
     plugins: [parsedProtosPlugin, versionOnlyPlugin(root), stubImports(CLIENT_NODE_UNUSED)],

@@ -10,7 +10,7 @@ import { formationConfigMap, unformedRecord } from '../src/resources/config-map.
 import { IMAGE_NODE, IMAGE_PROGRAM } from '../src/resources/container-paths.ts';
 import { resolveSpec } from '../src/resources/resolve-spec.ts';
 import type { ResolvedSpec } from '../src/resources/resolved-spec.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../src/runtime/low-memory-settings.ts';
+import { LOW_MEMORY_ENVIRONMENT, LOW_MEMORY_NODE_FLAGS } from '../src/runtime/low-memory-settings.ts';
 
 const DIRECTORY = 'manifests/standalone';
 const REPLICAS = 3;
@@ -88,7 +88,7 @@ export function resolveStandaloneSpec(
       agent: {
         image,
         pullPolicy: 'IfNotPresent',
-        command: [IMAGE_NODE, ...lowMemoryNodeFlagsFor(IMAGE_PROGRAM), IMAGE_PROGRAM, 'agent'],
+        command: [IMAGE_NODE, ...LOW_MEMORY_NODE_FLAGS, IMAGE_PROGRAM, 'agent'],
         environment: LOW_MEMORY_ENVIRONMENT,
       },
       clusterDomain: 'cluster.local',

@@ -221,9 +221,6 @@ spec:
           command:
             - /usr/local/bin/node
             - --max-semi-space-size=1
-            - --optimize-for-size
-            - --no-opt
-            - --lite-mode
             - --v8-pool-size=1
             - /app/bin/quorate.cjs
             - agent

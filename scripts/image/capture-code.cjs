@@ -5,6 +5,9 @@
 const { writeFileSync } = require('node:fs');
 const vm = require('node:vm');
 
+// The cache records the current V8 flags, which must be the flags with which the process started.
+require('node:v8').setFlagsFromString = () => undefined;
+
 const { Script } = vm;
 let program;
 vm.Script = class extends Script {

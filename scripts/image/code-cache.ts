@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../src/runtime/low-memory-settings.ts';
+import { LOW_MEMORY_ENVIRONMENT, LOW_MEMORY_NODE_FLAGS } from '../../src/runtime/low-memory-settings.ts';
 
 /**
  * Flags that make the code cache reproducible. A V8 without these flags still accepts it (V8 13.6, `FlagList::Hash`
@@ -32,7 +32,7 @@ export async function writeCodeCache(folder: string, codeFile: string): Promise<
   const scratch = await mkdtemp(join(tmpdir(), 'compile-code-'));
   try {
     const capture = ['--require', join(import.meta.dirname, 'capture-code.cjs')];
-    const flags = [...lowMemoryNodeFlagsFor(launcher), ...REPRODUCIBLE, ...capture];
+    const flags = [...LOW_MEMORY_NODE_FLAGS, ...REPRODUCIBLE, ...capture];
     const agent = spawn(process.execPath, [...flags, launcher, 'agent'], {
       env: {
         ...LOW_MEMORY_ENVIRONMENT,

@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { EXIT } from '../runtime/cli/exit-code.ts';
 import { errorText } from '../runtime/error-text.ts';
+import { preferLowMemory } from '../runtime/low-memory-settings.ts';
 
 /**
  * After everything is closed, the process exits within 1 s. The slowest part is gRPC clients that were still connecting
@@ -37,6 +38,7 @@ function scheduleForcedExit(): void {
 
 async function runAgentCommand(): Promise<number> {
   const [{ readAgentConfig }, { runAgent }] = await Promise.all([import('./config.ts'), import('./main.ts')]);
+  preferLowMemory();
   const result = readAgentConfig(process.env);
   if (!result.ok) {
     process.stderr.write(

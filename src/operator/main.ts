@@ -29,7 +29,7 @@ import { systemClock } from '../runtime/clock.ts';
 import { createHttpClient } from '../runtime/http-client.ts';
 import type { ListenAddress } from '../runtime/listen-address.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../runtime/low-memory-settings.ts';
+import { LOW_MEMORY_ENVIRONMENT, LOW_MEMORY_NODE_FLAGS } from '../runtime/low-memory-settings.ts';
 import { withCallMetrics } from './api-request-metrics.ts';
 import { type ClusterDomain, findClusterDomain } from './cluster-domain.ts';
 import type { OperatorConfig } from './operator-config.ts';
@@ -231,7 +231,7 @@ function settingsOf(config: OperatorConfig, minor: number, clusterDomain: string
     agent: {
       image: config.agentImage,
       pullPolicy: config.agentImagePullPolicy,
-      command: [IMAGE_NODE, ...lowMemoryNodeFlagsFor(IMAGE_PROGRAM), IMAGE_PROGRAM, 'agent'],
+      command: [IMAGE_NODE, ...LOW_MEMORY_NODE_FLAGS, IMAGE_PROGRAM, 'agent'],
       environment: LOW_MEMORY_ENVIRONMENT,
     },
     clusterDomain,

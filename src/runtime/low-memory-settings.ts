@@ -1,26 +1,18 @@
-/**
- * Node settings that minimize an agent's memory use. An agent mostly waits, so computation speed does not matter. On
- * Node 24.21, an idle agent uses 97 MB without these settings and 71 MB with them. Of that, 52 MB are pages of the Node
- * binary that all agents on a machine share.
- */
-
-/** No optimizing compiler, no WebAssembly, and a young generation of 1 MiB. */
-const LOW_MEMORY_NODE_FLAGS: readonly string[] = [
-  '--max-semi-space-size=1',
-  '--optimize-for-size',
-  '--no-opt',
-  '--lite-mode',
-  '--v8-pool-size=1',
-];
+/** Node settings that minimize an agent's memory use (ADR 0007). A settled agent mostly waits, so it needs no speed. */
+import { setFlagsFromString } from 'node:v8';
 
 /**
- * Returns the Node flags for `program`. TypeScript sources run without lite mode, because type stripping needs
- * WebAssembly.
+ * A young generation of 1 MiB, and one background thread. Most other V8 flags would make Node reject the code cache of
+ * its built-in modules, and compile them at every start.
  */
-export function lowMemoryNodeFlagsFor(program: string): readonly string[] {
-  return program.endsWith('.ts')
-    ? LOW_MEMORY_NODE_FLAGS.filter((flag) => flag !== '--lite-mode')
-    : LOW_MEMORY_NODE_FLAGS;
+export const LOW_MEMORY_NODE_FLAGS: readonly string[] = ['--max-semi-space-size=1', '--v8-pool-size=1'];
+
+/**
+ * Turns off V8's machine code compilers, and keeps the heap small. Call this after all modules are loaded. V8 reads these
+ * flags whenever it decides to compile a function or to grow the heap, so they can change while it runs.
+ */
+export function preferLowMemory(): void {
+  setFlagsFromString('--no-turbofan --no-maglev --no-sparkplug --optimize-for-size');
 }
 
 /**

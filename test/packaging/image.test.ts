@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { IMAGE_FILES } from '../../scripts/image/image-files.ts';
 import { layOutImage } from '../../scripts/image/lay-out-image.ts';
 import { IMAGE_PROGRAM } from '../../src/resources/container-paths.ts';
-import { lowMemoryNodeFlagsFor } from '../../src/runtime/low-memory-settings.ts';
+import { LOW_MEMORY_NODE_FLAGS } from '../../src/runtime/low-memory-settings.ts';
 import { readSources, type SourceFile } from '../architecture/source-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -124,10 +124,7 @@ describe('the program in the image', () => {
     const probe = join(scratch, 'probe.cjs');
     await writeFile(probe, PROBE);
     const preload = ['--require', probe];
-    assert.equal(
-      await run([...lowMemoryNodeFlagsFor(IMAGE_PROGRAM), ...preload], ['agent', '--help']),
-      'accepted',
-    );
+    assert.equal(await run([...LOW_MEMORY_NODE_FLAGS, ...preload], ['agent', '--help']), 'accepted');
   });
 
   it('runs without a code cache', async () => {

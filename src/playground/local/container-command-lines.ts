@@ -2,7 +2,7 @@
 
 import { type ClusterNames, memberNameOf } from '../../model/member-names-and-urls.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { LOW_MEMORY_ENVIRONMENT, lowMemoryNodeFlagsFor } from '../../runtime/low-memory-settings.ts';
+import { LOW_MEMORY_ENVIRONMENT, LOW_MEMORY_NODE_FLAGS } from '../../runtime/low-memory-settings.ts';
 import {
   type AddressBlock,
   type ClusterPaths,
@@ -49,7 +49,7 @@ export function agentCommand(template: PodTemplate, ordinal: number, podUid: str
   const { names, block, paths } = template;
   return {
     file: process.execPath,
-    args: [...lowMemoryNodeFlagsFor(template.agentEntry.at(-1) ?? ''), ...template.agentEntry, 'agent'],
+    args: [...LOW_MEMORY_NODE_FLAGS, ...template.agentEntry, 'agent'],
     cwd: paths.runFolderOf(ordinal),
     env: {
       ...without('QUORATE_', template.environment),

@@ -73,9 +73,6 @@ pods:
           command:
             - "/usr/local/bin/node"
             - "--max-semi-space-size=1"
-            - "--optimize-for-size"
-            - "--no-opt"
-            - "--lite-mode"
             - "--v8-pool-size=1"
             - "/app/bin/quorate.cjs"
             - "agent"
@@ -313,9 +310,6 @@ pods:
           command:
             - "/usr/local/bin/node"
             - "--max-semi-space-size=1"
-            - "--optimize-for-size"
-            - "--no-opt"
-            - "--lite-mode"
             - "--v8-pool-size=1"
             - "/app/bin/quorate.cjs"
             - "agent"
@@ -605,9 +599,6 @@ pods:
           command:
             - "/usr/local/bin/node"
             - "--max-semi-space-size=1"
-            - "--optimize-for-size"
-            - "--no-opt"
-            - "--lite-mode"
             - "--v8-pool-size=1"
             - "/app/bin/quorate.cjs"
             - "agent"
