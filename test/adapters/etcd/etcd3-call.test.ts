@@ -51,7 +51,7 @@ describe('callOnce', () => {
       t.signal,
     );
     assert.ok(!late.ok);
-    assert.match(late.text, /timeout/);
+    assert.match(late.text, /no answer in time/);
   });
 
   it('stops waiting when the signal aborts', async () => {
