@@ -6,6 +6,7 @@
  * `fast` is `unit` without the coverage check. `e2e` needs a Kubernetes cluster, which `e2e/run-e2e.ts` sets up.
  */
 import { spawnSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { filesOfSuite, SUITES } from './test-suites.ts';
@@ -43,7 +44,17 @@ if (files.length === 0) {
   process.stderr.write(`There is no test suite "${suite}". Use one of: fast, ${SUITES.join(', ')}.\n`);
   process.exit(2);
 }
-run([...flagsOf(suite), ...files], await prepareTools(files));
+run([...flagsOf(suite), ...files], { ...compileCacheOf(suite), ...(await prepareTools(files)) });
+
+/** Lets the hundreds of unit test processes share compiled modules. Each run starts empty, so coverage is repeatable. */
+function compileCacheOf(name: string): Readonly<Record<string, string>> {
+  if (name !== 'unit' && name !== 'fast') {
+    return {};
+  }
+  const directory = join(root, '.cache', 'compiled-tests');
+  rmSync(directory, { recursive: true, force: true });
+  return { NODE_COMPILE_CACHE: directory };
+}
 
 function run(args: readonly string[], environment: Readonly<Record<string, string>>): never {
   const env = { ...process.env, ...environment };
