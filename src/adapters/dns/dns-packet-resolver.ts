@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { isIP } from 'node:net';
+import { systemClock } from '../../runtime/clock.ts';
 import { canonicalAddress } from '../../runtime/ip-address.ts';
 import { createAnswerCache } from './answer-cache.ts';
 import { type AddressType, encodeQuery, isReplyTo, isTruncated, readAddresses } from './dns-message.ts';
@@ -83,7 +84,7 @@ function createLookup(
 ): LookUpName {
   let first: NameServer | undefined;
   return async (name, signal) => {
-    const answer = await withTimeout(limits.totalTimeoutMs, signal, async (limited) => {
+    const answer = await systemClock.bounded(limits.totalTimeoutMs, signal, async (limited) => {
       const lookUp = async (type: AddressType): Promise<Lookup> => {
         const result = await queryInOrder(planAttempts(servers, first, limits), { name, type }, limited);
         first = result.from ?? first;
@@ -145,10 +146,12 @@ async function queryServer(
 ): Promise<Answered | Unknown> {
   const query = encodeQuery(randomInt(ID_COUNT), name, type);
   const request: Request = { server, query, isReply: (reply) => isReplyTo(query, name, reply) };
-  const udpOutcome = await withTimeout(timeoutMs, signal, (limited) => queryOverUdp(request, limited));
+  const udpOutcome = await systemClock.bounded(timeoutMs, signal, (limited) =>
+    queryOverUdp(request, limited),
+  );
   const needsTcp = udpOutcome.kind === 'answered' && isTruncated(udpOutcome.reply);
   const outcome = needsTcp
-    ? await withTimeout(timeoutMs, signal, (limited) => queryOverTcp(request, limited))
+    ? await systemClock.bounded(timeoutMs, signal, (limited) => queryOverTcp(request, limited))
     : udpOutcome;
   if (outcome.kind === 'answered' && isTruncated(outcome.reply)) {
     return { kind: 'unknown', why: 'the DNS answer is truncated even over TCP' };
@@ -159,25 +162,4 @@ async function queryServer(
 function unanswered(outcome: Exclude<Exchange, Answered>, timeoutMs: number): Unknown {
   const why = outcome.kind === 'failed' ? outcome.why : `no answer within ${timeoutMs} ms`;
   return { kind: 'unknown', why };
-}
-
-/** Runs `work` with a signal that also aborts after `timeoutMs`. */
-async function withTimeout<T>(
-  timeoutMs: number,
-  signal: AbortSignal,
-  work: (limited: AbortSignal) => Promise<T>,
-): Promise<T> {
-  const controller = new AbortController();
-  const end = (): void => controller.abort();
-  const timer = setTimeout(end, timeoutMs);
-  signal.addEventListener('abort', end);
-  try {
-    if (signal.aborted) {
-      end();
-    }
-    return await work(controller.signal);
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', end);
-  }
 }
