@@ -30,6 +30,8 @@ export type KubeEnvironment = ClusterDeps & {
   readonly leaderOf: (clusterName: string, size: number) => Promise<string>;
   /** Returns the member ID in decimal. */
   readonly memberIdOf: (pod: string) => Promise<string>;
+  /** Returns the client URL of a running Pod. */
+  readonly clientUrlOf: (pod: string) => string;
   /** Waits until the Pod is replaced, and returns the client URL of the new Pod. */
   readonly successorOf: (pod: string) => Promise<string>;
   /** Returns the time at which the current Pod with this name was deleted. */
@@ -77,6 +79,7 @@ export function createEnvironment(deps: EnvironmentDeps): KubeEnvironment {
       return leader;
     },
     memberIdOf: async (pod) => BigInt(`0x${(await gateway.status(pod)).memberId}`).toString(),
+    clientUrlOf: (pod) => `http://${addressOf(view.history, pod)}:${CLIENT_PORT}`,
     successorOf: (pod) => successorOf(deps, pod),
     waitUntilDeleted: (pod) => waitUntilDeleted(deps, pod),
     agentBytes: (pod) => agentBytes(deps, pod),
@@ -154,12 +157,16 @@ async function agentBytes({ kubectl }: EnvironmentDeps, pod: string): Promise<nu
   return Number((await kubectl.must(command)).trim()) * 1_024;
 }
 
-async function successorOf(deps: EnvironmentDeps, pod: string): Promise<string> {
-  const uid = deps.view.pod(pod)?.uid;
-  const address = (): string | undefined => {
-    const seen = deps.view.history.findLast(({ kind, name }) => kind === 'Pod' && name === pod);
-    const status = seen?.object['status'] as { readonly podIP?: string } | undefined;
-    return seen?.object.metadata.uid === uid || seen?.change === 'removed' ? undefined : status?.podIP;
-  };
-  return `http://${await deps.view.until(`Pod ${pod} is replaced`, address)}:${CLIENT_PORT}`;
+async function successorOf({ view }: EnvironmentDeps, pod: string): Promise<string> {
+  const uid = view.pod(pod)?.uid;
+  const address = await view.until(`Pod ${pod} is replaced`, () =>
+    view.pod(pod)?.uid === uid ? undefined : addressOf(view.history, pod),
+  );
+  return `http://${address}:${CLIENT_PORT}`;
+}
+
+function addressOf(history: readonly ObservedChange[], pod: string): string | undefined {
+  const seen = history.findLast(({ kind, name }) => kind === 'Pod' && name === pod);
+  const status = seen?.object['status'] as { readonly podIP?: string } | undefined;
+  return seen?.change === 'removed' ? undefined : status?.podIP;
 }

@@ -1,18 +1,20 @@
 /** The groups of the Kubernetes benchmark, with their figures and targets. */
 
-import { buildFigure } from '../harness/figure.ts';
+import { buildFigure, type Figure } from '../harness/figure.ts';
 import type { FigureGroup } from '../harness/groups.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import { mapSamples, samplesOf } from '../harness/sample.ts';
-import { type RunContext, runSeries, type SamplesBySide, side } from '../harness/series.ts';
+import type { RunContext, SamplesBySide } from '../harness/series.ts';
 import { allAtMost, baselinePlus, medianAtMost, shareOfBaseline, timesBaseline } from '../harness/target.ts';
+import { compare, repeat } from './compare-kinds.ts';
 import type { AgentCost, KubeEnvironment } from './environment.ts';
-import { measureConcurrentForming, measureForming, measureThroughput } from './measure-forming.ts';
+import { measureConcurrentForming, measureForming } from './measure-forming.ts';
 import { measureLeaderPod, measureLostVolume } from './measure-healing.ts';
 import { measureJoin } from './measure-join.ts';
 import { measureRecovery, RECOVERY_STATES } from './measure-recovery.ts';
 import { measureScaling, type ScalingStep } from './measure-scaling.ts';
-import type { ClusterKind } from './measured-cluster.ts';
+import { measureThroughput } from './measure-throughput.ts';
+import { isManaged } from './measured-cluster.ts';
 import type { OperatorCost } from './operator-cost.ts';
 
 /** The groups, in the order in which they are measured. */
@@ -26,25 +28,22 @@ export const KUBE_GROUPS = {
   encryption: measureEncryptionGroup,
 };
 
-/** A failure after this time is reported as a timeout. The individual waits within a run have their own timeouts. */
-const RUN_MS_MAX = 300_000;
 const CONCURRENT_CLUSTERS = 5;
 const CROWD_RUNS_MAX = 3;
 
-type Kinds = { readonly product: ClusterKind; readonly floor: ClusterKind };
-
-const AGAINST_PLAIN: Kinds = { product: 'quorate', floor: 'plain' };
-const TLS_AGAINST_PLAINTEXT: Kinds = { product: 'encrypted', floor: 'quorate' };
+const AGAINST_PLAIN = { floor: 'plain', product: 'quorate' } as const;
+const WITH_LOWER_BOUND = { floor: 'plain', bound: 'sidecar', product: 'quorate' } as const;
+const TLS_AGAINST_PLAINTEXT = { floor: 'quorate', product: 'encrypted' } as const;
 
 async function measureFormingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
   const costs: AgentCost[] = [];
-  const runs = await compare(context, 'forming', AGAINST_PLAIN, (kind) =>
+  const runs = await compare(context, 'forming', WITH_LOWER_BOUND, (kind) =>
     measureForming(environment, kind, 3, async (name) => {
-      const pods = kind === 'plain' ? [] : ordinalsBelow(3).map((ordinal) => `${name}-${ordinal}`);
+      const pods = isManaged(kind) ? ordinalsBelow(3).map((ordinal) => `${name}-${ordinal}`) : [];
       costs.push(...(await Promise.all(pods.map(environment.agentCost))));
     }),
   );
-  const single = await compare(context, 'forming one member', AGAINST_PLAIN, (kind) =>
+  const single = await compare(context, 'forming one member', WITH_LOWER_BOUND, (kind) =>
     measureForming(environment, kind, 1),
   );
   const agents = { product: samplesOf(costs) };
@@ -62,6 +61,7 @@ async function measureFormingGroup(environment: KubeEnvironment, context: RunCon
         (run) => run.healthyMs / 1e3,
         timesBaseline(1.5),
       ),
+      lowerBound(runs, (run) => run.healthyMs / 1e3),
       buildFigure(
         'apply → 1 voter and a write',
         's',
@@ -69,6 +69,7 @@ async function measureFormingGroup(environment: KubeEnvironment, context: RunCon
         (run) => run.healthyMs / 1e3,
         timesBaseline(1.2),
       ),
+      lowerBound(single, (run) => run.healthyMs / 1e3),
       buildFigure(
         'agent, CPU time until Running',
         's',
@@ -174,9 +175,11 @@ async function measureThroughputGroup(
   environment: KubeEnvironment,
   context: RunContext,
 ): Promise<FigureGroup> {
-  const runs = await compare(context, 'throughput', AGAINST_PLAIN, (kind) =>
-    measureThroughput(environment, kind),
-  );
+  const { product: pairs } = await repeat(context, 'throughput', () => measureThroughput(environment));
+  const runs = {
+    product: mapSamples(pairs, (pair) => pair.quorate),
+    floor: mapSamples(pairs, (pair) => pair.plain),
+  };
   return {
     title: 'Write throughput of three members on 1Gi volumes',
     notes: [],
@@ -186,8 +189,8 @@ async function measureThroughputGroup(
 
 async function measureCrowdGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
   let cost: OperatorCost | undefined;
-  const limitedSignal = { ...context, runs: Math.min(CROWD_RUNS_MAX, context.runs) };
-  const runs = await compare(limitedSignal, 'five clusters', AGAINST_PLAIN, (kind) =>
+  const fewerRuns = { ...context, runs: Math.min(CROWD_RUNS_MAX, context.runs) };
+  const runs = await compare(fewerRuns, 'five clusters', WITH_LOWER_BOUND, (kind) =>
     measureConcurrentForming(environment, kind, CONCURRENT_CLUSTERS, async () => {
       cost ??= await environment.measureOperator();
     }),
@@ -198,6 +201,7 @@ async function measureCrowdGroup(environment: KubeEnvironment, context: RunConte
     notes: ['The operator is measured for one minute while it manages five idle clusters.'],
     figures: [
       buildFigure('until the last cluster is healthy', 's', runs, (ms) => ms / 1e3, timesBaseline(2)),
+      lowerBound(runs, (ms) => ms / 1e3),
       buildFigure(
         'operator, resident memory',
         'MB',
@@ -249,25 +253,10 @@ async function measureEncryptionGroup(
   };
 }
 
-/** Measures two kinds of cluster in turn. The baseline runs first in odd runs and last in even runs. */
-function compare<T>(
-  context: RunContext,
-  name: string,
-  { product, floor }: Kinds,
-  measure: (kind: ClusterKind) => Promise<T>,
-): Promise<SamplesBySide<keyof Kinds, T>> {
-  const sides = {
-    floor: side(floor, RUN_MS_MAX, () => measure(floor)),
-    product: side(product, RUN_MS_MAX, () => measure(product)),
-  };
-  return runSeries(context, { name, sides, swapsOrder: true });
-}
-
-/** Repeats a measurement that has no baseline. */
-function repeat<T>(
-  context: RunContext,
-  name: string,
-  measure: () => Promise<T>,
-): Promise<SamplesBySide<'product', T>> {
-  return runSeries(context, { name, sides: { product: side('quorate', RUN_MS_MAX, measure) } });
+/** Builds the row that shows how much of the figure above it any Node.js sidecar would cost. */
+function lowerBound<T>(
+  { bound, floor }: SamplesBySide<'bound' | 'floor', T>,
+  seconds: (run: T) => number,
+): Figure {
+  return buildFigure('  plain with an idle sidecar', 's', { product: bound, floor }, seconds);
 }

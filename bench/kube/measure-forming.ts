@@ -1,6 +1,6 @@
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import type { KubeEnvironment } from './environment.ts';
-import type { ClusterKind, MeasuredCluster } from './measured-cluster.ts';
+import { type ClusterKind, isManaged, type MeasuredCluster } from './measured-cluster.ts';
 import type { Endpoint } from './prober-program.ts';
 
 export type FormingResult = {
@@ -25,7 +25,7 @@ export async function measureForming(
     door: await cluster.clientEndpoint(),
     voters: size,
   });
-  const runningMs = kind !== 'plain' ? await environment.waitUntilRunning(cluster.name, size) : undefined;
+  const runningMs = isManaged(kind) ? await environment.waitUntilRunning(cluster.name, size) : undefined;
   await inspect(cluster.name);
   await cluster.remove();
   return {
@@ -68,7 +68,7 @@ export async function createHealthyCluster(
   await cluster.create(SIZE);
   const endpoint = await cluster.clientEndpoint();
   await environment.prober.waitUntilHealthy({ door: endpoint, voters: SIZE });
-  if (cluster.kind !== 'plain') {
+  if (isManaged(cluster.kind)) {
     await environment.waitUntilRunning(cluster.name, SIZE);
   }
   const { view } = environment;
@@ -76,12 +76,4 @@ export async function createHealthyCluster(
     ordinalsBelow(SIZE).every((ordinal) => view.pod(`${cluster.name}-${ordinal}`)?.ready),
   );
   return endpoint;
-}
-
-/** Returns the writes per second of a new three-member cluster. */
-export async function measureThroughput(environment: KubeEnvironment, kind: ClusterKind): Promise<number> {
-  const cluster = environment.cluster(kind);
-  const perSecond = await environment.prober.throughput(await createHealthyCluster(environment, cluster));
-  await cluster.remove();
-  return perSecond;
 }

@@ -8,11 +8,18 @@ import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { dataIn } from '../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { CLAIM, SECRET, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
+import { pause } from '../../src/runtime/abort-signals.ts';
 import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';
 import { plainEtcd } from './plain-etcd.ts';
 import type { Endpoint } from './prober-program.ts';
 
-export type ClusterKind = 'quorate' | 'encrypted' | 'plain';
+/** `sidecar` is a plain StatefulSet with an idle Node.js sidecar: the lower bound for a Pod with an agent. */
+export type ClusterKind = 'quorate' | 'encrypted' | 'plain' | 'sidecar';
+
+/** Returns whether a cluster of this kind is an EtcdCluster. */
+export function isManaged(kind: ClusterKind): boolean {
+  return kind === 'quorate' || kind === 'encrypted';
+}
 
 export type MeasuredCluster = {
   readonly kind: ClusterKind;
@@ -32,11 +39,15 @@ export type ClusterDeps = {
   readonly api: BenchApi;
   readonly view: NamespaceView;
   readonly version: EtcdVersion;
+  /** The quorate image. */
+  readonly image: string;
   readonly signal: AbortSignal;
 };
 
 const SERVICE: ResourceType = { apiVersion: 'v1', kind: 'Service', plural: 'services' };
 const CLIENT_PORT = 2379;
+/** Without a pause, the benchmark would compete with the operator for the API server. */
+const SERVICE_POLL_MS = 500;
 /** Volumes are deleted with the cluster, so that a run leaves nothing behind for the next run. */
 const STORAGE = { size: '1Gi', retentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' } } as const;
 
@@ -59,11 +70,12 @@ export function defineCluster(kind: ClusterKind, name: string, deps: ClusterDeps
     kind,
     name,
     create: async (size) => {
-      if (kind !== 'plain') {
+      if (isManaged(kind)) {
         return applySpec(size);
       }
       const atMs = Date.now();
-      for (const object of plainEtcd({ name, namespace, size, version })) {
+      const sidecarImage = kind === 'sidecar' ? deps.image : undefined;
+      for (const object of plainEtcd({ name, namespace, size, version, sidecarImage })) {
         expectDone(await api.apply(typeOf(object), object as never, signal));
       }
       return atMs;
@@ -75,7 +87,7 @@ export function defineCluster(kind: ClusterKind, name: string, deps: ClusterDeps
         ? { base: `https://${address}`, tls: await readClientTls(deps, name) }
         : { base: `http://${address}` };
     },
-    remove: () => (kind === 'plain' ? removePlain(deps, name) : removeQuorate(deps, name)),
+    remove: () => (isManaged(kind) ? removeQuorate(deps, name) : removePlain(deps, name)),
   };
 }
 
@@ -95,6 +107,7 @@ async function serviceAddress({ api, view, signal }: ClusterDeps, name: string):
     if (found.kind !== 'not-found') {
       throw new Error(failureText(found));
     }
+    await pause(SERVICE_POLL_MS, signal);
   }
 }
 

@@ -3,12 +3,16 @@
  * the probes from the etcd documentation. All other settings match quorate's Pods.
  */
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
+import { AGENT_RESOURCES } from '../../src/resources/container-resources.ts';
+import { bareContainer } from '../../test/e2e/support/bare-pod.ts';
 
 export type PlainEtcdOptions = {
   readonly name: string;
   readonly namespace: string;
   readonly size: number;
   readonly version: EtcdVersion;
+  /** If set, each Pod also has a sidecar that starts Node.js from this image and does nothing. */
+  readonly sidecarImage?: string | undefined;
 };
 
 const NON_ROOT_ID = 65_532;
@@ -44,7 +48,7 @@ export function plainEtcd(options: PlainEtcdOptions): readonly Readonly<Record<s
 }
 
 function setSpec(options: PlainEtcdOptions): unknown {
-  const { name, size } = options;
+  const { name, size, sidecarImage } = options;
   return {
     replicas: size,
     serviceName: `${name}-peer`,
@@ -63,6 +67,7 @@ function setSpec(options: PlainEtcdOptions): unknown {
           fsGroupChangePolicy: 'OnRootMismatch',
           seccompProfile: { type: 'RuntimeDefault' },
         },
+        initContainers: sidecarImage === undefined ? [] : [idleSidecar(sidecarImage)],
         containers: [etcdContainer(options)],
       },
     },
@@ -72,6 +77,15 @@ function setSpec(options: PlainEtcdOptions): unknown {
         spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
       },
     ],
+  };
+}
+
+function idleSidecar(image: string): unknown {
+  const program = "setInterval(() => {}, 1e9); process.on('SIGTERM', () => process.exit())";
+  return {
+    ...bareContainer('idle', image, ['/usr/local/bin/node', '--eval', program]),
+    resources: AGENT_RESOURCES,
+    restartPolicy: 'Always',
   };
 }
 

@@ -9,12 +9,13 @@
  *   acknowledged a write. All members must be voters that have started, and none may have the ID `without`.
  * - `POST /serves` `{door}` responds when the member has served a linearizable read.
  * - `POST /writable` `{door}` responds when etcd has acknowledged a write.
- * - `POST /throughput` `{door}` writes as fast as possible, and returns the writes per second.
+ * - `POST /throughput` `{clientUrls}` writes over gRPC as fast as possible, and returns the writes per second.
  * - `POST /members` `{door}` returns the member IDs.
  * - `POST /writing` `{door}` starts writing continuously.
  * - `POST /written` stops writing and returns the statistics.
  */
 import { Agent, createServer, request as requestPlain, type ServerResponse } from 'node:http';
+import { type ClientHttp2Session, connect } from 'node:http2';
 import { request as requestSecure, Agent as SecureAgent } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -30,7 +31,7 @@ const WRITERS = 8;
 const WRITE_INTERVAL_MS = 40;
 
 const THROUGHPUT_WRITERS = 64;
-const THROUGHPUT_MS = 10_000;
+const THROUGHPUT_MS = 4_000;
 
 export type Endpoint = {
   readonly base: string;
@@ -45,11 +46,12 @@ export type Endpoint = {
 
 type ProbeRequest = {
   readonly door: Endpoint;
+  readonly clientUrls?: readonly string[];
   readonly voters?: number;
   readonly without?: string;
 };
 
-const plainAgent = new Agent({ keepAlive: true, maxSockets: THROUGHPUT_WRITERS });
+const plainAgent = new Agent({ keepAlive: true, maxSockets: WRITERS });
 const secureAgents = new Map<string, SecureAgent>();
 let writing: Writing | undefined;
 
@@ -71,7 +73,7 @@ async function handle(path: string, request: ProbeRequest, response: ServerRespo
     case '/writable':
       return reply(response, await until(() => put(request.door, 'whole')));
     case '/throughput':
-      return reply(response, { perSecond: await measureThroughput(request.door) });
+      return reply(response, { perSecond: await measureThroughput(request.clientUrls ?? []) });
     case '/members':
       return reply(response, { ids: (await listMembers(request.door)).map(({ ID }) => ID) });
     case '/writing':
@@ -127,17 +129,50 @@ async function put(endpoint: Endpoint, key: string): Promise<boolean> {
   return true;
 }
 
-async function measureThroughput(endpoint: Endpoint): Promise<number> {
+async function measureThroughput(clientUrls: readonly string[]): Promise<number> {
+  // A connection error also fails each call on that connection.
+  const sessions = clientUrls.map((url) => connect(url).on('error', () => {}));
   let acknowledged = 0;
-  const endMs = Date.now() + THROUGHPUT_MS;
+  const startedMs = Date.now();
   const runWriter = async (number: number): Promise<void> => {
-    while (Date.now() < endMs) {
-      const isDone = await put(endpoint, `lane-${number}`).catch(() => false);
-      acknowledged += isDone ? 1 : 0;
+    while (Date.now() < startedMs + THROUGHPUT_MS) {
+      await putOverGrpc(sessions[number % sessions.length] as ClientHttp2Session, `bench/writer-${number}`);
+      acknowledged += 1;
     }
   };
-  await Promise.all(Array.from({ length: THROUGHPUT_WRITERS }, (_, number) => runWriter(number)));
-  return (acknowledged * 1_000) / THROUGHPUT_MS;
+  try {
+    await Promise.all(Array.from({ length: THROUGHPUT_WRITERS }, (_, number) => runWriter(number)));
+    return (acknowledged * 1_000) / (Date.now() - startedMs);
+  } finally {
+    for (const session of sessions) {
+      session.destroy();
+    }
+  }
+}
+
+/** The JSON gateway would cost more CPU time than the write. `key` is also the value, and has at most 60 ASCII characters. */
+function putOverGrpc(session: ClientHttp2Session, key: string): Promise<void> {
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  const field = (tag: number): number[] => [tag, key.length, ...Buffer.from(key)];
+  const putRequest = [...field(0x0a), ...field(0x12)];
+  let status: unknown;
+  session
+    .request({
+      ':method': 'POST',
+      ':path': '/etcdserverpb.KV/Put',
+      'content-type': 'application/grpc',
+      te: 'trailers',
+    })
+    .on('trailers', (trailers) => {
+      status = trailers['grpc-status'];
+    })
+    .on('error', reject)
+    .on('close', () =>
+      status === '0' ? resolve() : reject(new Error(`etcd did not acknowledge a write of ${key}`)),
+    )
+    .resume()
+    .end(Buffer.from([0, 0, 0, 0, putRequest.length, ...putRequest]));
+  return promise;
 }
 
 export type Written = {

@@ -16,7 +16,7 @@ export type Prober = {
   /** Returns the time at which the cluster first acknowledged a write. */
   readonly waitUntilWritable: (endpoint: Endpoint) => Promise<number>;
   /** Returns the writes per second that 64 writers reach. */
-  readonly throughput: (endpoint: Endpoint) => Promise<number>;
+  readonly throughput: (clientUrls: readonly string[]) => Promise<number>;
   /** Returns the member IDs in decimal. */
   readonly members: (endpoint: Endpoint) => Promise<readonly string[]>;
   /** Writes to the endpoint while `act` runs. */
@@ -98,8 +98,8 @@ export async function startProber(deps: ProberDeps): Promise<Prober> {
     waitUntilHealthy: (options) => until('/whole', options),
     waitUntilServing: (endpoint) => until('/serves', { door: endpoint }),
     waitUntilWritable: (endpoint) => until('/writable', { door: endpoint }),
-    throughput: async (endpoint) =>
-      v.parse(throughputSchema, await post('/throughput', { door: endpoint })).perSecond,
+    throughput: async (clientUrls) =>
+      v.parse(throughputSchema, await post('/throughput', { clientUrls })).perSecond,
     members: async (endpoint) => v.parse(membersSchema, await post('/members', { door: endpoint })).ids,
     whileWriting: async (endpoint, act) => {
       await post('/writing', { door: endpoint });
@@ -128,6 +128,8 @@ function proberPod(image: string): unknown {
     containers: [
       {
         ...bareContainer(POD, image, ['/usr/local/bin/node', `${DIRECTORY}/${PROGRAM}`]),
+        // With a smaller CPU share than a member, the prober would measure its own wait for a CPU.
+        resources: { requests: { cpu: '200m', memory: '64Mi' }, limits: { memory: '512Mi' } },
         env: [{ name: 'PORT', value: String(PORT) }],
         readinessProbe: { tcpSocket: { port: PORT }, periodSeconds: 1 },
         volumeMounts: [{ name: 'program', mountPath: DIRECTORY, readOnly: true }],

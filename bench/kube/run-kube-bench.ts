@@ -115,6 +115,7 @@ async function setUp(
     api,
     view,
     version: etcd,
+    image,
     signal,
     access,
     prober,
