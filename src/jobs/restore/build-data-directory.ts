@@ -1,9 +1,7 @@
 /** Builds the data directory of a single-member cluster from a stored backup. */
 
-import { createWriteStream } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { hashDatabase, restoreSnapshot, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
 import { BackupTooNewError } from '../../backup-catalog/backup-too-new.ts';
@@ -13,6 +11,7 @@ import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts'
 import type { BackupKey } from '../backup-format/encryption-keys.ts';
 import { readSnapshot } from './read-snapshot.ts';
 import { type Replay, replayChanges } from './replay-changes.ts';
+import { writeDownload } from './write-download.ts';
 
 export type BuildDataDeps = {
   readonly store: BackupStore;
@@ -29,9 +28,6 @@ export type BuildDataDeps = {
 export type BuildDataOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'revision'> & {
   readonly version: EtcdVersion;
 };
-
-/** The download continues while this much data waits to be written. */
-const WRITE_BEHIND_BYTES = 4 * 1024 ** 2;
 
 /**
  * Builds the data directory. The directory appears only when it is complete and verified, even if this process is
@@ -55,7 +51,7 @@ export async function buildData(
     const file = join(folder, 'snapshot.db');
     const restored = join(folder, 'data');
     const snapshot = await readSnapshot(deps.store, manifest, deps.key, signal);
-    await pipeline(snapshot, createWriteStream(file, { highWaterMark: WRITE_BEHIND_BYTES }), { signal });
+    await writeDownload(snapshot, file, signal);
     // The backup checked etcd's trailing hash, and the manifest's checksum has just shown that no byte has changed.
     const source =
       replay === undefined
