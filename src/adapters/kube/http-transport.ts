@@ -1,6 +1,7 @@
 import { type IncomingMessage, request as openPlain, Agent as PlainAgent } from 'node:http';
 import { request as openSecure, Agent as SecureAgent } from 'node:https';
-import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
+import { pause } from '../../runtime/abort-signals.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import {
   noResponseText,
   readResponseText,
@@ -68,16 +69,16 @@ export function createHttpTransport(credentials: ApiCredentials): ApiTransport {
     return send(use, request, 'refusal', signal);
   };
   return {
-    exchange: async (request, signal) => {
-      const bounded = signalWithTimeout(signal, request.timeoutMs);
-      try {
-        return await retryWhileThrottled(request.timeoutMs, bounded, async () =>
-          answerOf(await send('calls', request, 'nothing', bounded), request.bodyBytesMax),
-        );
-      } catch (error) {
-        return unknownAfter(bounded.aborted ? bounded.reason : error);
-      }
-    },
+    exchange: (request, signal) =>
+      systemClock.bounded(request.timeoutMs, signal, async (bounded) => {
+        try {
+          return await retryWhileThrottled(request.timeoutMs, bounded, async () =>
+            answerOf(await send('calls', request, 'nothing', bounded), request.bodyBytesMax),
+          );
+        } catch (error) {
+          return unknownAfter(bounded.aborted ? bounded.reason : error);
+        }
+      }),
     stream: async (request, signal) => {
       const startTimeout = new AbortController();
       const either = AbortSignal.any([signal, startTimeout.signal]);
