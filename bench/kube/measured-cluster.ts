@@ -48,8 +48,11 @@ const SERVICE: ResourceType = { apiVersion: 'v1', kind: 'Service', plural: 'serv
 const CLIENT_PORT = 2379;
 /** Without a pause, the benchmark would compete with the operator for the API server. */
 const SERVICE_POLL_MS = 500;
-/** Volumes are deleted with the cluster, so that a run leaves nothing behind for the next run. */
-const STORAGE = { size: '1Gi', retentionPolicy: { whenDeleted: 'Delete', whenScaled: 'Delete' } } as const;
+/**
+ * Volumes are retained, as in the baseline. With `whenDeleted: Delete`, the StatefulSet controller and the scheduler
+ * update each new PVC at the same time, and the conflict delays the Pod by 1 to 2 s (Kubernetes 1.34).
+ */
+const STORAGE = { size: '1Gi' } as const;
 
 /** Returns a handle for a cluster in the view's namespace, without creating the cluster. */
 export function defineCluster(kind: ClusterKind, name: string, deps: ClusterDeps): MeasuredCluster {
@@ -87,7 +90,10 @@ export function defineCluster(kind: ClusterKind, name: string, deps: ClusterDeps
         ? { base: `https://${address}`, tls: await readClientTls(deps, name) }
         : { base: `http://${address}` };
     },
-    remove: () => (isManaged(kind) ? removeQuorate(deps, name) : removePlain(deps, name)),
+    remove: async () => {
+      await (isManaged(kind) ? removeQuorate(deps, name) : removePlain(deps, name));
+      await removeVolumes(deps, name);
+    },
   };
 }
 
@@ -128,7 +134,6 @@ async function readClientTls(
 async function removeQuorate({ api, view, signal }: ClusterDeps, name: string): Promise<void> {
   expectDone(await api.remove(ETCD_CLUSTER, { namespace: view.namespace, name }, {}, signal));
   await view.until(`EtcdCluster ${name} is gone`, () => view.cluster(name) === undefined);
-  await waitUntilRemoved(view, name);
 }
 
 async function removePlain({ api, view, signal }: ClusterDeps, name: string): Promise<void> {
@@ -138,15 +143,15 @@ async function removePlain({ api, view, signal }: ClusterDeps, name: string): Pr
     expectDone(await api.remove(SERVICE, { namespace, name: service }, {}, signal));
   }
   await view.until(`StatefulSet ${name} is gone`, () => view.statefulSet(name) === undefined);
+}
+
+async function removeVolumes({ api, view, signal }: ClusterDeps, name: string): Promise<void> {
+  const { namespace } = view;
   for (const pvc of view.claims().keys()) {
     if (pvc.startsWith(`data-${name}-`)) {
       expectDone(await api.remove(CLAIM, { namespace, name: pvc }, {}, signal));
     }
   }
-  await waitUntilRemoved(view, name);
-}
-
-async function waitUntilRemoved(view: NamespaceView, name: string): Promise<void> {
   await view.until(
     `the Pods and PVCs of ${name} are gone`,
     () =>
