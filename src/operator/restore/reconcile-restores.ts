@@ -27,6 +27,10 @@ import { addFinalizers, reportRestore } from './write-finalizer-and-status.ts';
 /** Jobs, their Pods and EtcdBackups do not enqueue the cluster, so unfinished restores are polled. */
 const POLL: WorkResult = { kind: 'again', afterMs: 2_000 };
 
+/** A small restore consists of several short waits, so a restore is polled more often at first. */
+const EARLY_POLL: WorkResult = { kind: 'again', afterMs: 500 };
+const EARLY_MS = 30_000;
+
 export async function reconcileRestores(
   deps: RestoreDeps,
   key: string,
@@ -73,7 +77,7 @@ export async function reconcileRestores(
       signal,
     );
   }
-  return POLL;
+  return open.some(({ createdAtMs }) => observed.nowMs - createdAtMs < EARLY_MS) ? EARLY_POLL : POLL;
 }
 
 /** Returns whether a cluster without open EtcdRestores still needs an action. */
