@@ -31,7 +31,6 @@ export const KUBE_GROUPS = {
 const CONCURRENT_CLUSTERS = 5;
 const CROWD_RUNS_MAX = 3;
 
-const AGAINST_PLAIN = { floor: 'plain', product: 'quorate' } as const;
 const WITH_LOWER_BOUND = { floor: 'plain', bound: 'sidecar', product: 'quorate' } as const;
 const TLS_AGAINST_PLAINTEXT = { floor: 'quorate', product: 'encrypted' } as const;
 
@@ -122,7 +121,7 @@ async function measureScalingGroup(environment: KubeEnvironment, context: RunCon
 }
 
 async function measureHealingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
-  const pod = await compare(context, 'leader Pod', AGAINST_PLAIN, (kind) =>
+  const pod = await compare(context, 'leader Pod', WITH_LOWER_BOUND, (kind) =>
     measureLeaderPod(environment, kind),
   );
   const volume = await repeat(context, 'lost volume', () => measureLostVolume(environment));
@@ -137,6 +136,7 @@ async function measureHealingGroup(environment: KubeEnvironment, context: RunCon
         (run) => run.backMs / 1e3,
         timesBaseline(1.4),
       ),
+      lowerBound(pod, (run) => run.backMs / 1e3),
       buildFigure(
         'longest write gap meanwhile',
         'ms',
