@@ -8,7 +8,7 @@ const ETCD_DEFAULT: Resources = {
 };
 
 /**
- * In steady state, an agent uses 0.2% of a core and 71 MB, of which 52 MB are pages of the Node.js binary that the
+ * In steady state, an agent uses less than 80 MB, of which 52 MB are pages of the Node.js binary that the
  * agents on a node share. At startup, or if garbage collection is late, the agent uses up to twice that amount.
  */
 export const AGENT_RESOURCES: Resources = {
@@ -40,7 +40,7 @@ export const PIPE_RESOURCES: Resources = {
   limits: { memory: '32Mi' },
 };
 
-/** An agent needs 0.2 s of CPU time to start, and etcd must wait for it. With half a core, that takes 0.4 s. */
+/** etcd waits for its agent to start. A limit of half a core about doubles that wait. */
 const CPU_LIMIT = '500m';
 
 /** The resource settings in the spec that affect a container other than etcd. */
