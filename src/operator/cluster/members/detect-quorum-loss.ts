@@ -49,9 +49,16 @@ export function quorumStartupDeadlineMs(observed: ObservedCluster): number | und
 /** Returns whether a member without a quorum may only be waiting for other members that are also starting. */
 function isStarting(observed: ObservedCluster, { etcd, decision }: AgentStatus): boolean {
   const before = observed.cluster.status?.conditions?.find(({ type }) => type === 'QuorumLost');
-  const served = before?.status === 'True' || before?.reason === ('QuorumServes' satisfies ConditionReason);
-  const isStart = etcd.state !== 'running' || !served;
+  const served = before?.reason === ('QuorumServes' satisfies ConditionReason);
+  const waitsForPeers = !served || observed.pods.some((pod) => isRestarting(observed, pod));
+  const isStart = etcd.state !== 'running' || (before?.status !== 'True' && waitsForPeers);
   return isStart && observed.nowMs - Date.parse(decision.since) <= START_MS_MAX && canFormQuorum(observed);
+}
+
+/** Returns whether the agent reports that it is starting etcd again, as it does after the rollback of a restore. */
+function isRestarting(observed: ObservedCluster, pod: ObservedPod): boolean {
+  const state = freshStatus(observed, pod)?.etcd.state;
+  return (state === 'absent' || state === 'at-gate' || state === 'starting') && mayServeSoon(observed, pod);
 }
 
 function canFormQuorum(observed: ObservedCluster): boolean {

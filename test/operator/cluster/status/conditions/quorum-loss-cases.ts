@@ -16,6 +16,13 @@ const leaderless = {
 /** The only remaining member has no leader. */
 const alone = healthy.written().starting(1, 2).pod(0, { ready: false }).withAgentStatus(0, leaderless);
 const resuming = healthy.gated(0, 'QuorumLost').gated(1, 'QuorumLost').starting(2);
+/** A restore was rolled back after it had stopped two members. The third one kept running. */
+const restarting = healthy
+  .written()
+  .gated(1, 'OwnData')
+  .gated(2, 'OwnData')
+  .pod(0, { ready: false })
+  .withAgentStatus(0, leaderless);
 const emptied = { hasData: false, members: [] };
 
 /** A Pod with a kubelet warning about its volume, whose agent has not responded yet. */
@@ -79,6 +86,20 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
         .gated(1, 'SeedElsewhere', { ...emptied, data: null })
         .gated(2, 'SeedElsewhere', { ...emptied, data: null }),
       'False MembersStarting',
+    ],
+    ['a running member waits for members that restart', restarting, 'False MembersStarting'],
+    ['restarting members take too long', restarting.later(40_000), 'True QuorumLost'],
+    [
+      'members restart after the loss was reported',
+      restarting.withStatusFields({ conditions: alone.status.conditions ?? [] }),
+      'True QuorumLost',
+    ],
+    [
+      'the other members wait without data',
+      restarting
+        .gated(1, 'NewVolume', { ...emptied, data: null })
+        .gated(2, 'NewVolume', { ...emptied, data: null }),
+      'True QuorumLost',
     ],
     ['members cannot reach each other for a long time', resuming.later(40_000), 'True QuorumLost'],
     [
