@@ -1,3 +1,4 @@
+import { createWriteStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
@@ -11,7 +12,6 @@ const FLUSH_BYTES = 32 * 1024 ** 2;
  * the disk would otherwise be idle during the download, and delay the hash.
  */
 export async function writeDownload(bytes: ByteStream, path: string, signal: AbortSignal): Promise<void> {
-  await using file = await open(path, 'w');
   let flushing = Promise.resolve();
   async function* withFlushes(): ByteStream {
     let unflushedBytes = 0;
@@ -21,12 +21,18 @@ export async function writeDownload(bytes: ByteStream, path: string, signal: Abo
       if (unflushedBytes >= FLUSH_BYTES) {
         unflushedBytes = 0;
         await flushing;
-        flushing = file.datasync();
+        flushing = flush(path);
         // The next `await flushing` reports a failure.
         flushing.catch(() => undefined);
       }
     }
     await flushing;
   }
-  await pipeline(withFlushes(), file.createWriteStream({ highWaterMark: WRITE_BEHIND_BYTES }), { signal });
+  // Nothing is awaited before this call, because an error of a response that has no reader would be unhandled.
+  await pipeline(withFlushes(), createWriteStream(path, { highWaterMark: WRITE_BEHIND_BYTES }), { signal });
+}
+
+async function flush(path: string): Promise<void> {
+  await using file = await open(path, 'r+');
+  await file.datasync();
 }

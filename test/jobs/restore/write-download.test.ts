@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { it } from 'node:test';
 import { writeDownload } from '../../../src/jobs/restore/write-download.ts';
 import { streamOf } from '../../../src/runtime/byte-stream.ts';
@@ -30,4 +31,10 @@ it('reports a failure of the last flush', async ({ signal }) => {
   await assert.rejects(writeDownload(streamOf(CHUNKS.slice(0, 33)), '/dev/null', signal), {
     syscall: 'fdatasync',
   });
+});
+
+it('reports the error of a response that breaks before the file is open', async ({ signal }) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'quorate-download-'));
+  const response = new PassThrough().destroy(new Error('connection reset'));
+  await assert.rejects(writeDownload(response, join(folder.path, 'snapshot.db'), signal), /connection reset/);
 });
