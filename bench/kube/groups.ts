@@ -31,18 +31,18 @@ export const KUBE_GROUPS = {
 const CONCURRENT_CLUSTERS = 5;
 const CROWD_RUNS_MAX = 3;
 
-const WITH_LOWER_BOUND = { floor: 'plain', bound: 'sidecar', product: 'quorate' } as const;
+const WITH_SIDECAR = { floor: 'plain', sidecar: 'sidecar', product: 'quorate' } as const;
 const TLS_AGAINST_PLAINTEXT = { floor: 'quorate', product: 'encrypted' } as const;
 
 async function measureFormingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
   const costs: AgentCost[] = [];
-  const runs = await compare(context, 'forming', WITH_LOWER_BOUND, (kind) =>
+  const runs = await compare(context, 'forming', WITH_SIDECAR, (kind) =>
     measureForming(environment, kind, 3, async (name) => {
       const pods = isManaged(kind) ? ordinalsBelow(3).map((ordinal) => `${name}-${ordinal}`) : [];
       costs.push(...(await Promise.all(pods.map(environment.agentCost))));
     }),
   );
-  const single = await compare(context, 'forming one member', WITH_LOWER_BOUND, (kind) =>
+  const single = await compare(context, 'forming one member', WITH_SIDECAR, (kind) =>
     measureForming(environment, kind, 1),
   );
   const agents = { product: samplesOf(costs) };
@@ -60,7 +60,7 @@ async function measureFormingGroup(environment: KubeEnvironment, context: RunCon
         (run) => run.healthyMs / 1e3,
         timesBaseline(1.5),
       ),
-      lowerBound(runs, (run) => run.healthyMs / 1e3),
+      sidecarFigure(runs, (run) => run.healthyMs / 1e3),
       buildFigure(
         'apply → 1 voter and a write',
         's',
@@ -68,7 +68,7 @@ async function measureFormingGroup(environment: KubeEnvironment, context: RunCon
         (run) => run.healthyMs / 1e3,
         timesBaseline(1.2),
       ),
-      lowerBound(single, (run) => run.healthyMs / 1e3),
+      sidecarFigure(single, (run) => run.healthyMs / 1e3),
       buildFigure(
         'agent, CPU time until Running',
         's',
@@ -121,7 +121,7 @@ async function measureScalingGroup(environment: KubeEnvironment, context: RunCon
 }
 
 async function measureHealingGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
-  const pod = await compare(context, 'leader Pod', WITH_LOWER_BOUND, (kind) =>
+  const pod = await compare(context, 'leader Pod', WITH_SIDECAR, (kind) =>
     measureLeaderPod(environment, kind),
   );
   const volume = await repeat(context, 'lost volume', () => measureLostVolume(environment));
@@ -136,7 +136,7 @@ async function measureHealingGroup(environment: KubeEnvironment, context: RunCon
         (run) => run.backMs / 1e3,
         timesBaseline(1.4),
       ),
-      lowerBound(pod, (run) => run.backMs / 1e3),
+      sidecarFigure(pod, (run) => run.backMs / 1e3),
       buildFigure(
         'longest write gap meanwhile',
         'ms',
@@ -190,7 +190,7 @@ async function measureThroughputGroup(
 async function measureCrowdGroup(environment: KubeEnvironment, context: RunContext): Promise<FigureGroup> {
   let cost: OperatorCost | undefined;
   const fewerRuns = { ...context, runs: Math.min(CROWD_RUNS_MAX, context.runs) };
-  const runs = await compare(fewerRuns, 'five clusters', WITH_LOWER_BOUND, (kind) =>
+  const runs = await compare(fewerRuns, 'five clusters', WITH_SIDECAR, (kind) =>
     measureConcurrentForming(environment, kind, CONCURRENT_CLUSTERS, async () => {
       cost ??= await environment.measureOperator();
     }),
@@ -201,7 +201,7 @@ async function measureCrowdGroup(environment: KubeEnvironment, context: RunConte
     notes: ['The operator is measured for one minute while it manages five idle clusters.'],
     figures: [
       buildFigure('until the last cluster is healthy', 's', runs, (ms) => ms / 1e3, timesBaseline(2)),
-      lowerBound(runs, (ms) => ms / 1e3),
+      sidecarFigure(runs, (ms) => ms / 1e3),
       buildFigure(
         'operator, resident memory',
         'MB',
@@ -254,9 +254,9 @@ async function measureEncryptionGroup(
 }
 
 /** Builds the row that shows how much of the figure above it any Node.js sidecar would cost. */
-function lowerBound<T>(
-  { bound, floor }: SamplesBySide<'bound' | 'floor', T>,
+function sidecarFigure<T>(
+  { sidecar, floor }: SamplesBySide<'sidecar' | 'floor', T>,
   seconds: (run: T) => number,
 ): Figure {
-  return buildFigure('  plain with an idle sidecar', 's', { product: bound, floor }, seconds);
+  return buildFigure('  plain with an idle sidecar', 's', { product: sidecar, floor }, seconds);
 }

@@ -13,7 +13,7 @@ import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';
 import { plainEtcd } from './plain-etcd.ts';
 import type { Endpoint } from './prober-program.ts';
 
-/** `sidecar` is a plain StatefulSet with an idle Node.js sidecar: the lower bound for a Pod with an agent. */
+/** `sidecar` is a plain StatefulSet with an idle Node.js sidecar: a reference for the cost of any sidecar. */
 export type ClusterKind = 'quorate' | 'encrypted' | 'plain' | 'sidecar';
 
 /** Returns whether a cluster of this kind is an EtcdCluster. */
