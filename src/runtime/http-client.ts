@@ -3,6 +3,7 @@
  * reachable, from a missing response, which proves nothing.
  */
 import {
+  type ClientRequest,
   Agent as HttpAgent,
   type IncomingMessage,
   request as openPlain,
@@ -133,13 +134,14 @@ async function send(
   request: HttpRequest,
   signal: AbortSignal,
 ): Promise<HttpClientResult> {
+  const { url, method = 'GET', headers = {}, body, serverName, ca } = request;
+  let exchange: ClientRequest | undefined;
   try {
-    const { url, method = 'GET', headers = {}, body, serverName, ca } = request;
     const server = {
       ...(serverName === undefined ? {} : { servername: serverName }),
       ...(ca === undefined ? {} : { ca: trustAnchors(ca) }),
     };
-    const exchange = open(url, { ...requestOptions, ...server, method, headers: { ...headers }, signal });
+    exchange = open(url, { ...requestOptions, ...server, method, headers: { ...headers }, signal });
     const response = await sendHttpRequest(exchange, body, signal);
     const text = await readResponseText(BODY_BYTES_MAX, response);
     return {
@@ -149,6 +151,11 @@ async function send(
       body: text,
     };
   } catch (error) {
+    // A server can close an idle connection just as it is reused; etcd's peer port does so after 5 s. Each retry
+    // removes a connection from the pool, and all attempts share one timeout.
+    if (method === 'GET' && exchange?.reusedSocket && errorCode(error) === 'ECONNRESET' && !signal.aborted) {
+      return send(open, requestOptions, request, signal);
+    }
     return failureOf(signal.aborted ? signal.reason : error);
   }
 }

@@ -167,3 +167,34 @@ describe('an HTTP request', () => {
     assert.equal((await pending).kind, 'unknown');
   });
 });
+
+describe('a connection that the server closes instead of responding', () => {
+  /** Sends two requests to a server that responds `responses` times on each connection. */
+  async function sendTwice(t: TestContext, method: 'GET' | 'PUT', responses: number) {
+    const sockets: unknown[] = [];
+    const url = await serveHttp(t, ({ socket }, response) => {
+      sockets.push(socket);
+      if (sockets.filter((each) => each === socket).length > responses) {
+        socket.destroy();
+      } else {
+        response.end();
+      }
+    });
+    const client = aClient(t, { connectionsMax: 1 });
+    await client.send({ method, url, timeoutMs: TIMEOUT_MS }, t.signal);
+    const { kind } = await client.send({ method, url, timeoutMs: TIMEOUT_MS }, t.signal);
+    return { kind, requests: sockets.length };
+  }
+
+  it('is replaced if a GET request took it from the pool', async (t) => {
+    assert.deepEqual(await sendTwice(t, 'GET', 1), { kind: 'answered', requests: 3 });
+  });
+
+  it('fails a request that may have changed something', async (t) => {
+    assert.deepEqual(await sendTwice(t, 'PUT', 1), { kind: 'unknown', requests: 2 });
+  });
+
+  it('fails the request if the connection was new', async (t) => {
+    assert.deepEqual(await sendTwice(t, 'GET', 0), { kind: 'unknown', requests: 2 });
+  });
+});
