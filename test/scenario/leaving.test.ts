@@ -172,7 +172,10 @@ test('F44: a leader transfers leadership before it restarts, and before it leave
   assert.deepEqual(idsByName(await waitUntilHealthy(scenario, 3)), before);
   assert.ok(
     journal.findLines(2, { membershipCall: 'MoveLeader' }).length > 0,
-    'leadership was transferred before the restart',
+    `no leadership transfer before the restart:\n${journal
+      .findLines(2, {})
+      .map(({ line }) => line['msg'])
+      .join('\n')}`,
   );
   await moveLeaderTo(scenario, 2);
   const from = journal.lines.length;

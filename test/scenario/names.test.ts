@@ -1,4 +1,4 @@
-/** F6, F34, F57, F58 with members that reach each other by DNS name instead of by address, as on Kubernetes. */
+/** F6, F34, F44, F57, F58 with members that reach each other by DNS name instead of by address, as on Kubernetes. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
@@ -9,6 +9,7 @@ import { assertInvariants, countCalls, freshStarts } from './support/cluster-inv
 import { NAME_SERVER_ADDRESS, runInDnsNamespace } from './support/dns-namespace.ts';
 import { hasFields } from './support/journal.ts';
 import { NO_NAMESPACES } from './support/linux-namespaces.ts';
+import { moveLeaderTo } from './support/move-leader.ts';
 import { type NameServer, startNameServer, trueAddresses } from './support/name-server.ts';
 import { suspendMember } from './support/suspend-member.ts';
 import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
@@ -78,6 +79,24 @@ if (NAME_SERVER_ADDRESS === undefined) {
     dns.publish(scenario, trueAddresses(scenario, ALL));
     down.resume();
     await assertInvariants(scenario, { voters: 4, writers: [writer], calls: { add: 3, promote: 3 } });
+  });
+
+  test('F44: a restarting leader transfers leadership even if its first DNS lookups fail', async (t) => {
+    const { scenario, dns } = await startNamedCluster(t, 3);
+    const { journal } = scenario;
+    await waitUntilHealthy(scenario, 3);
+    const writer = startWriter(scenario);
+    await moveLeaderTo(scenario, 2);
+    dns.setFault({ kind: 'servfail' });
+    const firstVerdict = journal.waitForLine(2, { reason: 'StillWanted' });
+    await Promise.all([
+      scenario.local().deletePod(2),
+      firstVerdict.then(() => dns.setFault({ kind: 'none' })),
+    ]);
+    await waitUntilHealthy(scenario, 3);
+    assert.equal(journal.findLines(2, { membershipCall: 'MoveLeader' }).length, 1);
+    assert.equal((await firstVerdict).line['verdict'], 'look-again');
+    await assertInvariants(scenario, { voters: 3, writers: [writer], calls: FORMED });
   });
 
   test('F57: a member whose name temporarily resolves to another member recovers when DNS is correct again', async (t) => {

@@ -9,8 +9,7 @@
  */
 
 import type { Intent, Self } from '../../../model/agent-observed-state.ts';
-import type { LocalEtcd } from '../../../model/local-etcd-state.ts';
-import type { EtcdId } from '../../../model/member.ts';
+import type { EtcdStatus, LocalEtcd } from '../../../model/local-etcd-state.ts';
 import type { Volume, Wal } from '../../../model/member-volume-state.ts';
 import { isMarkedAsRemoved } from '../data/removed-member-data.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
@@ -28,6 +27,9 @@ export const LEAVE_UNSEEN_MAX_MS = 3_000;
  * are on disk.
  */
 const ETCD_STOPS_MS = 2_000;
+
+/** How long a restarting leader searches for a successor, in ms. This allows a second attempt after a timeout. */
+const SUCCESSOR_SEARCH_MS = 2_000;
 
 /**
  * Returns how long the preStop hook may take. The Pod terminates at the end of the grace period even if the cluster
@@ -61,7 +63,7 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
   const { replicas } = view.intent.value;
   if (stayReason !== undefined) {
     return stayReason.transfersLeadership
-      ? decideRestart(view, view.etcd.status.memberId, stayReason, replicas)
+      ? decideRestart(view, view.etcd.status, stayReason, replicas)
       : { kind: 'stay', reason: stayReason.reason, message: stayReason.message };
   }
   return decideDeparture(view, replicas, view.etcd.status.memberId);
@@ -162,20 +164,43 @@ function findReasonToStay(self: Self, intent: Intent): StayReason | undefined {
  * Returns the verdict for a restart. A leader transfers leadership first, because the stop may be abrupt. It does so
  * only once: two Pods that stop together would otherwise pass leadership back and forth until their deadlines.
  */
-function decideRestart(view: LeaveView, self: EtcdId, cause: StayReason, replicas: number): LeaveVerdict {
+function decideRestart(
+  view: LeaveView,
+  status: EtcdStatus,
+  cause: StayReason,
+  replicas: number,
+): LeaveVerdict {
+  const self = status.memberId;
   const stay: LeaveVerdict = { kind: 'stay', reason: cause.reason, message: cause.message };
   const finding = findQuorum(view.voters);
-  if (view.handedOver || !finding.found || finding.quorum.leader.id !== self) {
+  const leaderId = finding.found ? finding.quorum.leader.id : status.leaderId;
+  if (view.handedOver || leaderId !== self) {
     return stay;
   }
-  const target = chooseNextLeader(view, finding.quorum, self, (ordinal) => ordinal < replicas);
-  return target === undefined
-    ? stay
-    : {
-        kind: 'move-leader',
-        reason: cause.reason,
-        message: `${cause.message} Transferring leadership to member ${target.id} before etcd stops.`,
-        target: target.id,
-        leaderUrl: finding.quorum.leader.clientUrl,
-      };
+  if (!finding.found) {
+    return waitForSuccessor(view, cause, 'no quorum confirms the member list');
+  }
+  const { quorum } = finding;
+  const target = chooseNextLeader(view, quorum, self, (ordinal) => ordinal < replicas);
+  if (target === undefined) {
+    const mayRespond = quorum.members.some(
+      ({ id, isLearner, contact }) =>
+        id !== self && !isLearner && (contact.kind === 'silent' || contact.kind === 'unresolved'),
+    );
+    return mayRespond ? waitForSuccessor(view, cause, 'no voter that can take over responds') : stay;
+  }
+  return {
+    kind: 'move-leader',
+    reason: cause.reason,
+    message: `${cause.message} Transferring leadership to member ${target.id} before etcd stops.`,
+    target: target.id,
+    leaderUrl: quorum.leader.clientUrl,
+  };
+}
+
+/** Delays the restart briefly, because one failed request does not prove that there is no successor. */
+function waitForSuccessor(view: LeaveView, { reason, message }: LeaveCause, why: string): LeaveVerdict {
+  return view.nowMs - view.calledAtMs < SUCCESSOR_SEARCH_MS
+    ? retryLeave(reason, `${message} Waiting to transfer leadership, because ${why}.`)
+    : { kind: 'stay', reason, message: `${message} Leadership was not transferred, because ${why}.` };
 }

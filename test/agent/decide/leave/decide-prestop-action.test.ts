@@ -247,3 +247,28 @@ function scaledTo(replicas: number): LeaveView['intent'] {
 function summarize(verdict: LeaveVerdict): string {
   return `${verdict.kind} ${verdict.reason}`;
 }
+
+describe('a leader that restarts and finds no successor', () => {
+  const etcd = running({ memberId: memberId(2), leaderId: memberId(2) });
+  const decide = (fields: Partial<LeaveView>) =>
+    summarize(decideLeave(aLeaveView({ intent: scaledTo(3), etcd, ...fields })));
+  const withPeers = (contact: PeerContact) =>
+    ledBy(2, [aMember(0, { contact }), aMember(1, { contact }), aMember(2)]);
+
+  for (const [cause, voters] of [
+    ['the member list times out', { kind: 'silent', why: 'no answer in time' }],
+    ['the other voters respond late', withPeers({ kind: 'silent' })],
+    ['a DNS lookup fails', withPeers({ kind: 'unresolved' })],
+  ] as const) {
+    it(`checks again for two seconds if ${cause}`, () => {
+      assert.equal(decide({ voters, nowMs: NOW_MS + 1_999 }), 'look-again StillWanted');
+      assert.equal(decide({ voters, nowMs: NOW_MS + 2_000 }), 'stay StillWanted');
+      assert.equal(decide({ voters, handedOver: true }), 'stay StillWanted');
+    });
+  }
+
+  it('does not wait if the other voters have stopped, or if there are none', () => {
+    assert.equal(decide({ voters: withPeers(REFUSES) }), 'stay StillWanted');
+    assert.equal(decide({ voters: ledBy(2, [aMember(2)]) }), 'stay StillWanted');
+  });
+});
