@@ -133,7 +133,12 @@ export async function readFile({ space }: TestCluster, path: string): Promise<st
   await space.view.until(`${name} has terminated`, () =>
     space.view.pod(name)?.containers.find(({ state }) => state === 'terminated'),
   );
-  return space.kubectl.must(['logs', name]);
+  const output = await space.kubectl.must(['logs', name]);
+  const exitCode = 'jsonpath={.status.containerStatuses[0].state.terminated.exitCode}';
+  if ((await space.kubectl.must(['get', 'pod', name, '-o', exitCode])) !== '0') {
+    throw new Error(`cannot read ${path}: ${output}`);
+  }
+  return output;
 }
 
 const podsSchema = v.object({

@@ -1,7 +1,15 @@
-/** The Pods of Jobs use the configured identity, finish next to sidecars, and leave no work volumes. */
+/** The Pods of Jobs use the configured identity, finish next to sidecars, and leave no objects behind. */
 
 import assert from 'node:assert/strict';
-import { applyBackup, beginRestore, keysOf, put, restore } from '../support/backup-steps.ts';
+import {
+  applyBackup,
+  backUp,
+  beginRestore,
+  keysOf,
+  put,
+  readFile,
+  restore,
+} from '../support/backup-steps.ts';
 import { bareContainer } from '../support/bare-pod.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { gatewayOf } from '../support/etcd-request.ts';
@@ -133,5 +141,32 @@ e2eTest(
       await kubectl.must(['wait', claim, '--for=delete', ...WAIT], LONG);
     }
     assert.deepEqual(await namesOf('pvc'), kept);
+  },
+);
+
+e2eTest(
+  'an expired EtcdBackup and the workloads of removed features are deleted',
+  { minutes: 8 },
+  async (testbed) => {
+    const cluster = await applyCluster(testbed, { spec: { size: 1 } });
+    const { kubectl } = cluster.space;
+    await cluster.untilSettled({ size: 1 });
+    const { storagePath = '' } = await backUp(cluster, 'once');
+    const stored = await readFile(cluster, storagePath);
+    await applyBackup(cluster, 'once', { ttl: '1s' });
+    await kubectl.must(['wait', 'etcdbackup/once', '--for=delete', ...WAIT], LONG);
+    assert.equal(await readFile(cluster, storagePath), stored);
+    await assert.rejects(readFile(cluster, `${storagePath}.missing`), /cannot read/);
+
+    for (const [features, event] of [
+      [{ continuous: { maxLag: '1s' }, drill: { schedule: '@yearly' } }, 'create'],
+      [{}, 'delete'],
+    ] as const) {
+      await applyBackup(cluster, 'nightly', { schedule: '@yearly', ...features });
+      for (const object of ['deployment/nightly-archive', 'cronjob/nightly-drill']) {
+        await kubectl.must(['wait', object, `--for=${event}`, ...WAIT], LONG);
+      }
+    }
+    assert.equal((await kubectl.must(['get', 'cronjobs', '-o', 'name'])).trim(), 'cronjob.batch/nightly');
   },
 );
