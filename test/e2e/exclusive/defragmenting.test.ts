@@ -78,7 +78,9 @@ for (const { what, values, how, receivesSnapshot } of CASES) {
       assert.equal(stayed, how === 'online' ? 3 : 0);
       // Another Job would transfer the leadership during the checks that follow.
       await cluster.edit({ maintenance: null });
-      await assertInvariants(cluster, { size: 3, writer });
+      // A large database exceeds a quarter of its quota before the test compacts it.
+      const growing = { about: 'EtcdCluster/demo', reason: 'HistoryGrowing', message: /quota/ };
+      await assertInvariants(cluster, { size: 3, writer, warnings: how === 'restart' ? [growing] : [] });
     },
   );
 }

@@ -44,6 +44,7 @@ e2eTest(
     await assertInvariants(cluster, {
       size: 3,
       warnings: [
+        { about: 'EtcdCluster/demo', reason: 'HistoryGrowing', message: /quota/ },
         { about: 'EtcdCluster/demo', reason: 'MemberWarns', message: /SpaceLow.*80%/ },
         { about: 'EtcdCluster/demo', reason: 'MemberNeedsHuman', message: /SpaceExhausted/ },
       ],
