@@ -124,6 +124,8 @@ const agentStatusSchema = v.object({
   canStopEtcd: v.exactOptional(v.boolean()),
   /** Whether the data was copied from a Pod of another namespace or cluster. */
   isCopy: v.exactOptional(v.boolean()),
+  /** Whether the marker records that the member that owns the data was removed. Absent in older agents. */
+  isRemoved: v.exactOptional(v.boolean()),
   /** The state of a migration's source, and the endpoints that were contacted. Present only during the checks. */
   source: v.exactOptional(v.object({ endpoints: v.array(v.string()), report: sourceReportSchema })),
   /** The certificates in the Pod. Empty without TLS. Digests are the SHA-256 of the files, in hexadecimal. */

@@ -191,7 +191,9 @@ test('status shows a cluster whose supervisor was killed, and up takes the clust
 
 test('recover restores a cluster that has lost two of three disks, and rejects a cluster that has a quorum', async (t) => {
   const { up, run, fail, status } = createPlayground(t);
-  await up('--size', '3');
+  // The retained disks of the two removed members must not count as survivors.
+  await up('--size', '5');
+  await run('scale', '3');
   const before = await status();
   const put = await withKeys(t, before, (api, url) => api.put(url, 'kept', 'yes', t.signal));
   assert.equal(put.kind, 'acknowledged');

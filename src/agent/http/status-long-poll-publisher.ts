@@ -14,6 +14,7 @@ import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { foreignPeerUrlOf, listsOtherPods } from '../decide/data/detect-copied-volume.ts';
 import { isLogMarkedClean } from '../decide/data/record-wal-free-of-v2-entries.ts';
+import { isMarkedAsRemoved } from '../decide/data/removed-member-data.ts';
 import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
 import { migrationOf } from '../decide/migration/join-source.ts';
@@ -126,12 +127,14 @@ function statusOf(
     diskPace: _diskPace,
     lastEntry: _lastEntry,
     isCopy: _isCopy,
+    isRemoved: _isRemoved,
     isUncompacted: _isUncompacted,
     source: _source,
     ...earlier
   } = before;
   const room = reportedFreeSpace(view);
   const etcd = etcdStatusOf(view, view.self);
+  const data = dataOf(view);
   return {
     ...earlier,
     observedAt: clock.timestamp(),
@@ -143,7 +146,8 @@ function statusOf(
     volumeId: marker?.volumeId ?? null,
     hasData: holdsData(view.volume),
     isEmpty: view.volume.kind === 'readable' && view.volume.wal.kind === 'none',
-    data: dataOf(view),
+    data,
+    ...(data !== null && isMarkedAsRemoved(marker, data.memberId) ? { isRemoved: true } : {}),
     generation: record?.generation ?? marker?.generation ?? before.generation,
     ...logOf(view),
     ...lastEntryOf(view),

@@ -1,13 +1,16 @@
 /** The restore state machine's view of a local cluster, read from its volumes. */
 
 import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { readLastEntry } from '../../adapters/etcd/read-last-wal-entry.ts';
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
+import { readMarker } from '../../adapters/volume/read-volume-identity-marker.ts';
 import { type EtcdId, quorumOf } from '../../model/member.ts';
 import { memberNameOf } from '../../model/member-names-and-urls.ts';
 import type { ClusterFacts, StoredState } from '../../model/restore/state-machine-types.ts';
 import { entriesSinceStart } from '../../model/restore-revision-bump.ts';
 import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/surviving-member.ts';
+import { MARKER_FILE } from '../../model/volume-identity-marker.ts';
 import { namesOf, pathsOf } from './cluster-paths-and-addresses.ts';
 import { desiredSizeOf } from './fake-api-state.ts';
 import { openExisting } from './load-or-initialize-cluster-state.ts';
@@ -80,6 +83,7 @@ export function assertRecoverable({ survivors, quorumSize }: ClusterFacts, size:
   }
 }
 
+/** Returns the volumes that hold data, except those that are retained from removed members. */
 async function readVolumes(folder: string): Promise<readonly MemberVolume[]> {
   const paths = pathsOf(folder);
   const { file } = openExisting(paths);
@@ -90,7 +94,9 @@ async function readVolumes(folder: string): Promise<readonly MemberVolume[]> {
     .toSorted()) {
     const directory = paths.dataOf(ordinal);
     const wal = await readWal(directory, AbortSignal.timeout(READ_MS_MAX));
-    if (wal.kind === 'present') {
+    const found = await readMarker(join(paths.volumeOf(ordinal), MARKER_FILE));
+    const removed = found.kind === 'present' ? found.marker.removedMember : undefined;
+    if (wal.kind === 'present' && wal.memberId !== removed) {
       volumes.push({ name: memberNameOf(names, ordinal), ordinal, directory, clusterId: wal.clusterId });
     }
   }

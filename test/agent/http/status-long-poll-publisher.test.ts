@@ -48,6 +48,17 @@ describe('the status of an agent', () => {
     assert.equal(loweredAfter(100, { kind: 'at-gate', sinceMs: 0, failedStarts: 0 }), undefined);
   });
 
+  it('reports a removal only while the data of the removed member is on the volume', () => {
+    const { board } = aBoard();
+    const isRemovedWith = (volume: Volume) => {
+      board.publish(aMemberView({ volume }), SERVING, 0);
+      return board.status.isRemoved;
+    };
+    assert.equal(isRemovedWith(dataVolume({ removedMember: memberId(1) })), true);
+    assert.equal(isRemovedWith(emptyVolume()), undefined);
+    assert.equal(isRemovedWith(dataVolume({ removedMember: memberId(7) })), undefined);
+  });
+
   it('is empty before the first observation', () => {
     const { board } = aBoard();
     const { status } = board;

@@ -77,8 +77,13 @@ function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
   }
   const status = freshStatus(observed, pod);
   return status === undefined
-    ? !isStuck(observed, pod) && !isAgentUnresponsive(observed, pod)
+    ? !isStuck(observed, pod) && (!isAgentUnresponsive(observed, pod) || mayAgentBeStarting(observed, pod))
     : !waitsWithoutData(observed, status) || status.data !== null;
+}
+
+/** On a busy node, a new agent can miss the first-response timeout, which is meant for running agents. */
+function mayAgentBeStarting({ nowMs }: ObservedCluster, { ready, agent }: ObservedPod): boolean {
+  return !ready && agent.kind === 'never' && nowMs - (agent.polledSinceMs ?? nowMs) <= START_MS_MAX;
 }
 
 /**

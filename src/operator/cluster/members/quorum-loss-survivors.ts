@@ -6,14 +6,17 @@ import type { Survivor } from '../../../model/surviving-member.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { freshStatus, raftNumber } from './member-health.ts';
 
-/** Returns the members whose agents respond and whose volumes hold data of this cluster. */
+/**
+ * Returns the members whose agents respond and whose volumes hold data of this cluster. A removed member does not
+ * count: it cannot vote, and its retained data may be of any age.
+ */
 export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
   const { record } = observed;
   const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
   const applied = record.kind === 'present' ? record.applied : undefined;
   return observed.pods.flatMap((pod) => {
     const status = pod.deleting ? undefined : freshStatus(observed, pod);
-    if (formed === undefined || status?.data?.clusterId !== formed.clusterId) {
+    if (formed === undefined || status?.data?.clusterId !== formed.clusterId || status.isRemoved === true) {
       return [];
     }
     const last = logEndOf(status.lastEntry);

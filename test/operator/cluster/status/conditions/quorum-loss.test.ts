@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { checkSurvivors } from '../../../../../src/model/restore/preflight-checks.ts';
 import { quorumStartupDeadlineMs } from '../../../../../src/operator/cluster/members/detect-quorum-loss.ts';
 import { quorumLostCondition } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
 import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-state-for-restore.ts';
@@ -44,6 +45,42 @@ it('reports a lost quorum as soon as starting members exceed the timeout, and re
   assert.equal(starting.later(waitMs).condition('QuorumLost'), 'True QuorumLost');
   assert.equal(quorumStartupDeadlineMs(starting.later(waitMs).observed), undefined);
   assert.equal(quorumStartupDeadlineMs(healthy.observed), undefined);
+});
+
+it('waits for the first response of agents in new Pods before it reports a lost quorum or allows a recovery', () => {
+  const slow = { agent: { kind: 'never', polledSinceMs: NOW_MS - 6_000 } } as const;
+  const waking = anObservedCluster(3)
+    .starting(0, 1)
+    .pod(0, slow)
+    .pod(1, slow)
+    .gated(2, 'PeersUnreachable')
+    .withAgentStatus(2, { decision: { since: new Date(NOW_MS).toISOString() } });
+  assert.equal(waking.condition('QuorumLost'), 'False MembersStarting');
+  assert.equal(clusterFactsOf(waking.observed).quorum, 'unclear');
+
+  const late = waking.later(
+    (quorumStartupDeadlineMs(waking.observed) ?? assert.fail('no deadline')) - NOW_MS,
+  );
+  assert.equal(late.condition('QuorumLost'), 'True PeersUnreachable');
+  assert.equal(clusterFactsOf(late.observed).quorum, 'lost');
+
+  const old = { agent: { kind: 'never', polledSinceMs: NOW_MS - 31_000 } } as const;
+  assert.equal(waking.pod(0, old).pod(1, old).condition('QuorumLost'), 'True PeersUnreachable');
+});
+
+it('does not offer a removed member as a survivor, and does not make a recovery wait for it', () => {
+  const lost = anObservedCluster(3)
+    .withoutPod(0)
+    .gated(1, 'PeersUnreachable', { isRemoved: true })
+    .gated(2, 'QuorumLost', { lastEntry: { term: '4', index: '812' } })
+    .later(31_000)
+    .reportedNow(1)
+    .reportedNow(2);
+  assert.deepEqual(
+    lost.status.quorumLoss?.survivors?.map(({ name }) => name),
+    ['demo-2'],
+  );
+  assert.equal(checkSurvivors(clusterFactsOf(lost.observed)), undefined);
 });
 
 describe('Pods that Kubernetes still reports as ready, but whose agents have stopped responding,', () => {
