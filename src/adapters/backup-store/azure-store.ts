@@ -3,7 +3,8 @@ import { DefaultAzureCredential, WorkloadIdentityCredential } from '@azure/ident
 import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
 import { azureErrorOf } from './azure-error.ts';
 import type { BackupStore, StoredObject } from './backup-store.ts';
-import { type PrefixedNames, prefixedNames } from './bucket-key-prefix.ts';
+import { prefixedNames } from './bucket-key-prefix.ts';
+import { bucketLister, type KeyRange } from './list-bucket.ts';
 import { mapErrors } from './map-errors.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore, withStallTimeout } from './stalled-transfer-timeout.ts';
@@ -57,7 +58,11 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
         signal,
       );
     },
-    list: (prefix, signal) => listObjects(container, settings, prefix, names, signal),
+    list: bucketLister(
+      names,
+      (range, signal) => listKeys(container, range, signal),
+      (error, prefix) => azureErrorOf(error, settings, prefix),
+    ),
     remove: async (name, abortSignal) => {
       await mapped(name, () => container.getBlobClient(names.keyOf(name)).deleteIfExists({ abortSignal }));
     },
@@ -95,19 +100,13 @@ function podIdentity(): DefaultAzureCredential | WorkloadIdentityCredential {
     : new WorkloadIdentityCredential({ disableInstanceDiscovery: true });
 }
 
-async function* listObjects(
+async function* listKeys(
   container: ContainerClient,
-  settings: AzureSettings,
-  prefix: string,
-  { keyOf, nameOf }: PrefixedNames,
-  signal: AbortSignal,
+  { prefix, start }: KeyRange,
+  abortSignal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  try {
-    for await (const blob of container.listBlobsFlat({ prefix: keyOf(prefix), abortSignal: signal })) {
-      const { contentLength = 0, lastModified } = blob.properties;
-      yield { name: nameOf(blob.name), bytes: contentLength, modifiedAtMs: lastModified.getTime() };
-    }
-  } catch (error) {
-    throw azureErrorOf(error, settings, prefix);
+  const options = { prefix, abortSignal, ...(start === undefined ? {} : { startFrom: start }) };
+  for await (const { name, properties } of container.listBlobsFlat(options)) {
+    yield { name, bytes: properties.contentLength ?? 0, modifiedAtMs: properties.lastModified.getTime() };
   }
 }

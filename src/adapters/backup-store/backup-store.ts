@@ -28,8 +28,12 @@ export type BackupStore = {
   write(name: string, bytes: ByteStream, signal: AbortSignal): Promise<void>;
   /** Opens an object for reading. @throws StoreError when opening the object, or later while reading the stream */
   read(name: string, signal: AbortSignal): Promise<ByteStream>;
-  /** Lists the objects whose names start with `prefix`, sorted by name. @throws StoreError */
-  list(prefix: string, signal: AbortSignal): AsyncIterable<StoredObject>;
+  /**
+   * Lists the objects whose names start with `prefix`, sorted by full name, so `a1.2/x` precedes `a1/x`. With `after`,
+   * which need not exist, lists only the names that sort after it. The caller can stop iterating at any time.
+   * @throws StoreError
+   */
+  list(prefix: string, signal: AbortSignal, after?: string): AsyncIterable<StoredObject>;
   /** Deletes an object. A missing object is not an error. @throws StoreError */
   remove(name: string, signal: AbortSignal): Promise<void>;
   /** Deletes the data that interrupted writes left behind, which `list` does not show. @throws StoreError */

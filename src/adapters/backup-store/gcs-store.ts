@@ -1,10 +1,17 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { type Bucket, IdempotencyStrategy, Storage } from '@google-cloud/storage';
+import {
+  type Bucket,
+  type GetFilesOptions,
+  type GetFilesResponse,
+  IdempotencyStrategy,
+  Storage,
+} from '@google-cloud/storage';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { BackupStore, StoredObject } from './backup-store.ts';
-import { type PrefixedNames, prefixedNames } from './bucket-key-prefix.ts';
+import { prefixedNames } from './bucket-key-prefix.ts';
 import { gcsErrorOf } from './gcs-error.ts';
+import { bucketLister, type KeyRange } from './list-bucket.ts';
 import { mapErrors } from './map-errors.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore } from './stalled-transfer-timeout.ts';
@@ -50,7 +57,11 @@ export function createGcsStore(settings: GcsSettings, idleMs = IDLE_MS_MAX): Bac
         signal,
       );
     },
-    list: (prefix, signal) => listObjects(bucket, settings, prefix, names, signal),
+    list: bucketLister(
+      names,
+      (range, signal) => listKeys(bucket, range, signal),
+      (error, prefix) => gcsErrorOf(error, settings, prefix, true),
+    ),
     remove: async (name) => {
       await mapped(name, () => bucket.file(names.keyOf(name)).delete({ ignoreNotFound: true }));
     },
@@ -85,20 +96,23 @@ function parseCredentials(text: string): object {
   return credentials;
 }
 
-async function* listObjects(
+/** Requests each page on demand, because the stream of the library reads ahead. */
+async function* listKeys(
   bucket: Bucket,
-  settings: GcsSettings,
-  prefix: string,
-  { keyOf, nameOf }: PrefixedNames,
+  { prefix, start }: KeyRange,
   signal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  try {
-    for await (const file of bucket.getFilesStream({ prefix: keyOf(prefix) })) {
-      signal.throwIfAborted();
-      const { size = 0, updated = '' } = file.metadata;
-      yield { name: nameOf(file.name), bytes: Number(size), modifiedAtMs: Date.parse(updated) || 0 };
+  let query: GetFilesOptions | null = { prefix, ...(start === undefined ? {} : { startOffset: start }) };
+  while (query) {
+    signal.throwIfAborted();
+    const [files, nextQuery]: GetFilesResponse = await bucket.getFiles({ ...query, autoPaginate: false });
+    for (const { name, metadata } of files) {
+      yield {
+        name,
+        bytes: Number(metadata.size ?? 0),
+        modifiedAtMs: Date.parse(metadata.updated ?? '') || 0,
+      };
     }
-  } catch (error) {
-    throw gcsErrorOf(error, settings, prefix, true);
+    query = nextQuery;
   }
 }

@@ -1,16 +1,26 @@
 import { createReadStream } from 'node:fs';
-import { link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { link, open, rename, rmdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import type { BackupStore, IncompleteWriteScope, StoredObject } from './backup-store.ts';
+import { ignoreMissing, isSafeSegment, listDirectory } from './list-directory.ts';
 import { mapErrors } from './map-errors.ts';
 import { StoreError, type StoreErrorCode } from './store-error.ts';
 import type { StoreErrorMapping } from './translate-sdk-error.ts';
 
 /** The suffix of a file that is still being written. */
 const PARTIAL_SUFFIX = '.part';
+/**
+ * Partial files are at most this many directories deep, which is `NAMESPACE/NAME/HISTORY/`. A cleanup therefore finds
+ * them without reading the directories of the segments, which can hold millions of files.
+ */
+const PARTIAL_DEPTH_MAX = 3;
+/** Replaces the slashes of the deeper directories in the name of a partial file. */
+const ESCAPED_SLASH = '%2F';
+/** A write repeats a step only if a deletion removes its directory within microseconds, so a few attempts suffice. */
+const DIRECTORY_ATTEMPTS_MAX = 8;
 const FOLDER_MODE = 0o750;
 const FILE_MODE = 0o640;
 
@@ -21,10 +31,10 @@ export function createFolderStore(folder: string, hardLink: typeof link = link):
   return {
     place: folder.endsWith('/') ? folder : `${folder}/`,
     write: (name, bytes, signal) =>
-      mapped(name, () => writeAtomically(pathOf(name), bytes, hardLink, signal)),
+      mapped(name, () => writeAtomically(pathOf(name), pathOf(partialNameOf(name)), bytes, hardLink, signal)),
     read: (name, signal) => mapped(name, () => openToRead(pathOf(name), name, signal)),
-    list: (prefix, signal) => listObjects(folder, prefix, signal),
-    remove: (name) => mapped(name, () => removeFile(pathOf(name))),
+    list: (prefix, signal, after) => listObjects(folder, prefix, signal, after),
+    remove: (name) => mapped(name, () => removeFile(folder, name)),
     removeIncompleteWrites: (scope, signal) =>
       mapped(scope.prefix, () => removePartialFiles(folder, scope, signal)),
     close: async () => {},
@@ -34,7 +44,7 @@ export function createFolderStore(folder: string, hardLink: typeof link = link):
 /** Splits a name into path segments, and rejects a name that could point outside the directory. */
 function safeSegments(name: string): readonly string[] {
   const segments = name.split('/');
-  if (segments.some((segment) => segment === '' || segment === '.' || segment === '..')) {
+  if (!segments.every(isSafeSegment)) {
     throw new StoreError(
       'STORE_REFUSED',
       `"${name}" is not a valid backup name: a path segment is empty, "." or ".."`,
@@ -43,17 +53,22 @@ function safeSegments(name: string): readonly string[] {
   return segments;
 }
 
-/** Writes and flushes a temporary file next to `path`, and then gives it the final name unless that name is taken. */
+function partialNameOf(name: string): string {
+  const segments = name.split('/');
+  const rest = segments.splice(Math.min(PARTIAL_DEPTH_MAX, segments.length - 1)).join(ESCAPED_SLASH);
+  return [...segments, `${rest}.${crypto.randomUUID()}${PARTIAL_SUFFIX}`].join('/');
+}
+
+/** Writes and flushes a temporary file, and then gives it the final name unless that name is taken. */
 async function writeAtomically(
   path: string,
+  temporary: string,
   bytes: ByteStream,
   hardLink: typeof link,
   signal: AbortSignal,
 ): Promise<void> {
-  ensureDirectory(dirname(path), FOLDER_MODE);
-  const temporary = `${path}.${crypto.randomUUID()}${PARTIAL_SUFFIX}`;
   try {
-    const file = await open(temporary, 'wx', FILE_MODE);
+    const file = await createInDirectory(temporary, () => open(temporary, 'wx', FILE_MODE));
     try {
       for await (const chunk of bytes) {
         signal.throwIfAborted();
@@ -63,11 +78,25 @@ async function writeAtomically(
     } finally {
       await file.close();
     }
-    await publish(temporary, path, hardLink);
+    await createInDirectory(path, () => publish(temporary, path, hardLink));
   } finally {
     await unlink(temporary).catch(() => undefined);
   }
   await flush(dirname(path));
+}
+
+/** Creates the directory of `path` and calls `create`. Retries if a concurrent deletion removes the empty directory. */
+async function createInDirectory<T>(path: string, create: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      ensureDirectory(dirname(path), FOLDER_MODE);
+      return await create();
+    } catch (error) {
+      if (errorCode(error) !== 'ENOENT' || attempt === DIRECTORY_ATTEMPTS_MAX) {
+        throw error;
+      }
+    }
+  }
 }
 
 /**
@@ -77,7 +106,7 @@ async function publish(temporary: string, path: string, hardLink: typeof link): 
   try {
     await hardLink(temporary, path);
   } catch (error) {
-    if (errorCode(error) === 'EEXIST') {
+    if (['EEXIST', 'ENOENT'].includes(errorCode(error) ?? '')) {
       throw error;
     }
     if ((await stat(path).catch(() => undefined)) !== undefined) {
@@ -115,13 +144,15 @@ async function* readAll(stream: ByteStream, name: string): AsyncGenerator<Uint8A
   }
 }
 
-async function removeFile(path: string): Promise<void> {
+/** Removes a file, and then each directory below `folder` that became empty. */
+async function removeFile(folder: string, name: string): Promise<void> {
+  await unlink(join(folder, ...safeSegments(name))).catch(ignoreMissing);
   try {
-    await unlink(path);
-  } catch (error) {
-    if (errorCode(error) !== 'ENOENT') {
-      throw error;
+    for (let directory = dirname(name); directory !== '.'; directory = dirname(directory)) {
+      await rmdir(join(folder, directory));
     }
+  } catch {
+    // The directory is not empty or cannot be removed. Neither affects the objects.
   }
 }
 
@@ -129,15 +160,16 @@ async function* listObjects(
   folder: string,
   prefix: string,
   signal: AbortSignal,
+  after: string | undefined,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  for (const name of await listFiles(folder, prefix)) {
-    signal.throwIfAborted();
-    const stats = name.endsWith(PARTIAL_SUFFIX)
-      ? undefined
-      : await stat(join(folder, name)).catch(() => undefined);
-    if (stats !== undefined) {
-      yield { name, bytes: stats.size, modifiedAtMs: stats.mtimeMs };
-    }
+  try {
+    yield* listDirectory(
+      folder,
+      { prefix, after, includes: (name) => !name.endsWith(PARTIAL_SUFFIX) },
+      signal,
+    );
+  } catch (error) {
+    throw storeErrorOf(error, join(folder, prefix));
   }
 }
 
@@ -146,41 +178,17 @@ async function removePartialFiles(
   { prefix, isOwn, olderThanMs }: IncompleteWriteScope,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const name of await listFiles(folder, prefix)) {
-    signal.throwIfAborted();
-    const [, target] = /^(.+)\.[0-9a-f-]{36}\.part$/.exec(name) ?? [];
-    const stats =
-      target !== undefined && isOwn(target)
-        ? await stat(join(folder, name)).catch(() => undefined)
-        : undefined;
-    if (stats !== undefined && Date.now() - stats.mtimeMs > olderThanMs) {
-      await removeFile(join(folder, name));
+  // Earlier releases wrote each partial file next to its object. Only those of snapshots are large.
+  const includes = (name: string): boolean =>
+    name.endsWith('/')
+      ? name.split('/').length - 1 <= PARTIAL_DEPTH_MAX || name.endsWith('/snapshots/')
+      : name.endsWith(PARTIAL_SUFFIX);
+  for await (const { name, modifiedAtMs } of listDirectory(folder, { prefix, includes }, signal)) {
+    const target = /^(.+)\.[0-9a-f-]{36}\.part$/.exec(name)?.[1]?.replaceAll(ESCAPED_SLASH, '/');
+    if (target !== undefined && isOwn(target) && Date.now() - modifiedAtMs > olderThanMs) {
+      await removeFile(folder, name);
     }
   }
-}
-
-/** Returns the sorted names that start with `prefix`. Other directories are not opened, because they may be unreadable. */
-async function listFiles(folder: string, prefix: string, directory = ''): Promise<readonly string[]> {
-  const entries = await readdir(join(folder, directory), { withFileTypes: true }).catch((error: unknown) => {
-    if (errorCode(error) === 'ENOENT') {
-      return [];
-    }
-    throw storeErrorOf(error, join(folder, directory));
-  });
-  const lists: (readonly string[])[] = [];
-  for (const entry of entries) {
-    const name = `${directory}${entry.name}`;
-    if (
-      entry.isDirectory() &&
-      entry.name !== 'lost+found' &&
-      (prefix.startsWith(`${name}/`) || name.startsWith(prefix))
-    ) {
-      lists.push(await listFiles(folder, prefix, `${name}/`));
-    } else if (entry.isFile() && name.startsWith(prefix)) {
-      lists.push([name]);
-    }
-  }
-  return lists.flat().toSorted();
 }
 
 const DENIED: StoreErrorMapping = [

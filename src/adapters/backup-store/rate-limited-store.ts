@@ -8,7 +8,7 @@ export function rateLimitedStore(store: BackupStore, bytesPerSecond: number): Ba
     place: store.place,
     write: (name, bytes, signal) => store.write(name, throttle(bytes, bytesPerSecond, signal), signal),
     read: async (name, signal) => throttle(await store.read(name, signal), bytesPerSecond, signal),
-    list: (prefix, signal) => store.list(prefix, signal),
+    list: (prefix, signal, after) => store.list(prefix, signal, after),
     remove: (name, signal) => store.remove(name, signal),
     removeIncompleteWrites: (scope, signal) => store.removeIncompleteWrites(scope, signal),
     close: () => store.close(),

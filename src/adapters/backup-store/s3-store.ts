@@ -11,7 +11,8 @@ import {
   S3Client,
 } from '@aws-sdk/client-s3';
 import type { BackupStore, StoredObject } from './backup-store.ts';
-import { type PrefixedNames, prefixedNames } from './bucket-key-prefix.ts';
+import { prefixedNames } from './bucket-key-prefix.ts';
+import { bucketLister, type KeyRange } from './list-bucket.ts';
 import { mapErrors } from './map-errors.ts';
 import { listMultipartUploads } from './multipart-uploads.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
@@ -52,7 +53,11 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
         signal,
       );
     },
-    list: (prefix, signal) => listObjects(client, { ...settings, prefix }, names, signal),
+    list: bucketLister(
+      names,
+      (range, signal) => listKeys(client, Bucket, range, signal),
+      (error, prefix) => s3ErrorOf(error, settings, prefix),
+    ),
     remove: (name, signal) =>
       mapped(name, () => removeUnlessLocked(client, { Bucket, Key: names.keyOf(name) }, signal)),
     removeIncompleteWrites: ({ prefix, isOwn, olderThanMs }, abortSignal) =>
@@ -131,26 +136,18 @@ function createClient(
   });
 }
 
-async function* listObjects(
+async function* listKeys(
   client: S3Client,
-  settings: S3Settings & { readonly prefix: string },
-  { keyOf, nameOf }: PrefixedNames,
-  signal: AbortSignal,
+  Bucket: string,
+  { prefix, start }: KeyRange,
+  abortSignal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
-  const { bucket: Bucket, prefix } = settings;
-  try {
-    for await (const { Contents = [] } of paginateListObjectsV2(
-      { client },
-      { Bucket, Prefix: keyOf(prefix) },
-      { abortSignal: signal },
-    )) {
-      for (const { Key, Size = 0, LastModified } of Contents) {
-        if (Key !== undefined) {
-          yield { name: nameOf(Key), bytes: Size, modifiedAtMs: LastModified?.getTime() ?? 0 };
-        }
+  const input = { Bucket, Prefix: prefix, StartAfter: start };
+  for await (const { Contents = [] } of paginateListObjectsV2({ client }, input, { abortSignal })) {
+    for (const { Key, Size = 0, LastModified } of Contents) {
+      if (Key !== undefined) {
+        yield { name: Key, bytes: Size, modifiedAtMs: LastModified?.getTime() ?? 0 };
       }
     }
-  } catch (error) {
-    throw s3ErrorOf(error, settings, prefix);
   }
 }

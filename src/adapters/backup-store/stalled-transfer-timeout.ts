@@ -21,14 +21,23 @@ export function stallGuardedStore(store: BackupStore, idleMs: number): BackupSto
       guarded(name, (guard) => store.read(name, AbortSignal.any([signal, guard.signal]))),
     remove: (name, signal) =>
       guarded(name, (guard) => store.remove(name, AbortSignal.any([signal, guard.signal]))),
-    list: async function* (prefix, signal) {
-      const objects = store.list(prefix, signal)[Symbol.asyncIterator]();
-      for (;;) {
-        const next = await guarded(prefix, () => objects.next());
-        if (next.done === true) {
-          return;
+    list: async function* (prefix, signal, after) {
+      const scope = new AbortController();
+      const objects = store
+        .list(prefix, AbortSignal.any([signal, scope.signal]), after)
+        [Symbol.asyncIterator]();
+      try {
+        for (;;) {
+          const next = await guarded(prefix, () => objects.next());
+          if (next.done === true) {
+            return;
+          }
+          yield next.value;
         }
-        yield next.value;
+      } finally {
+        scope.abort();
+        // Do not wait, because a stalled listing would never return.
+        objects.return?.().catch(() => undefined);
       }
     },
   };

@@ -8,8 +8,8 @@ const NEVER = new AbortController().signal;
 
 /** Registers the tests that every store must pass. `open` returns an empty store with its own path. */
 export function itSatisfiesStoreContract(open: (t: TestContext) => Promise<BackupStore>): void {
-  const names = async (store: BackupStore, prefix = ''): Promise<readonly string[]> =>
-    (await Array.fromAsync(store.list(prefix, NEVER))).map(({ name }) => name);
+  const names = async (store: BackupStore, prefix = '', after?: string): Promise<readonly string[]> =>
+    (await Array.fromAsync(store.list(prefix, NEVER, after))).map(({ name }) => name);
 
   it('returns the stored data, for small and multipart objects', async (t) => {
     const store = await open(t);
@@ -34,6 +34,50 @@ export function itSatisfiesStoreContract(open: (t: TestContext) => Promise<Backu
     await store.remove('x/1.db', NEVER);
     await store.remove('x/1.db', NEVER);
     assert.deepEqual(await names(store, 'x/'), ['x/2.db']);
+    await store.close();
+  });
+
+  it('lists in the order of full names, after any name, and can be stopped early', async (t) => {
+    const store = await open(t);
+    const all = [
+      'a0',
+      'a1-b',
+      'a1.2/x',
+      'a1/b.c',
+      'a1/b/c/1',
+      'a1/b/c/2',
+      'a1/b/d/1',
+      'a1/x',
+      'a10/x',
+      'b/x',
+    ];
+    for (const name of all.toReversed()) {
+      await store.write(name, inChunks(Buffer.of(1)), NEVER);
+    }
+    const unused = [
+      '',
+      '0',
+      'a1',
+      'a1.',
+      'a1/',
+      'a1/b',
+      'a1/b/',
+      'a1/b/c/15',
+      'a1/b/cc/1',
+      'a1/~',
+      'a2/x',
+      'z',
+    ];
+    for (const prefix of ['', 'a1', 'a1/', 'a1/b/c/', 'a0/', 'none/']) {
+      for (const after of [undefined, ...all, ...unused]) {
+        const expected = all.filter((name) => name.startsWith(prefix) && name > (after ?? ''));
+        assert.deepEqual(await names(store, prefix, after), expected, `prefix ${prefix}, after ${after}`);
+      }
+    }
+    for await (const { name } of store.list('a1/', NEVER, 'a1/b/c/1')) {
+      assert.equal(name, 'a1/b/c/2');
+      break;
+    }
     await store.close();
   });
 

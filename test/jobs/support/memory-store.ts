@@ -26,9 +26,9 @@ export function aMemoryStore(nowMs: () => number = Date.now): MemoryStore {
       }
       return inChunks(object.bytes);
     },
-    list: async function* (prefix) {
+    list: async function* (prefix, _signal, after = '') {
       for (const [name, { bytes, modifiedAtMs }] of [...objects].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
-        if (name.startsWith(prefix)) {
+        if (name.startsWith(prefix) && name > after) {
           yield { name, bytes: bytes.length, modifiedAtMs };
         }
       }
