@@ -23,13 +23,15 @@ export class SnapshotFileError extends Error {
   }
 }
 
-type Format = 'database' | 'gzip' | 'zstd' | 'zip' | 'unknown';
+type Format = 'database' | 'gzip' | 'zstd' | 'zip' | 'empty' | 'unknown';
 type Target = { readonly title: string; readonly file: string; readonly bytesMax: number };
 
 /** Covers the page header and the magic number of a bbolt database. */
 const HEAD_BYTES = 20;
 /** RKE and k3s pack a snapshot with at most one other file. */
 const ZIP_ENTRIES_MAX = 100;
+/** Keeps a message short, although the name of a zip entry can have 64 KiB. */
+const NAME_CHARS_MAX = 200;
 
 /**
  * Writes the database to `file`, and temporarily uses as much space again for the packed file.
@@ -43,7 +45,8 @@ export async function unpackSnapshot(bytes: ByteStream, target: Target, signal: 
     await rename(packed, target.file);
     return;
   }
-  if (format !== 'unknown') {
+  const isPacked = format !== 'unknown' && format !== 'empty';
+  if (isPacked) {
     await writeLimited(UNPACKERS[format](packed, target.title), target, signal).catch((error: unknown) => {
       const isOwn =
         error instanceof SnapshotFileError || signal.aborted || Object(error)['syscall'] !== undefined;
@@ -53,8 +56,12 @@ export async function unpackSnapshot(bytes: ByteStream, target: Target, signal: 
     });
     await rm(packed);
   }
-  if (format === 'unknown' || (await formatOf(createReadStream(target.file))) !== 'database') {
-    const what = format === 'unknown' ? target.title : `the content of the ${format} file ${target.title}`;
+  const content = isPacked ? await formatOf(createReadStream(target.file)) : format;
+  const what = isPacked ? `the content of the ${format} file ${target.title}` : target.title;
+  if (content === 'empty') {
+    throw emptyError(what);
+  }
+  if (content !== 'database') {
     throw new SnapshotFileError(
       'SNAPSHOT_FORMAT_UNKNOWN',
       `${what} is not an etcd snapshot; use a file from \`etcdctl snapshot save\` or a copy of member/snap/db, either as it is or packed with gzip, zstd or zip, and extract a tar archive or decrypt the file first`,
@@ -98,15 +105,28 @@ async function* unpackZstd(path: string): AsyncGenerator<Uint8Array> {
 }
 
 async function* unpackZip(path: string, title: string): AsyncGenerator<Uint8Array> {
-  const zip = await yauzl.openPromise(path, { autoClose: false });
+  // yauzl rejects absolute entry names, which RKE writes, only if it decodes them. No name is used as a path.
+  const zip = await yauzl.openPromise(path, { autoClose: false, decodeStrings: false });
   try {
     const databases: Entry[] = [];
+    let emptyName: string | undefined;
     for await (const entry of zip.entryCount > ZIP_ENTRIES_MAX ? [] : zip.eachEntry()) {
-      if ((await formatOf(await zip.openReadStreamPromise(entry))) === 'database') {
+      const format = await formatOf(await zip.openReadStreamPromise(entry));
+      const name = String(entry.fileName);
+      if (format === 'database') {
         databases.push(entry);
+      } else if (format === 'empty' && !name.endsWith('/')) {
+        emptyName ??= name;
       }
     }
     const [only, ...others] = databases;
+    if (only === undefined && emptyName !== undefined) {
+      const quoted = JSON.stringify(emptyName.slice(0, NAME_CHARS_MAX));
+      throw emptyError(`the zip file ${title} contains no etcd snapshot, and its entry ${quoted}`);
+    }
+    if (zip.entryCount === 0) {
+      throw emptyError(`the zip file ${title}`);
+    }
     if (only === undefined || others.length > 0) {
       throw new SnapshotFileError(
         'SNAPSHOT_FORMAT_UNKNOWN',
@@ -129,11 +149,13 @@ async function formatOf(bytes: ByteStream): Promise<Format> {
   }
   const hex = head.subarray(0, HEAD_BYTES).toString('hex');
   const formats: readonly (readonly [Format, RegExp])[] = [
-    ['database', /^.{32}edda0ced/],
+    ['empty', /^$/],
     ['gzip', /^1f8b/],
     // A zstd file can start with a skippable frame.
     ['zstd', /^(28b52ffd|5.2a4d18)/],
-    ['zip', /^504b0304/],
+    ['zip', /^504b(0304|0506)/],
+    // This must be last, because a packed database can have the magic number at the same offset.
+    ['database', /^.{32}edda0ced/],
   ];
   return formats.find(([, magic]) => magic.test(hex))?.[0] ?? 'unknown';
 }
@@ -154,6 +176,13 @@ async function writeLimited(
     }
   }
   await pipeline(limited(), createWriteStream(file), { signal });
+}
+
+function emptyError(what: string): SnapshotFileError {
+  return new SnapshotFileError(
+    'SNAPSHOT_FORMAT_UNKNOWN',
+    `${what} is empty; check the command that saved or copied the snapshot, or restore another backup`,
+  );
 }
 
 export function tooLargeError(title: string, bytesMax: number): SnapshotFileError {

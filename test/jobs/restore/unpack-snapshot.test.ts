@@ -18,6 +18,7 @@ const DATABASE = Buffer.concat([
 ]);
 const ZEROS = Buffer.concat([DATABASE.subarray(0, 20), Buffer.alloc(2_000_000)]);
 const TEXT = Buffer.from('This file is not a database.');
+const EMPTY = { code: 'SNAPSHOT_FORMAT_UNKNOWN', message: /is empty/ };
 const SKIPPABLE_FRAME = Buffer.from('502a4d1804000000aabbccdd', 'hex');
 
 /** Returns little-endian 32-bit integers. */
@@ -25,12 +26,13 @@ function words(...values: readonly number[]): Buffer {
   return Buffer.from(Uint32Array.from(values).buffer);
 }
 
+/** The entries have absolute names, as those of RKE do. */
 function zipOf(...files: readonly Buffer[]): Buffer {
   let body = Buffer.alloc(0);
   let index = Buffer.alloc(0);
   for (const [number, file] of files.entries()) {
     const packed = deflateRawSync(file);
-    const name = Buffer.from(String(number));
+    const name = Buffer.from(`/backup/${number}`);
     // Version 2.0, no flags, deflate, no time.
     const shared = Buffer.concat([
       Buffer.from('14000000080000000000', 'hex'),
@@ -62,6 +64,12 @@ async function unpack(t: TestContext, bytes: Buffer): Promise<Buffer> {
   return readFileSync(file);
 }
 
+/**
+ * The start of a database, as a zstd frame without a content size: 16 repeated zeros, an empty block, and a raw block.
+ * As in real files from a pipe, the magic number of bbolt has the same offset as in a database.
+ */
+const PIPED_FRAME = Buffer.from(['28b52ffd0058', '82000000', '000000', '210000edda0ced'].join(''), 'hex');
+
 const PACKERS = { gzip: gzipSync, zstd: zstdCompressSync, zip: zipOf };
 const HALVES = [DATABASE.subarray(0, 100_000), DATABASE.subarray(100_000)];
 
@@ -72,6 +80,10 @@ describe('a snapshot file', () => {
     'zstd with several frames': Buffer.concat(
       HALVES.flatMap((half) => [SKIPPABLE_FRAME, zstdCompressSync(half)]),
     ),
+    'zstd that has the magic number of a database': Buffer.concat([
+      PIPED_FRAME,
+      zstdCompressSync(DATABASE.subarray(20)),
+    ]),
     'zip with another file': zipOf(TEXT, DATABASE),
   };
   for (const [format, bytes] of Object.entries(usable)) {
@@ -88,12 +100,22 @@ describe('a snapshot file', () => {
     it(`in ${format} format is refused if its content is not a database`, (t) =>
       assert.rejects(unpack(t, pack(TEXT)), { code: 'SNAPSHOT_FORMAT_UNKNOWN' }));
 
+    it(`in ${format} format is called empty if its content is empty`, (t) =>
+      assert.rejects(unpack(t, pack(Buffer.alloc(0))), EMPTY));
+
     it(`in ${format} format is refused if it is truncated`, (t) =>
       assert.rejects(unpack(t, pack(DATABASE).subarray(0, 200_000)), BackupDamagedError));
   }
 
   for (const [content, bytes] of Object.entries({
-    nothing: Buffer.alloc(0),
+    'no bytes': Buffer.alloc(0),
+    'a zip without entries': zipOf(),
+    'a zip with an empty snapshot and another file': zipOf(Buffer.alloc(0), TEXT),
+  })) {
+    it(`is called empty if it has ${content}`, (t) => assert.rejects(unpack(t, bytes), EMPTY));
+  }
+
+  for (const [content, bytes] of Object.entries({
     text: TEXT,
     'two databases': zipOf(DATABASE, DATABASE),
   })) {
