@@ -5,6 +5,7 @@
 
 import { type Failure, failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import type { ObjectReader, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
@@ -33,8 +34,8 @@ type SafetyBackupRequest = {
   readonly nowMs: number;
 };
 
-/** Enough to find a schedule, although each retained run also has an EtcdBackup. */
-const BACKUPS_MAX = 500;
+/** Each retained run also has an EtcdBackup, so a namespace can have many pages. */
+const BACKUPS_PER_PAGE = 500;
 
 /** Creates the backup if it does not exist, and returns its status. Returns undefined if no store is known. */
 export async function ensureSafetyBackup(
@@ -89,19 +90,18 @@ async function findTemplate(
         }
       : templateIn(found);
   }
-  const page = await reader.list(ETCD_BACKUP, { namespace, limit: BACKUPS_MAX }, signal);
-  if (page.kind !== 'done') {
-    return statusAfterFailure(page);
-  }
-  return page.value.items
-    .map((object) => readBackup(object))
-    .find(
-      ({ spec, invalid }) =>
-        invalid === undefined &&
-        spec.schedule !== undefined &&
-        spec.suspend !== true &&
-        spec.clusterName === cluster,
+  const isMatch = (object: LiveObject): boolean => {
+    const { spec, invalid } = readBackup(object);
+    return (
+      invalid === undefined &&
+      spec.schedule !== undefined &&
+      spec.suspend !== true &&
+      spec.clusterName === cluster
     );
+  };
+  const query = { namespace, limit: BACKUPS_PER_PAGE, isMatch, enoughMatches: 1 };
+  const schedules = await listAllPages(reader, ETCD_BACKUP, query, signal);
+  return schedules.kind === 'done' ? schedules.value.map(readBackup)[0] : statusAfterFailure(schedules);
 }
 
 function templateIn(found: Outcome<LiveObject>): CachedBackup | SafetyBackupStatus {

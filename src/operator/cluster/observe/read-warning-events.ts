@@ -1,5 +1,7 @@
 /** Reads Kubernetes Events to find the warnings about stuck objects. */
+
 import { EVENT } from '../../../adapters/controller-runtime/events/build-event-object.ts';
+import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
 import type { PodProblem } from '../../../resources/read/observed-cluster.ts';
 import { readEvent } from '../../../resources/read/read-event.ts';
@@ -11,8 +13,8 @@ const POLL_MS_MIN = 2_000;
 const POLL_MS_MAX = 30_000;
 /** Kubernetes may record the Event shortly before the operator sees that the object is stuck. */
 const WARNED_BEFORE_MS_MAX = 5_000;
-/** The limit per object. Kubernetes merges identical Events into one. */
-const EVENTS_MAX = 100;
+/** One page is usually enough for an object, because Kubernetes merges identical Events into one. */
+const EVENTS_PER_PAGE = 100;
 
 /**
  * Event reasons that explain nothing: probes fail while etcd waits to start, restarts appear in the container status,
@@ -99,11 +101,12 @@ export class Warnings {
     signal: AbortSignal,
   ): Promise<PodProblem | undefined> {
     const fieldSelector = `involvedObject.uid=${uid}`;
-    const page = await this.#reader.list(EVENT, { namespace, fieldSelector, limit: EVENTS_MAX }, signal);
-    if (page.kind !== 'done') {
+    const query = { namespace, fieldSelector, limit: EVENTS_PER_PAGE };
+    const listed = await listAllPages(this.#reader, EVENT, query, signal);
+    if (listed.kind !== 'done') {
       return undefined;
     }
-    const events = page.value.items
+    const events = listed.value
       .flatMap((item) => readEvent(item) ?? [])
       .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
       .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));

@@ -1,6 +1,7 @@
 /** Finds PVCs that another etcd installation of the same name has left, and that the StatefulSet would not use. */
 
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import { DISCARD_ANNOTATION, RESTORE_ANNOTATION } from '../../../api/annotations.ts';
 import { ordinalOfPodName } from '../../../model/member-names-and-urls.ts';
 import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
@@ -10,8 +11,8 @@ import type { ReconcileContext } from './reconcile-step-context.ts';
 import type { ReconcileStepResult } from './run-reconcile-steps.ts';
 import { CONTINUE, failed } from './run-reconcile-steps.ts';
 
-/** A namespace with more PVCs is searched only up to this limit. */
-const PVCS_MAX = 2_000;
+/** The page size that kubectl uses. */
+const PVCS_PER_PAGE = 500;
 /** PVCs of other installations are not watched. */
 const POLL_MS = 5_000;
 
@@ -26,13 +27,12 @@ export async function waitForSimilarPvcs(
   if (hasOtherData || DISCARD_ANNOTATION in annotations) {
     return CONTINUE;
   }
-  const page = await reader.list(CLAIM, { namespace, limit: PVCS_MAX }, signal);
-  if (page.kind !== 'done') {
-    return failed('the list of PersistentVolumeClaims', page);
+  const isMatch = (pvc: LiveObject): boolean => looksLikeDataOf(name, pvc);
+  const pvcs = await listAllPages(reader, CLAIM, { namespace, limit: PVCS_PER_PAGE, isMatch }, signal);
+  if (pvcs.kind !== 'done') {
+    return failed('the list of PersistentVolumeClaims', pvcs);
   }
-  const similar = page.value.items
-    .filter((pvc) => looksLikeDataOf(name, pvc))
-    .map(({ metadata }) => metadata.name);
+  const similar = pvcs.value.map(({ metadata }) => metadata.name);
   if (similar.length === 0) {
     return CONTINUE;
   }

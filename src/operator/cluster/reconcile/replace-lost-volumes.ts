@@ -1,4 +1,5 @@
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import { listAllPages } from '../../../adapters/kube/list-all-pages.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { CLAIM, NODE, VOLUME } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -74,11 +75,11 @@ async function findLostVolume(
   if (labelSelector === undefined) {
     return undefined;
   }
-  const nodes = await reader.list(NODE, { labelSelector, limit: 2 }, signal);
-  if (nodes.kind !== 'done' || nodes.value.items.length > 1) {
+  const nodes = await listAllPages(reader, NODE, { labelSelector, limit: 2, enoughMatches: 2 }, signal);
+  if (nodes.kind !== 'done' || nodes.value.length > 1) {
     return undefined;
   }
-  const [node] = nodes.value.items;
+  const [node] = nodes.value;
   if (node === undefined) {
     const isMissing = nowMs - pod.createdAtMs >= NODE_MISSING_MS;
     return isMissing

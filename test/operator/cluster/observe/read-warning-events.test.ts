@@ -5,6 +5,7 @@ import type { LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { ObjectPage, PageQuery } from '../../../../src/adapters/kube/object-client-interface.ts';
 import { Warnings } from '../../../../src/operator/cluster/observe/read-warning-events.ts';
 import { aManualClock, type ManualClock } from '../../../support/manual-clock.ts';
+import { pagedList } from '../../../support/paged-list.ts';
 
 const KEY = 'ns/demo';
 const START_MS = Date.parse('2026-01-02T03:04:05Z');
@@ -66,6 +67,14 @@ function setUp(recorded: readonly FakeEvent[]) {
 }
 
 describe('the warning about a stuck object', () => {
+  it('is found after the first page of Events', async () => {
+    const event = { metadata: { name: 'a' }, type: 'Warning', reason: 'FailedCreate', message: 'quota' };
+    const list = pagedList([{ ...event, lastTimestamp: new Date(START_MS).toISOString() }]);
+    const warnings = new Warnings({ list }, aManualClock(START_MS));
+    await warnings.lookUp(KEY, 'ns', [SET], signal);
+    assert.equal(warnings.of(KEY, SET.uid)?.reason, 'FailedCreate');
+  });
+
   it('is not looked up if no object is stuck', async () => {
     const { events, lookUp } = setUp([{ reason: 'FailedCreate' }]);
     assert.deepEqual(await lookUp([]), { againAfterMs: undefined });

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { DISCARD_ANNOTATION } from '../../../../src/api/annotations.ts';
 import { waitForSimilarPvcs } from '../../../../src/operator/cluster/reconcile/find-similar-pvcs.ts';
 import { aNewCluster } from '../../../support/observed-cluster-fixture.ts';
+import { pagedList } from '../../../support/paged-list.ts';
 
 async function isBlockedBy(
   name: string,
@@ -13,7 +14,7 @@ async function isBlockedBy(
   const items = [{ metadata: { name, labels }, spec: { volumeName } }];
   const context = {
     observed: { ...cluster.observed, name: 'demo', namespace: 'default' },
-    reader: { list: async () => ({ kind: 'done', value: { items } }) },
+    reader: { list: pagedList(items) },
   };
   const { kind } = await waitForSimilarPvcs(context as never, new AbortController().signal);
   return kind === 'wait';

@@ -3,6 +3,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { replaceLostVolume } from '../../../../src/operator/cluster/reconcile/replace-lost-volumes.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
+import { pagedList } from '../../../support/paged-list.ts';
 
 const HOSTNAME = 'kubernetes.io/hostname';
 const STRANDED = {
@@ -55,14 +56,14 @@ async function removedWith(
                 })
               : object(name, 'claim-2', { volumeName: 'pv' }),
         }),
-        list: async (_type, { labelSelector }) => {
-          assert.equal(labelSelector, `${HOSTNAME}=node-2`);
+        list: async (type, query, signal) => {
+          assert.equal(query.labelSelector, `${HOSTNAME}=node-2`);
           const items = (nodes ?? []).map((taints, index) =>
             object(`node-${index}`, 'node', { taints: taints.map((key) => ({ key, effect: 'NoExecute' })) }),
           );
           return nodes === undefined
             ? { kind: 'refused', status: 403, reason: 'Forbidden', message: 'nodes is forbidden' }
-            : { kind: 'done', value: { items, resourceVersion: '7', continueToken: undefined } };
+            : pagedList(items)(type, query, signal);
         },
       },
       writer: {
