@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:680be9dbb361f78ddc29c29b2cbbd3efdb54b219b2dd8052a0a4f41be9cddc86
+# Sources: sha256:88a4d67f8047f1b54817f4ebd283a6db33919077e063f899b6511d31c929cdbb
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -196,7 +196,7 @@ spec:
                       minimum: 1
                       maximum: 10000
                     maxAge:
-                      description: The maximum age of a backup, such as `30d`.
+                      description: The maximum age of a backup, such as `30d`. Must be longer than zero.
                       type: string
                       maxLength: 16
                       x-kubernetes-validations:
@@ -205,7 +205,7 @@ spec:
                             1h30m or 90d: use 365d for a year, and 30d for a month"
                     keep:
                       description: Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you
-                        specify. All other backups are deleted.
+                        specify. All other backups are deleted. At least one count must be set.
                       type: object
                       properties:
                         hourly:
@@ -738,6 +738,20 @@ spec:
                 - rule: "!has(oldSelf.schedule) || (has(self.schedule) && self.clusterName == oldSelf.clusterName)"
                   message: "schedule cannot be removed from a scheduled backup, and clusterName cannot be changed: set suspend
                     to true to stop the backups, or create another EtcdBackup"
+                - rule: "!has(self.retentionPolicy) || !has(self.retentionPolicy.keep) || has(self.retentionPolicy.keep.hourly)
+                    || has(self.retentionPolicy.keep.daily) || has(self.retentionPolicy.keep.weekly) ||
+                    has(self.retentionPolicy.keep.monthly) || !(!has(oldSelf.retentionPolicy) ||
+                    !has(oldSelf.retentionPolicy.keep) || has(oldSelf.retentionPolicy.keep.hourly) ||
+                    has(oldSelf.retentionPolicy.keep.daily) || has(oldSelf.retentionPolicy.keep.weekly) ||
+                    has(oldSelf.retentionPolicy.keep.monthly))"
+                  message: "retentionPolicy.keep must not be empty, because it would select no backups to keep: set hourly,
+                    daily, weekly or monthly, or remove keep"
+                - rule: "!has(self.retentionPolicy) || !has(self.retentionPolicy.maxAge) ||
+                    !self.retentionPolicy.maxAge.matches('^(0+[smhdw])+$') || !(!has(oldSelf.retentionPolicy)
+                    || !has(oldSelf.retentionPolicy.maxAge) ||
+                    !oldSelf.retentionPolicy.maxAge.matches('^(0+[smhdw])+$'))"
+                  message: "retentionPolicy.maxAge must be longer than zero, or every backup would expire at once: set a
+                    duration such as 30d, or remove maxAge for no age limit"
             status:
               description: The observed state of the backup.
               type: object
@@ -1076,3 +1090,14 @@ spec:
                 !self.spec.azure.path.matches(':\\/\\/|(^|\\/)[.][.]?(\\/|$)|[^/]\\/\\/+[^/]'))
               message: 'azure.path must be a prefix inside the bucket or container, such as etcd/production: remove any URL,
                 "." or ".." segments, and double slashes'
+            - rule: has(self.status) || !(has(self.spec) && has(self.spec.retentionPolicy)) ||
+                (!has(self.spec.retentionPolicy.keep) || has(self.spec.retentionPolicy.keep.hourly) ||
+                has(self.spec.retentionPolicy.keep.daily) || has(self.spec.retentionPolicy.keep.weekly) ||
+                has(self.spec.retentionPolicy.keep.monthly))
+              message: "retentionPolicy.keep must not be empty, because it would select no backups to keep: set hourly,
+                daily, weekly or monthly, or remove keep"
+            - rule: has(self.status) || !(has(self.spec) && has(self.spec.retentionPolicy)) ||
+                (!has(self.spec.retentionPolicy.maxAge) ||
+                !self.spec.retentionPolicy.maxAge.matches('^(0+[smhdw])+$'))
+              message: "retentionPolicy.maxAge must be longer than zero, or every backup would expire at once: set a
+                duration such as 30d, or remove maxAge for no age limit"

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:680be9dbb361f78ddc29c29b2cbbd3efdb54b219b2dd8052a0a4f41be9cddc86
+# Sources: sha256:88a4d67f8047f1b54817f4ebd283a6db33919077e063f899b6511d31c929cdbb
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

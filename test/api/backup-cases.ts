@@ -1,5 +1,5 @@
 import type { S3Store } from '../../src/api/types/backup-store.ts';
-import type { EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
+import type { BackupRetentionPolicy, EtcdBackupSpec } from '../../src/api/types/etcd-backup.ts';
 import { cronCases } from './cron-cases.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
 import { aStoreWith, storeCases, textCases } from './store-cases.ts';
@@ -12,6 +12,11 @@ const onVolume = (path: string): EtcdBackupSpec => ({
   clusterName: 'demo',
   storageType: 'Local',
   local: { claimName: 'backups', path },
+});
+
+const retaining = (retentionPolicy: BackupRetentionPolicy): EtcdBackupSpec => ({
+  ...SCHEDULE,
+  retentionPolicy,
 });
 
 const SPANS = { invalid: ['1y', '30', '1.5h', '30 days'], valid: ['30d', '1h30m'] };
@@ -119,6 +124,14 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
       { ...SCHEDULE, continuous: {} },
     ],
   }),
+  ...casesOf<EtcdBackupSpec>('keep-has-a-count', {
+    invalid: [retaining({ keep: {} }), retaining({ maxAge: '90d', keep: {} })],
+    valid: [retaining({}), retaining({ keep: { hourly: 1 } }), retaining({ keep: { monthly: 3 } })],
+  }),
+  ...textCases<EtcdBackupSpec>('max-age-above-zero', (maxAge) => retaining({ maxAge }), {
+    invalid: ['0s', '00d0h'],
+    valid: ['10d', '0d1h'],
+  }),
   ...casesOf<EtcdBackupSpec>('retention-of-a-schedule', {
     invalid: [{ ...SINGLE, retentionPolicy: { maxBackups: 3 } }],
     valid: [
@@ -140,6 +153,17 @@ export const BACKUP_CHANGES: readonly TransitionCase<EtcdBackupSpec>[] = [
       [SINGLE, { ...SINGLE, ttl: '72h' }],
       [SINGLE, SINGLE],
     ],
+  }),
+  ...changesOf<EtcdBackupSpec>('keep-has-a-count-after-update', {
+    invalid: [
+      [SCHEDULE, retaining({ keep: {} })],
+      [retaining({ keep: { daily: 7 } }), retaining({ keep: {} })],
+    ],
+    valid: [[retaining({ keep: { daily: 7 } }), SCHEDULE]],
+  }),
+  ...changesOf<EtcdBackupSpec>('max-age-above-zero-after-update', {
+    invalid: [[retaining({ maxAge: '30d' }), retaining({ maxAge: '0d' })]],
+    valid: [[SCHEDULE, retaining({ maxAge: '30d' })]],
   }),
   ...changesOf<EtcdBackupSpec>('schedule-stays-one', {
     invalid: [

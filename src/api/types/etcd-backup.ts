@@ -141,11 +141,11 @@ export interface BackupRetentionPolicy {
    * @maximum 10000
    */
   readonly maxBackups?: number;
-  /** The maximum age of a backup, such as `30d`. */
+  /** The maximum age of a backup, such as `30d`. Must be longer than zero. */
   readonly maxAge?: BackupTimeSpan;
   /**
    * Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you specify. All other
-   * backups are deleted.
+   * backups are deleted. At least one count must be set.
    */
   readonly keep?: KeptBackups;
 }

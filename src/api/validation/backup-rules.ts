@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdBackupSpec } from '../types/etcd-backup.ts';
+import { RETENTION_RULES, RETENTION_TRANSITIONS } from './backup-retention-rules.ts';
 import { storeRules } from './backup-store-rules.ts';
 import { celUnchanged } from './cel.ts';
 import { cronRules, timeSpanRule, timeZoneRule } from './cron-and-duration-rules.ts';
@@ -89,6 +90,7 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
     isSatisfied: ({ spec }) => spec.retentionPolicy === undefined || spec.schedule !== undefined,
     message: 'retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule',
   },
+  ...RETENTION_RULES,
 ];
 
 export const BACKUP_TRANSITIONS: readonly Transition<EtcdBackupSpec>[] = [
@@ -112,4 +114,5 @@ export const BACKUP_TRANSITIONS: readonly Transition<EtcdBackupSpec>[] = [
     message:
       'schedule cannot be removed from a scheduled backup, and clusterName cannot be changed: set suspend to true to stop the backups, or create another EtcdBackup',
   },
+  ...RETENTION_TRANSITIONS,
 ];

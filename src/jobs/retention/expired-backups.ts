@@ -6,6 +6,7 @@ export type RetentionPolicy = {
   readonly maxAgeMs: number | undefined;
   /**
    * For how many of the most recent hours, days, weeks and months the last backup is kept. All other backups expire.
+   * A value without any count is treated as not set.
    */
   readonly keep: PeriodCounts | undefined;
 };
@@ -26,7 +27,8 @@ export function expiredBackups<B extends Dated>(
   if (newest === undefined) {
     return [];
   }
-  const retained = keep === undefined ? undefined : new Set(lastOfPeriods([newest, ...older], keep));
+  const hasCounts = keep !== undefined && Object.values(keep).some((count = 0) => count > 0);
+  const retained = hasCounts ? new Set(lastOfPeriods([newest, ...older], keep)) : undefined;
   return older.filter(
     (backup, index) =>
       // The newest backup also counts toward the limit.

@@ -159,12 +159,14 @@ function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupJobConf
     ...runSpec
   } = backup.spec;
   const { maxBackups, maxAge, keep } = retentionPolicy;
+  // Earlier releases admitted a maxAge of zero, which is treated as not set.
+  const maxAgeMs = maxAge === undefined ? 0 : timeSpanMs(maxAge);
   return {
     ...(continuous === undefined ? {} : { maxLagMs: maxLagMsOf(continuous) }),
     runSpec: { ...runSpec, ...podSettingsOf(backup) },
     retention: {
       ...(maxBackups === undefined ? {} : { maxBackups }),
-      ...(maxAge === undefined ? {} : { maxAgeMs: timeSpanMs(maxAge) }),
+      ...(maxAgeMs === 0 ? {} : { maxAgeMs }),
       ...(keep === undefined ? {} : { keep }),
     },
   };

@@ -25,6 +25,13 @@ describe('retention', () => {
     assert.equal(keptOf(3, {}).length, 72);
   });
 
+  it('ignores a keep without counts, instead of deleting all but the newest backup', () => {
+    for (const keep of [{}, { daily: undefined, weekly: undefined }]) {
+      assert.equal(keptOf(3, { keep }).length, 72);
+      assert.equal(keptOf(3, { keep, maxBackups: 5 }).length, 5);
+    }
+  });
+
   it('enforces the maximum count and the maximum age', () => {
     assert.equal(keptOf(3, { maxBackups: 5 }).length, 5);
     assert.equal(keptOf(3, { maxAgeMs: 10 * HOUR_MS }).length, 11);
