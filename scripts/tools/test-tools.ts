@@ -40,7 +40,7 @@ const root = join(import.meta.dirname, '..', '..');
 
 const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
-  goTool(FAKE_GCS, 'test/contract/{gcs-store,broken-transfers}.test.ts'),
+  goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
   goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*}'),
   goTool(
     PROMTOOL,
@@ -49,7 +49,7 @@ const TOOLS: readonly TestTool[] = [
   goTool(PROMETHEUS, 'test/e2e/on-call/*'),
   {
     name: AZURITE.name,
-    files: 'test/contract/{azure-store,broken-transfers}.test.ts',
+    files: 'test/contract/{azure-store,store-addresses,broken-transfers}.test.ts',
     ensure: () => ensureNpmTool(AZURITE),
   },
   { name: 'applications', files: 'test/e2e/applications/*', ensure: ensureApplications },

@@ -6,7 +6,11 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
-import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
+import {
+  BlobServiceClient,
+  ContainerSASPermissions,
+  generateBlobSASQueryParameters,
+} from '@azure/storage-blob';
 import { createAzureStore } from '../../src/adapters/backup-store/azure-store.ts';
 import type { AzureSettings } from '../../src/adapters/backup-store/store-settings.ts';
 import { assertRoundTrip, itSatisfiesStoreContract } from '../adapters/backup-store/store-contract.ts';
@@ -109,6 +113,18 @@ describe('an Azure container', () => {
     await assertRoundTrip(createAzureStore(settings));
   });
 
+  it('deletes a blob that has snapshots', async (t) => {
+    const settings = await startAzureServer(t);
+    const store = createAzureStore(settings);
+    await store.write('a', inChunks(Buffer.of(1)), NEVER);
+    const container = new BlobServiceClient(settings.endpoint ?? '', AZURE_OWNER).getContainerClient(
+      'backups',
+    );
+    await container.getBlobClient('a').createSnapshot();
+    await store.remove('a', NEVER);
+    assert.deepEqual(await Array.fromAsync(store.list('', NEVER)), []);
+  });
+
   it('sends the encryption scope', async (t) => {
     const { settings, proxy } = await behindProxy(t, await startAzureServer(t));
     const scopes = new Set<unknown>();
@@ -135,6 +151,7 @@ describe('an Azure container', () => {
         'STORE_OBJECT_LOCKED',
         /retention lock/,
       ],
+      [412, 'LeaseIdMissing', () => store.remove('a', NEVER), 'STORE_OBJECT_LOCKED', /lease/],
       [409, 'BlobArchived', () => store.read('a', NEVER), 'STORE_OBJECT_ARCHIVED', /archive storage class/],
       [
         409,

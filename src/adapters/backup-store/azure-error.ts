@@ -1,3 +1,4 @@
+import { missingBucketText } from './endpoint-mistakes.ts';
 import type { AzureSettings } from './store-settings.ts';
 import type { StoreErrorMapping } from './translate-sdk-error.ts';
 import { ARCHIVED, LOCKED, noIdentity, remoteErrorOf } from './translate-sdk-error.ts';
@@ -8,10 +9,6 @@ const DENIED: StoreErrorMapping = [
 ];
 
 const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
-  ContainerNotFound: [
-    'STORE_PLACE_MISSING',
-    'the Azure Blob container does not exist; create it, or correct azure.container',
-  ],
   ContainerBeingDeleted: [
     'STORE_PLACE_MISSING',
     'the Azure Blob container is being deleted; correct azure.container',
@@ -19,6 +16,7 @@ const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
   BlobAlreadyExists: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
   BlobImmutableDueToPolicy: LOCKED,
   BlobImmutableDueToLegalHold: LOCKED,
+  LeaseIdMissing: ['STORE_OBJECT_LOCKED', 'a lease protects the blob; break the lease'],
   BlobArchived: ARCHIVED,
   BlobBeingRehydrated: ARCHIVED,
   AuthenticationFailed: [
@@ -36,27 +34,37 @@ const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
 };
 
 /** Translates an error from the Azure SDK into a StoreError. */
-export function azureErrorOf(error: unknown, settings: AzureSettings, name: string): unknown {
+export function azureErrorOf(
+  error: unknown,
+  settings: AzureSettings,
+  name: string,
+  isBucketCall = false,
+): unknown {
   const {
     code,
     statusCode,
     name: errorName,
     details,
+    response,
   } = (error ?? {}) as {
     readonly code?: unknown;
     readonly statusCode?: number;
     readonly name?: string;
     readonly details?: { readonly errorCode?: unknown };
+    readonly response?: { readonly bodyAsText?: unknown };
   };
   const names = [code, details?.errorCode, errorName].filter(
     (each): each is string => typeof each === 'string',
   );
+  const address = { field: 'azure', bucket: settings.container, endpoint: settings.endpoint } as const;
+  const byErrorName: typeof BY_ERROR_NAME = {
+    ...BY_ERROR_NAME,
+    ContainerNotFound: ['STORE_PLACE_MISSING', missingBucketText(address)],
+  };
   return remoteErrorOf(error, {
+    ...address,
     url: `azure://${settings.account}/${settings.container}/${name}`,
-    field: 'azure',
-    endpoint: settings.endpoint,
-    errorName: names.find((each) => each in BY_ERROR_NAME) ?? '',
-    status: statusCode,
-    byErrorName: BY_ERROR_NAME,
+    errorName: names.find((each) => each in byErrorName) ?? '',
+    ...{ isBucketCall, status: statusCode, body: response?.bodyAsText, byErrorName },
   });
 }

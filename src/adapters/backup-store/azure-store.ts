@@ -61,10 +61,12 @@ export function createAzureStore(settings: AzureSettings, idleMs = IDLE_MS_MAX):
     list: bucketLister(
       names,
       (range, signal) => listKeys(container, range, signal),
-      (error, prefix) => azureErrorOf(error, settings, prefix),
+      (error, prefix) => azureErrorOf(error, settings, prefix, true),
     ),
     remove: async (name, abortSignal) => {
-      await mapped(name, () => container.getBlobClient(names.keyOf(name)).deleteIfExists({ abortSignal }));
+      const blob = container.getBlobClient(names.keyOf(name));
+      // Azure rejects the deletion of a blob that has snapshots, unless they are deleted with the blob.
+      await mapped(name, () => blob.deleteIfExists({ abortSignal, deleteSnapshots: 'include' }));
     },
     // Azure discards uncommitted blocks after a week.
     removeIncompleteWrites: async () => {},

@@ -1,3 +1,4 @@
+import { missingBucketText } from './endpoint-mistakes.ts';
 import type { GcsSettings } from './store-settings.ts';
 import type { StoreErrorMapping } from './translate-sdk-error.ts';
 import { LOCKED, noIdentity, remoteErrorOf } from './translate-sdk-error.ts';
@@ -10,10 +11,6 @@ const BY_MESSAGE_PART: Readonly<Record<string, StoreErrorMapping>> = {
   ],
   'Could not load the default credentials': noIdentity('gcs'),
   'Could not refresh access token': noIdentity('gcs'),
-  'bucket does not exist': [
-    'STORE_PLACE_MISSING',
-    'the bucket does not exist; create it, or correct gcs.bucket',
-  ],
   'retention policy': LOCKED,
   'Temporary hold': LOCKED,
   'Event-Based hold': LOCKED,
@@ -40,16 +37,15 @@ export function gcsErrorOf(
     message = '',
   } = (error ?? {}) as { readonly code?: unknown; readonly status?: unknown; readonly message?: string };
   const httpStatus = Number.isInteger(Number(status)) ? Number(status) : undefined;
-  const errorName = Object.keys(BY_MESSAGE_PART).find((each) => message.includes(each));
+  const address = { field: 'gcs', bucket, endpoint } as const;
+  const byErrorName: typeof BY_MESSAGE_PART = {
+    ...BY_MESSAGE_PART,
+    'bucket does not exist': ['STORE_PLACE_MISSING', missingBucketText(address)],
+  };
+  const errorName = Object.keys(byErrorName).find((each) => message.includes(each)) ?? '';
   // If an upload is rejected, the library throws the bare response.
   return remoteErrorOf(error instanceof Error ? error : new Error(message, { cause: error }), {
-    ...{
-      url: `gs://${bucket}/${name}`,
-      field: 'gcs',
-      endpoint,
-      status: httpStatus,
-      byErrorName: BY_MESSAGE_PART,
-    },
-    errorName: errorName ?? (isBucketCall && httpStatus === 404 ? 'bucket does not exist' : ''),
+    ...address,
+    ...{ url: `gs://${bucket}/${name}`, isBucketCall, status: httpStatus, errorName, byErrorName },
   });
 }

@@ -1,4 +1,5 @@
 import { errorCode } from '../../runtime/error-text.ts';
+import { missingBucketText } from './endpoint-mistakes.ts';
 import type { S3Settings } from './store-settings.ts';
 import type { StoreErrorMapping } from './translate-sdk-error.ts';
 import { ARCHIVED, LOCKED, noIdentity, remoteErrorOf } from './translate-sdk-error.ts';
@@ -18,7 +19,6 @@ const KMS: StoreErrorMapping = [
 
 /** Keyed by the error names of S3 and S3-compatible stores. */
 const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
-  NoSuchBucket: ['STORE_PLACE_MISSING', 'the bucket does not exist; create it, or correct s3.bucket'],
   InvalidBucketName: [
     'STORE_PLACE_MISSING',
     'the backup store does not accept the name of the bucket; correct s3.bucket',
@@ -60,12 +60,13 @@ const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
 };
 
 /** Translates an error from the AWS SDK into a StoreError. */
-export function s3ErrorOf(error: unknown, settings: S3Settings, name: string): unknown {
+export function s3ErrorOf(error: unknown, settings: S3Settings, name: string, isBucketCall = false): unknown {
   const { bucket, endpoint } = settings;
   const errorName = error instanceof Error && error.name !== 'Error' ? error.name : '';
   const special = error instanceof Error ? mapErrorMessage(error, settings) : undefined;
   return remoteErrorOf(error, {
     ...{ url: `s3://${bucket}/${name}`, field: 's3', endpoint, errorName, status: statusOf(error) },
+    ...{ bucket, isBucketCall, body: Object(error).$responseBodyText },
     byErrorName: special === undefined ? BY_ERROR_NAME : { [errorName]: special },
   });
 }
@@ -87,8 +88,8 @@ function mapErrorMessage(
       'a policy denies the upload; if it requires encryption, set s3.serverSideEncryption',
     ];
   }
-  if (message.includes('HTTP request to an HTTPS server')) {
-    return ['STORE_REFUSED', 'the backup store requires TLS; use https:// in s3.endpoint'];
+  if (name === 'NoSuchBucket') {
+    return ['STORE_PLACE_MISSING', missingBucketText({ field: 's3', bucket, endpoint })];
   }
   const isBucketHost = endpoint !== undefined && !forcePathStyle && message.includes(`${bucket}.`);
   return isBucketHost && errorCode(error) === 'ENOTFOUND'

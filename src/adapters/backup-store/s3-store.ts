@@ -17,6 +17,7 @@ import { mapErrors } from './map-errors.ts';
 import { listMultipartUploads } from './multipart-uploads.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { s3ErrorOf, statusOf } from './s3-error.ts';
+import { bucketHostLookup } from './s3-host-lookup.ts';
 import type { S3ObjectLocation } from './s3-upload.ts';
 import { S3Uploader } from './s3-upload.ts';
 import { StoreError } from './store-error.ts';
@@ -56,7 +57,7 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
     list: bucketLister(
       names,
       (range, signal) => listKeys(client, Bucket, range, signal),
-      (error, prefix) => s3ErrorOf(error, settings, prefix),
+      (error, prefix) => s3ErrorOf(error, settings, prefix, true),
     ),
     remove: (name, signal) =>
       mapped(name, () => removeUnlessLocked(client, { Bucket, Key: names.keyOf(name) }, signal)),
@@ -105,12 +106,10 @@ async function removeUnlessLocked(
   await client.send(new DeleteObjectCommand(place), { abortSignal });
 }
 
-function createClient(
-  { region, endpoint, forcePathStyle, credentials, ca }: S3Settings,
-  idleMsMax: number,
-): S3Client {
+function createClient(settings: S3Settings, idleMsMax: number): S3Client {
+  const { region, endpoint, forcePathStyle, credentials, ca } = settings;
   // Honor the standard proxy variables, including the list of hosts to reach without a proxy.
-  const agent = { keepAlive: true, proxyEnv: process.env };
+  const agent = { keepAlive: true, proxyEnv: process.env, lookup: bucketHostLookup(settings) };
   return new S3Client({
     region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
     forcePathStyle,
@@ -143,8 +142,16 @@ async function* listKeys(
   abortSignal: AbortSignal,
 ): AsyncGenerator<StoredObject, void, undefined> {
   const input = { Bucket, Prefix: prefix, StartAfter: start };
-  for await (const { Contents = [] } of paginateListObjectsV2({ client }, input, { abortSignal })) {
-    for (const { Key, Size = 0, LastModified } of Contents) {
+  for await (const { Name, IsTruncated, Contents } of paginateListObjectsV2({ client }, input, {
+    abortSignal,
+  })) {
+    // The SDK parses any empty response as an empty bucket, such as the download of a directory marker.
+    if ((Name ?? IsTruncated ?? Contents) === undefined) {
+      throw Object.assign(new Error('the response is not a list of objects'), {
+        $metadata: { httpStatusCode: 404 },
+      });
+    }
+    for (const { Key, Size = 0, LastModified } of Contents ?? []) {
       if (Key !== undefined) {
         yield { name: Key, bytes: Size, modifiedAtMs: LastModified?.getTime() ?? 0 };
       }

@@ -4,22 +4,23 @@
  */
 
 import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { bucketInEndpointRemedy, missingBucketText, type StoreAddress } from './endpoint-mistakes.ts';
 import type { StoreErrorCode } from './store-error.ts';
 import { StoreError } from './store-error.ts';
 
 /** An error code and a message. The message states the cause, and the field or setting to change. */
 export type StoreErrorMapping = readonly [code: StoreErrorCode, text: string];
 
-type FailedStoreRequest = {
+type FailedStoreRequest = StoreAddress & {
   /** The object or prefix of the request, such as `s3://bucket/name`. */
   readonly url: string;
-  /** The part of the spec that describes the store. */
-  readonly field: 's3' | 'gcs' | 'azure';
-  /** Set if a custom endpoint replaces the provider's default. */
-  readonly endpoint: string | undefined;
+  /** True if the request refers to no existing object, so that a 404 cannot mean that an object is missing. */
+  readonly isBucketCall: boolean;
   /** The store's name for the error, and the HTTP status of the response. */
   readonly errorName: string;
   readonly status: number | undefined;
+  /** The body of the response, if the error message does not include it. */
+  readonly body?: unknown;
   readonly byErrorName: Readonly<Record<string, StoreErrorMapping>>;
 };
 
@@ -51,18 +52,52 @@ function mapHttpStatus(
       'STORE_FORBIDDEN',
       `the backup store denies access; grant the permissions that the documentation lists, or correct ${identity}`,
     ],
-    404: ['STORE_OBJECT_MISSING', 'the object does not exist'],
     408: ['STORE_BUSY', 'the backup store timed out'],
     409: ['STORE_BUSY', 'the backup store reports a conflicting operation'],
     412: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
     429: ['STORE_BUSY', 'the backup store limits the request rate'],
-    500: ['STORE_BUSY', 'the backup store reports an internal error'],
-    502: ['STORE_BUSY', 'the backup store is unavailable'],
-    503: ['STORE_BUSY', 'the backup store is unavailable'],
-    504: ['STORE_BUSY', 'the backup store is unavailable'],
     507: ['STORE_FULL', 'the backup store is full; add capacity, or keep fewer backups'],
   };
   return mappings[status ?? 0];
+}
+
+/** Not Implemented, HTTP Version Not Supported and Insufficient Storage. A retry can fix any other 5xx. */
+const PERMANENT_SERVER_STATUSES = [501, 505, 507];
+
+/** The responses of Go servers and of nginx. */
+const TLS_REQUIRED = /HTTP request (to an HTTPS server|was sent to HTTPS port)/;
+
+function mapResponse(error: Error, request: FailedStoreRequest): StoreErrorMapping | undefined {
+  const { field, status = 0 } = request;
+  const named = request.byErrorName[request.errorName];
+  if (status >= 500 && !PERMANENT_SERVER_STATUSES.includes(status)) {
+    // A name that blames the identity or the KMS key does not apply if their service has failed.
+    return named?.[0] === 'STORE_BUSY' || named?.[0] === 'STORE_FULL'
+      ? named
+      : ['STORE_BUSY', `the backup store or its proxy reports a server error with HTTP status ${status}`];
+  }
+  if (TLS_REQUIRED.test(`${error.message} ${request.body}`)) {
+    return ['STORE_REFUSED', `the backup store requires TLS; use https:// in ${field}.endpoint`];
+  }
+  return named ?? mapNotFound(request) ?? mapHttpStatus(status, field);
+}
+
+/** If the endpoint includes the bucket, a server takes a listing for the download of an object. */
+function mapNotFound(request: FailedStoreRequest): StoreErrorMapping | undefined {
+  const { field, status, isBucketCall } = request;
+  const remedy = bucketInEndpointRemedy(request);
+  const mistake = `${field}.endpoint includes the name of the ${field === 'azure' ? 'container' : 'bucket'}`;
+  // Azure answers such a listing with 400 InvalidUri.
+  if (isBucketCall && remedy !== undefined && (status === 404 || (status === 400 && field === 'azure'))) {
+    return ['STORE_PLACE_MISSING', `the request failed because ${mistake}; ${remedy}`];
+  }
+  if (status !== 404) {
+    return undefined;
+  }
+  const hint = remedy === undefined ? '' : `; if the cause is that ${mistake}, ${remedy}`;
+  return isBucketCall
+    ? ['STORE_PLACE_MISSING', missingBucketText(request)]
+    : ['STORE_OBJECT_MISSING', `the object does not exist${hint}`];
 }
 
 /** Also matches DNS resolver codes, such as `EAI_AGAIN`. */
@@ -75,8 +110,7 @@ export function remoteErrorOf(error: unknown, request: FailedStoreRequest): unkn
     return error;
   }
   const { url, errorName, status } = request;
-  const mapping =
-    request.byErrorName[errorName] ?? mapHttpStatus(status, request.field) ?? mapSystemError(error, request);
+  const mapping = mapResponse(error, request) ?? mapSystemError(error, request);
   const detail =
     errorName === '' || error.message.includes(errorName)
       ? errorText(error)
@@ -108,8 +142,14 @@ function mapSystemError(
       field === 's3' ? 'provide its CA certificate in s3.caSecret' : 'set NODE_EXTRA_CA_CERTS in podTemplate';
     return ['STORE_REFUSED', `the certificate of ${target} is not trusted; ${remedy}`];
   }
-  if (code === 'EPROTO') {
+  if (/wrong version number|packet length too long/.test(error.message)) {
     return ['STORE_REFUSED', `${target} does not support TLS; use http:// in ${field}.endpoint`];
+  }
+  if (code === 'EPROTO') {
+    return [
+      'STORE_REFUSED',
+      `the TLS handshake with ${target} failed; check ${field}.endpoint and the proxy`,
+    ];
   }
   const check = endpoint === undefined ? '' : `${field}.endpoint, `;
   return SYSTEM_CODES.test(code)
