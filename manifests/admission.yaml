@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:88a4d67f8047f1b54817f4ebd283a6db33919077e063f899b6511d31c929cdbb
+# Sources: sha256:762afaa260db53d8da2ce6605575a4a9e9158a9d905791d0376f33914fc7d5fe
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

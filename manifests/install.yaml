@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:88a4d67f8047f1b54817f4ebd283a6db33919077e063f899b6511d31c929cdbb
+# Sources: sha256:762afaa260db53d8da2ce6605575a4a9e9158a9d905791d0376f33914fc7d5fe
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -149,8 +149,7 @@ spec:
                   type: boolean
                   default: false
                 drill:
-                  description: Periodically restores the newest backup as a test, to verify that the backup can be restored.
-                    Requires `schedule`.
+                  description: Periodically restores the newest backup as a test, and compares its keys. Requires `schedule`.
                   type: object
                   required:
                     - schedule
@@ -215,6 +214,16 @@ spec:
                         - rule: self.matches('^([0-9]+[smhdw])+$')
                           message: "retentionPolicy.maxAge must be a duration of integers with the units s, m, h, d or w, such as 30s,
                             1h30m or 90d: use 365d for a year, and 30d for a month"
+                    changesMaxAge:
+                      description: How far back you can restore any revision or time, such as `7d`. The older changes of continuous
+                        backup are deleted, and the older backups stay restorable. If not set, all changes
+                        since the oldest backup are kept.
+                      type: string
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: self.matches('^([0-9]+[smhdw])+$')
+                          message: "retentionPolicy.changesMaxAge must be a duration of integers with the units s, m, h, d or w, such as
+                            30s, 1h30m or 90d: use 365d for a year, and 30d for a month"
                     keep:
                       description: Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you
                         specify. All other backups are deleted. At least one count must be set.
@@ -244,11 +253,15 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 1000
+                  x-kubernetes-validations:
+                    - rule: "!has(self.changesMaxAge) || !self.changesMaxAge.matches('^(0+[smhdw])+$')"
+                      message: "retentionPolicy.changesMaxAge must be longer than zero, or every change would expire at once: set a
+                        duration such as 7d, or remove changesMaxAge"
                 continuous:
                   description: "Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled
                     backups is also stored, so you can restore any revision or time since the oldest retained
                     backup. Changes to users and roles are not stored: a restored cluster has the users and
-                    roles of the last scheduled backup before the restored point. Requires `schedule`."
+                    roles of the last snapshot before the restored point. Requires `schedule`."
                   type: object
                   properties:
                     maxLag:
@@ -985,6 +998,28 @@ spec:
                             description: The number of snapshots whose manifest (metadata file) cannot be read, or whose data is missing.
                             type: integer
                             format: int64
+                          unusableReason:
+                            description: Why the newest of those snapshots cannot be used.
+                            type: string
+                          latest:
+                            description: The point that a restore of this backup history without `pointInTime` selects. Not set if such a
+                              restore would be refused.
+                            type: object
+                            required:
+                              - revision
+                              - time
+                            properties:
+                              revision:
+                                description: The revision.
+                                type: integer
+                                format: int64
+                              time:
+                                description: When the snapshot was taken, or when continuous backup received the change.
+                                type: string
+                                format: date-time
+                          isDefault:
+                            description: Whether a restore without `history` and `pointInTime` selects this backup history.
+                            type: boolean
                           ranges:
                             description: The ranges of revisions that can be restored, oldest first.
                             type: array
@@ -5171,9 +5206,9 @@ spec:
                         remove these options from etcd.extraArgs, or upgrade etcd first"
                 pointInTime:
                   description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
-                    directory. With continuous backup, exactly this point is restored. Otherwise, the newest
-                    backup at or before this point is restored. Ignored if `backupName` refers to a one-time
-                    backup.
+                    directory. With a revision, and with continuous backup, exactly this point is restored, or
+                    the restore fails. Without continuous backup, a time selects the newest backup at or
+                    before that time. Not allowed if `backupName` refers to a one-time backup.
                   type: object
                   properties:
                     time:
@@ -5406,6 +5441,22 @@ spec:
                   description: The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is
                     committed and can no longer be rolled back.
                   type: string
+                selection:
+                  description: What the first Pod of the restore Job selected. Every retry restores the same data.
+                  type: object
+                  required:
+                    - revision
+                  properties:
+                    history:
+                      description: The ID of the backup history. Not set for the snapshot of another tool.
+                      type: string
+                    snapshot:
+                      description: The name of the snapshot, relative to the `path` of the backup store.
+                      type: string
+                    revision:
+                      description: The revision to restore.
+                      type: integer
+                      format: int64
                 job:
                   description: The last report of the restore Job.
                   type: object
@@ -5510,6 +5561,22 @@ spec:
                       description: The first revision that clients see after the restore.
                       type: integer
                       format: int64
+                    selection:
+                      description: The selection that the restored data was built from.
+                      type: object
+                      required:
+                        - revision
+                      properties:
+                        history:
+                          description: The ID of the backup history. Not set for the snapshot of another tool.
+                          type: string
+                        snapshot:
+                          description: The name of the snapshot, relative to the `path` of the backup store.
+                          type: string
+                        revision:
+                          description: The revision to restore.
+                          type: integer
+                          format: int64
                 restoredCluster:
                   description: The name of the cluster that was restored.
                   type: string

@@ -137,8 +137,7 @@ spec:
                   type: boolean
                   default: false
                 drill:
-                  description: Periodically restores the newest backup as a test, to verify that the backup can be restored.
-                    Requires `schedule`.
+                  description: Periodically restores the newest backup as a test, and compares its keys. Requires `schedule`.
                   type: object
                   required:
                     - schedule
@@ -203,6 +202,16 @@ spec:
                         - rule: self.matches('^([0-9]+[smhdw])+$')
                           message: "retentionPolicy.maxAge must be a duration of integers with the units s, m, h, d or w, such as 30s,
                             1h30m or 90d: use 365d for a year, and 30d for a month"
+                    changesMaxAge:
+                      description: How far back you can restore any revision or time, such as `7d`. The older changes of continuous
+                        backup are deleted, and the older backups stay restorable. If not set, all changes
+                        since the oldest backup are kept.
+                      type: string
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: self.matches('^([0-9]+[smhdw])+$')
+                          message: "retentionPolicy.changesMaxAge must be a duration of integers with the units s, m, h, d or w, such as
+                            30s, 1h30m or 90d: use 365d for a year, and 30d for a month"
                     keep:
                       description: Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you
                         specify. All other backups are deleted. At least one count must be set.
@@ -232,11 +241,15 @@ spec:
                           format: int32
                           minimum: 1
                           maximum: 1000
+                  x-kubernetes-validations:
+                    - rule: "!has(self.changesMaxAge) || !self.changesMaxAge.matches('^(0+[smhdw])+$')"
+                      message: "retentionPolicy.changesMaxAge must be longer than zero, or every change would expire at once: set a
+                        duration such as 7d, or remove changesMaxAge"
                 continuous:
                   description: "Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled
                     backups is also stored, so you can restore any revision or time since the oldest retained
                     backup. Changes to users and roles are not stored: a restored cluster has the users and
-                    roles of the last scheduled backup before the restored point. Requires `schedule`."
+                    roles of the last snapshot before the restored point. Requires `schedule`."
                   type: object
                   properties:
                     maxLag:
@@ -973,6 +986,28 @@ spec:
                             description: The number of snapshots whose manifest (metadata file) cannot be read, or whose data is missing.
                             type: integer
                             format: int64
+                          unusableReason:
+                            description: Why the newest of those snapshots cannot be used.
+                            type: string
+                          latest:
+                            description: The point that a restore of this backup history without `pointInTime` selects. Not set if such a
+                              restore would be refused.
+                            type: object
+                            required:
+                              - revision
+                              - time
+                            properties:
+                              revision:
+                                description: The revision.
+                                type: integer
+                                format: int64
+                              time:
+                                description: When the snapshot was taken, or when continuous backup received the change.
+                                type: string
+                                format: date-time
+                          isDefault:
+                            description: Whether a restore without `history` and `pointInTime` selects this backup history.
+                            type: boolean
                           ranges:
                             description: The ranges of revisions that can be restored, oldest first.
                             type: array

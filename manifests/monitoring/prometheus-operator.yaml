@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:88a4d67f8047f1b54817f4ebd283a6db33919077e063f899b6511d31c929cdbb
+# Sources: sha256:762afaa260db53d8da2ce6605575a4a9e9158a9d905791d0376f33914fc7d5fe
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

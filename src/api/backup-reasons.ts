@@ -6,6 +6,7 @@ export const BACKUP_REASONS = [
   // Healthy, or a normal operation is in progress
   'Running',
   'Completed',
+  'AlreadyRan',
   'BackupAwaited',
   'BackupsKept',
   'Suspended',
@@ -34,6 +35,7 @@ export const BACKUP_REASONS = [
   'Interrupted',
   // The Verified condition
   'Restored',
+  'NotCompared',
   // The PredecessorFound condition
   'PredecessorBackups',
 ] as const;

@@ -40,13 +40,25 @@ function oldestFirst(lineage: Lineage): Lineage {
 export function supersedes(lineages: readonly Lineage[], later: History, earlier: History): boolean {
   const own = lineages.find((lineage) => lineage.includes(later)) ?? [];
   if (own.includes(earlier)) {
-    return own.indexOf(later) > own.indexOf(earlier);
+    return own.indexOf(later) > own.indexOf(earlier) && !outlives(earlier, later);
   }
   const other = lineages.find((lineage) => lineage.includes(earlier)) ?? [];
   // A cluster that kept writing after it was copied is not superseded by its copy.
   return own
     .slice(0, own.indexOf(later) + 1)
     .some((each) => other.some(({ id }) => id === each.parent) && endMsOf(earlier) <= startMsOf(each));
+}
+
+/** The time between the arrival of a change and its storage, with the default `maxLag` and a slow store. */
+const STORING_MS_MAX = 60_000;
+
+/**
+ * Returns whether `a` was written after the end of `b`, which happens if the volumes go back to before a restore. The
+ * store's clock can refute the clocks of the Pods, unless the objects might be copies with new modification times.
+ */
+function outlives(a: History, b: History): boolean {
+  const isOriginal = [a, b].some((each) => Math.abs(each.storedAtMs - endMsOf(each)) < STORING_MS_MAX);
+  return endMsOf(a) > endMsOf(b) && !(isOriginal && a.storedAtMs < b.storedAtMs);
 }
 
 /** What a Job knows about its cluster, whether or not that cluster has stored anything yet. */

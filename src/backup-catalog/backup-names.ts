@@ -10,6 +10,7 @@ export type NamedCluster = Pick<BackupManifest['cluster'], 'namespace' | 'name'>
 export type NamedBackup = {
   /** The name without file extensions. */
   readonly stem: string;
+  /** A name has the revision and the second at which the backup began. The catalog takes both from the manifest. */
   readonly revision: number;
   readonly takenAtMs: number;
   /** The name of the scheduled EtcdBackup that took this backup. */
@@ -23,7 +24,7 @@ export const MANIFEST_EXTENSION = '.json';
 
 /** Matches the name of a manifest or a snapshot, with any compression and encryption. */
 const NAME =
-  /^(?<stem>.*\/[0-9a-f]{1,16}(?:\.[0-9]+)?\/snapshots\/(?<revision>[0-9]{19})-(?<time>[0-9]{8}T[0-9]{6}Z)(?:-(?<schedule>[a-z0-9.-]+?))?)(?:\.json|\.db(?:\.zst)?(?:\.enc)?)$/;
+  /^(?<stem>(?:.*\/)?[0-9a-f]{1,16}(?:\.[0-9]+)?\/snapshots\/(?<revision>[0-9]{19})-(?<time>[0-9]{8}T[0-9]{6}Z)(?:-(?<schedule>[a-z0-9.-]+?))?)(?:\.json|\.db(?:\.zst)?(?:\.enc)?)$/;
 
 /** Matches the file extensions that a snapshot and its manifest add to their common stem. */
 export const BACKUP_EXTENSIONS = /(\.json|\.db(\.zst)?(\.enc)?)$/;
@@ -49,7 +50,7 @@ export function snapshotNameOf({
   schedule,
 }: Pick<BackupManifest, 'cluster' | 'takenAt' | 'etcd' | 'schedule'>): string {
   const revision = String(etcd.revision).padStart(REVISION_DIGITS, '0');
-  const time = takenAt.replaceAll(/[-:]/g, '');
+  const time = takenAt.replaceAll(/[-:]|\.[0-9]+/g, '');
   const scheduleSuffix = schedule === null ? '' : `-${schedule}`;
   return `${folderOf(cluster)}${historyIdOf(cluster)}/snapshots/${revision}-${time}${scheduleSuffix}`;
 }
@@ -62,4 +63,9 @@ export function readSnapshotName(name: string): NamedBackup | undefined {
   }
   const iso = time.replace(/^(....)(..)(..)T(..)(..)(..)Z$/, '$1-$2-$3T$4:$5:$6Z');
   return { stem, revision: Number(revision), takenAtMs: Date.parse(iso), schedule };
+}
+
+/** Returns the directory part of an object's name, with its trailing slash. */
+export function directoryOf(name: string): string {
+  return name.slice(0, name.lastIndexOf('/') + 1);
 }

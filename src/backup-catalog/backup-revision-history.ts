@@ -1,9 +1,8 @@
 /** A history is a sequence of revisions in which each revision has exactly one content. */
 
 import type { EtcdId } from '../model/member.ts';
-import { timestampOf } from '../runtime/timestamp.ts';
 import type { NamedBackup } from './backup-names.ts';
-import type { BackupManifest } from './manifest.ts';
+import type { BackupManifest, BackupPurpose } from './manifest.ts';
 import type { Segment } from './segment-names.ts';
 import { UNKNOWN_KEY } from './segment-names.ts';
 
@@ -17,6 +16,14 @@ export type StoredSnapshot = NamedBackup & {
 };
 
 export type UsableSnapshot = StoredSnapshot & { readonly manifest: BackupManifest };
+
+/** See `history-index.ts`. */
+export type HistoryIndex = {
+  /** Segments whose names sort after this name are not in the index. */
+  readonly after: string;
+  readonly runs: readonly Segment[];
+  readonly manifests: readonly BackupManifest[];
+};
 
 export type History = {
   /** The cluster ID. After the volumes of a cluster were rolled back, it has the suffix `.2`, `.3` and so on. */
@@ -38,12 +45,23 @@ export type History = {
   readonly isContinuous: boolean;
   /** Ordered by revision. */
   readonly snapshots: readonly StoredSnapshot[];
-  /** Ordered by first revision. */
+  /** Ordered by first revision. All but the newest are folded into runs. */
   readonly segments: readonly Segment[];
+  /** Set if older segments were skipped; see `readEndOfHistory`. */
+  readonly isPartial?: true;
+  /** When the newest snapshot or segment was stored, according to the store's clock. */
+  readonly storedAtMs: number;
+  readonly index: HistoryIndex | undefined;
+  /** The names of the stored indexes, newest first. */
+  readonly indexNames: readonly string[];
 };
 
 export function isUsable(snapshot: StoredSnapshot): snapshot is UsableSnapshot {
   return !(snapshot.manifest instanceof Error);
+}
+
+export function purposeOf(snapshot: StoredSnapshot): BackupPurpose | undefined {
+  return isUsable(snapshot) ? snapshot.manifest.purpose : undefined;
 }
 
 export function keyIdOf({ manifest }: UsableSnapshot): string | null {
@@ -81,6 +99,6 @@ export function describeHistory(history: History): string {
   const { id, folder, snapshots, clusterUids } = history;
   const uid = clusterUids.at(-1) ?? undefined;
   const revisions = `revisions ${snapshots[0]?.revision ?? '?'} to ${newestRevisionOf(history)}`;
-  const times = `${timestampOf(startMsOf(history))} to ${timestampOf(endMsOf(history))}`;
+  const times = [startMsOf, endMsOf].map((msOf) => new Date(msOf(history)).toISOString()).join(' to ');
   return `${id} (in ${folder}, ${revisions}, ${times}${uid === undefined ? '' : `, cluster UID ${uid}`})`;
 }

@@ -24,6 +24,9 @@ const ROUTES_MAX = 5;
  */
 export function routesTo(history: History, revision: bigint, keyIds: readonly string[]): readonly Route[] {
   const earlier = history.snapshots.filter((each) => each.revision <= revision);
+  const isOffered = rangesOf(history).some(
+    ({ first, last }) => first.revision <= revision && revision <= last.revision,
+  );
   const segments = history.segments.filter(({ keyId }) => mayDecrypt(keyIds, keyId));
   const routes = earlier
     .filter(isUsable)
@@ -34,8 +37,8 @@ export function routesTo(history: History, revision: bigint, keyIds: readonly st
       const chain = chainOf(segments, BigInt(snapshot.revision), revision);
       return chain.reached === revision ? [{ snapshot, segments: chain.segments }] : [];
     });
-  if (routes.length === 0) {
-    throw unreachableError(history, earlier.at(-1), revision, keyIds);
+  if (routes.length === 0 || !isOffered) {
+    throw unreachableError(history, routes.length === 0 ? earlier.at(-1) : undefined, revision, keyIds);
   }
   return routes;
 }

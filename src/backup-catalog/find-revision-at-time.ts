@@ -2,11 +2,13 @@
  * Finds the revision that a continuous history had at a given time. Fails if the stored data does not determine that
  * revision.
  */
+
 import type { History } from './backup-revision-history.ts';
 import { mayDecrypt } from './backup-revision-history.ts';
 import type { Point } from './restorable-ranges.ts';
 import { describePoint, outagesOf, pointOfSegment, pointOfSnapshot } from './restorable-ranges.ts';
 import type { Segment } from './segment-names.ts';
+import { SKEW_MS_MAX } from './segment-runs.ts';
 import { PointMissingError } from './select-history-to-restore.ts';
 
 /** The revision is `floor`, unless `segment` has later changes from before that time. */
@@ -18,11 +20,22 @@ type Evidence = {
   readonly confirmed: Point | undefined;
 };
 
+/** Returns the runs that must be expanded before `locateTime` can find `timeMs` in them. */
+export function runsAt(history: History, timeMs: number): readonly Segment[] {
+  const floor = floorAt(history, timeMs)?.revision ?? -1n;
+  return history.segments.filter(
+    ({ count, first, last }) => count !== undefined && first <= floor + 1n && last > floor,
+  );
+}
+
+function floorAt({ snapshots, segments }: History, timeMs: number): Point | undefined {
+  const points = [...snapshots.map(pointOfSnapshot), ...segments.map(pointOfSegment)];
+  return highestOf(points.filter((each) => each.timeMs <= timeMs));
+}
+
 /** @throws PointMissingError */
 export function locateTime(history: History, timeMs: number, { keyIds, confirmed }: Evidence): TimeLocation {
-  const snapshots = history.snapshots.map(pointOfSnapshot);
-  const past = history.segments.filter(({ lastSeenAtMs }) => lastSeenAtMs <= timeMs).map(pointOfSegment);
-  const floor = highestOf([...snapshots.filter((each) => each.timeMs <= timeMs), ...past]);
+  const floor = floorAt(history, timeMs);
   const unknownStateError = (why: string): PointMissingError =>
     new PointMissingError(
       `the state of backup history ${history.id} at ${new Date(timeMs).toISOString()} is unknown: ${why}`,
@@ -40,24 +53,21 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
       `a clock was wrong during the backup: the earlier ${describePoint(pointOfSegment(contradiction))} is dated after ${describePoint(floor)}; restore by revision instead`,
     );
   }
-  const confirmations = [...snapshots, ...(confirmed === undefined ? [] : [confirmed])];
-  if (confirmations.some((each) => each.revision === floor.revision && each.timeMs >= timeMs)) {
-    return { floor: floor.revision, segment: undefined };
-  }
   const ahead = later.filter(({ last }) => last > floor.revision);
   const next = ahead.filter(({ first, isLate }) => first <= floor.revision + 1n && !isLate);
-  const segment = next.find(({ keyId }) => mayDecrypt(keyIds, keyId)) ?? next[0];
-  if (segment === undefined) {
+  const readable = next.find(({ keyId }) => mayDecrypt(keyIds, keyId));
+  const isConfirmed = [...history.snapshots.map(pointOfSnapshot), ...(confirmed ? [confirmed] : [])].some(
+    (each) => each.revision === floor.revision && each.timeMs >= timeMs,
+  );
+  // The listing offers the last change at its own time.
+  if (readable === undefined && (isConfirmed || floor.timeMs === timeMs)) {
+    return { floor: floor.revision, segment: undefined };
+  }
+  if (next.length === 0) {
     throw unknownStateError(outageText(history, floor, ahead[0]));
   }
-  return { floor: floor.revision, segment };
+  return { floor: floor.revision, segment: readable ?? next[0] };
 }
-
-/**
- * The tolerated clock skew. Snapshots and changes are timestamped on different nodes, and snapshot times are rounded
- * down to a second.
- */
-const SKEW_MS_MAX = 5_000;
 
 function highestOf(points: readonly Point[]): Point | undefined {
   return points.reduce<Point | undefined>(

@@ -1,17 +1,19 @@
 /** Reads what a store holds. Restores, retention, restore tests, the archive and `kubectl etcd backups` all start here. */
 
 import type { BackupStore, StoredObject } from '../adapters/backup-store/backup-store.ts';
-import { StoreError } from '../adapters/backup-store/store-error.ts';
-import { etcdIdOfHex } from '../model/member.ts';
+import type { EtcdId } from '../model/member.ts';
 import { errorCode } from '../runtime/error-text.ts';
-import type { NamedBackup } from './backup-names.ts';
-import { historyIdOf, MANIFEST_EXTENSION, readSnapshotName } from './backup-names.ts';
-import type { History, StoredSnapshot } from './backup-revision-history.ts';
+import { historyIdOf, MANIFEST_EXTENSION } from './backup-names.ts';
+import type { History, HistoryIndex, StoredSnapshot } from './backup-revision-history.ts';
 import { isUsable, newestRevisionOf } from './backup-revision-history.ts';
+import { readIndex } from './history-index.ts';
+import type { ListedSnapshot, Listing } from './list-histories.ts';
+import { listHistories } from './list-histories.ts';
 import type { BackupManifest } from './manifest.ts';
-import { BackupDamagedError, readManifest } from './read-backup-manifest.ts';
-import type { Segment } from './segment-names.ts';
-import { readSegmentName } from './segment-names.ts';
+import { takenAtMsOf } from './manifest.ts';
+import { BackupDamagedError, manifestNameOf, readManifest } from './read-backup-manifest.ts';
+import { segmentPrefixOf } from './segment-names.ts';
+import { listSegments, RUN_SEGMENTS_MAX, RunFolder } from './segment-runs.ts';
 
 export type Catalog = {
   readonly histories: readonly History[];
@@ -21,21 +23,17 @@ export type Catalog = {
   readonly lastWriteMs: number;
 };
 
-/** Manifests never change, so a process that reads the catalog repeatedly can cache them. */
+/** Manifests never change, so a Job that reads the catalog repeatedly can cache them. */
 export type ManifestCache = Map<string, BackupManifest>;
+
+type Reader = { readonly store: BackupStore; readonly cache: ManifestCache; readonly signal: AbortSignal };
 
 const PARALLEL_READS = 8;
 
-/** One segment every five seconds for four months. A catalog of this size takes about 500 MB of memory. */
-const OBJECTS_MAX = 2_000_000;
-
-const DIRECTORY =
-  /^(?<folder>.*\/)(?<id>(?<hex>[0-9a-f]{1,16})(?:\.(?<timeline>[0-9]{1,9}))?)\/(?:snapshots|changes)\/[^/]+$/;
-
-type Listing = Pick<History, 'id' | 'folder' | 'clusterId' | 'timeline'> & {
-  readonly segments: Segment[];
-  readonly snapshots: Map<string, NamedBackup & { readonly objects: StoredObject[] }>;
-};
+/** More segments than a history with a current index has outside that index. */
+const UNINDEXED_SEGMENTS_MAX = 4 * RUN_SEGMENTS_MAX;
+/** Covers the interim snapshots, so that the newest scheduled snapshot is usually among these. */
+const RECENT_SNAPSHOTS = 32;
 
 /** Reads all histories below `prefix`. @throws StoreError */
 export async function readCatalog(
@@ -44,75 +42,151 @@ export async function readCatalog(
   signal: AbortSignal,
   cache: ManifestCache = new Map(),
 ): Promise<Catalog> {
-  const listings = new Map<string, Listing>();
-  let [count, lastWriteMs] = [0, 0];
-  for await (const object of store.list(prefix, signal)) {
-    if (++count > OBJECTS_MAX) {
-      const message = `${store.place}${prefix} holds more than ${OBJECTS_MAX} objects, which is too many to list; use a longer path that matches fewer objects, or delete old backups`;
-      throw new StoreError('STORE_REFUSED', message);
-    }
-    addObject(listings, object);
-    lastWriteMs = Math.max(lastWriteMs, object.modifiedAtMs);
-  }
+  const reader = { store, cache, signal };
   const histories: History[] = [];
   const unfinished: Catalog['unfinished'][number][] = [];
-  for (const listing of listings.values()) {
+  for (const listing of await listHistories(store, prefix, signal)) {
     const { clusterId } = listing;
-    const snapshots = [...listing.snapshots.values()];
-    const incomplete = snapshots.filter(({ objects }) => !objects.some(isManifest));
-    unfinished.push(
-      ...incomplete.flatMap(({ objects }) => objects.map((object) => ({ ...object, clusterId }))),
-    );
-    const complete = snapshots.filter(({ objects }) => objects.some(isManifest));
-    histories.push(historyOf(listing, await readSnapshots(store, complete, cache, signal)));
+    for (const { objects } of [...listing.snapshots.values()].filter((each) => !isComplete(each))) {
+      unfinished.push(...objects.map((object) => ({ ...object, clusterId })));
+    }
+    const index = await loadIndex(reader, listing);
+    const [snapshots, folded] = await Promise.all([
+      readSnapshots(reader, listing, completeSnapshotsOf(listing)),
+      foldSegments(reader, listing, index?.after),
+    ]);
+    histories.push(historyOf(listing, snapshots, index, folded));
   }
+  const lastWriteMs = [
+    ...histories.map(({ storedAtMs }) => storedAtMs),
+    ...unfinished.map(({ modifiedAtMs }) => modifiedAtMs),
+  ].reduce((a, b) => Math.max(a, b), 0);
   return { histories: histories.filter((each) => newestRevisionOf(each) > 0n), unfinished, lastWriteMs };
 }
 
-function addObject(listings: Map<string, Listing>, object: StoredObject): void {
-  const { folder = '', id = '', hex = '', timeline = '1' } = DIRECTORY.exec(object.name)?.groups ?? {};
-  const clusterId = etcdIdOfHex(hex);
-  if (clusterId === undefined) {
-    return;
+/**
+ * Reads the newest snapshots and segments of the newest history of a cluster ID, which is all that a backup needs. The
+ * cost is small even without an index. `revision` is the cluster's, near which the newest segments are expected.
+ * @throws StoreError
+ */
+export async function readEndOfHistory(
+  store: BackupStore,
+  prefix: string,
+  { clusterId, revision }: { readonly clusterId: EtcdId; readonly revision: bigint },
+  signal: AbortSignal,
+): Promise<History | undefined> {
+  const reader = { store, cache: new Map(), signal };
+  const listing = (await listHistories(store, prefix, signal))
+    .filter(
+      (each) => each.clusterId === clusterId && (each.hasSegments || completeSnapshotsOf(each).length > 0),
+    )
+    .toSorted((a, b) => a.timeline - b.timeline)
+    .at(-1);
+  if (listing === undefined) {
+    return undefined;
   }
-  const listing: Listing = listings.get(`${folder}${id}`) ?? {
-    ...{ id, folder, clusterId, timeline: Number(timeline) },
-    ...{ segments: [], snapshots: new Map() },
-  };
-  listings.set(`${folder}${id}`, listing);
-  const segment = readSegmentName(object.name);
-  const named = readSnapshotName(object.name);
-  if (segment !== undefined) {
-    listing.segments.push(segment);
-  } else if (named !== undefined) {
-    const objects = [...(listing.snapshots.get(named.stem)?.objects ?? []), object];
-    listing.snapshots.set(named.stem, { ...named, objects });
+  const index = await loadIndex(reader, listing);
+  const snapshots = await readSnapshots(
+    reader,
+    listing,
+    completeSnapshotsOf(listing).slice(-RECENT_SNAPSHOTS),
+  );
+  const start = await foldSegments(reader, listing, index?.after, UNINDEXED_SEGMENTS_MAX);
+  const [first, last] = [start.segments[0], start.segments.at(-1)];
+  if (start.isComplete || first === undefined || last === undefined) {
+    return historyOf(listing, snapshots, index, start);
   }
+  const directory = `${listing.folder}${listing.id}/`;
+  const isFlat = last.name.startsWith(`${directory}changes/`);
+  for (let distance = (last.first - first.first) / 8n + 1n; ; distance *= 8n) {
+    const from = revision - distance > last.first ? revision - distance : last.first;
+    const end = await foldSegments(reader, listing, segmentPrefixOf(directory, from, isFlat ? 2 : 3));
+    if (end.segments.length > 0 || from === last.first) {
+      return { ...historyOf(listing, snapshots, undefined, end), isPartial: true };
+    }
+  }
+}
+
+/** Returns the backups that no schedule took, oldest first. @throws StoreError */
+export async function readUnscheduledBackups(
+  store: BackupStore,
+  prefix: string,
+  signal: AbortSignal,
+): Promise<readonly BackupManifest[]> {
+  const reader = { store, cache: new Map(), signal };
+  const snapshots: StoredSnapshot[] = [];
+  for (const listing of await listHistories(store, prefix, signal)) {
+    const listed = completeSnapshotsOf(listing).filter(({ schedule }) => schedule === undefined);
+    await loadIndex(reader, listing);
+    snapshots.push(...(await readSnapshots(reader, listing, listed)));
+  }
+  return snapshots
+    .filter(isUsable)
+    .toSorted((a, b) => a.takenAtMs - b.takenAtMs)
+    .map(({ manifest }) => manifest);
 }
 
 function isManifest({ name }: StoredObject): boolean {
   return name.endsWith(MANIFEST_EXTENSION);
 }
 
+function isComplete({ objects }: ListedSnapshot): boolean {
+  return objects.some(isManifest);
+}
+
+function completeSnapshotsOf({ snapshots }: Listing): readonly ListedSnapshot[] {
+  return [...snapshots.values()].filter(isComplete);
+}
+
+/** Reads the index of a history, and adds its manifests to the cache. */
+async function loadIndex(
+  { store, cache, signal }: Reader,
+  { folder, id, indexNames }: Listing,
+): Promise<HistoryIndex | undefined> {
+  const index = await readIndex(store, `${folder}${id}/`, indexNames, signal);
+  for (const manifest of index?.manifests ?? []) {
+    cache.set(manifestNameOf(manifest), manifest);
+  }
+  return index;
+}
+
+type Folded = Pick<RunFolder, 'segments' | 'storedAtMs'> & { readonly isComplete: boolean };
+
+async function foldSegments(
+  { store, signal }: Reader,
+  { folder, id, hasSegments }: Listing,
+  after: string | undefined,
+  segmentsMax = Infinity,
+): Promise<Folded> {
+  const runs = new RunFolder();
+  let count = 0;
+  for await (const segment of hasSegments ? listSegments(store, `${folder}${id}/`, after, signal) : []) {
+    runs.add(segment);
+    if (++count >= segmentsMax) {
+      break;
+    }
+  }
+  return { segments: runs.segments, storedAtMs: runs.storedAtMs, isComplete: count < segmentsMax };
+}
+
 async function readSnapshots(
-  store: BackupStore,
-  listed: readonly (NamedBackup & { readonly objects: readonly StoredObject[] })[],
-  cache: ManifestCache,
-  signal: AbortSignal,
+  reader: Reader,
+  { id }: Listing,
+  listed: readonly ListedSnapshot[],
 ): Promise<readonly StoredSnapshot[]> {
   const snapshots: StoredSnapshot[] = [];
   const pending = listed.values();
   const work = async (): Promise<void> => {
     for (const { objects, ...named } of pending) {
       const names = objects.map(({ name }) => name);
-      const manifest = await manifestOf(store, `${named.stem}${MANIFEST_EXTENSION}`, names, cache, signal);
+      const manifest = await manifestOf(reader, `${named.stem}${MANIFEST_EXTENSION}`, id, names);
       if (manifest !== undefined) {
-        snapshots.push({
-          ...named,
-          objects: names,
-          manifest,
-          storedAtMs: objects.find(isManifest)?.modifiedAtMs ?? 0,
-        });
+        const exact =
+          manifest instanceof Error
+            ? {}
+            : { revision: manifest.etcd.revision, takenAtMs: takenAtMsOf(manifest) };
+        const storedAtMs = objects.find(isManifest)?.modifiedAtMs ?? 0;
+        snapshots.push({ ...named, ...exact, objects: names, manifest, storedAtMs });
       }
     }
   };
@@ -124,15 +198,19 @@ async function readSnapshots(
 
 /** Returns undefined if retention has just removed the snapshot. */
 async function manifestOf(
-  store: BackupStore,
+  { store, cache, signal }: Reader,
   name: string,
+  history: string,
   objects: readonly string[],
-  cache: ManifestCache,
-  signal: AbortSignal,
 ): Promise<BackupManifest | Error | undefined> {
   try {
     const manifest = cache.get(name) ?? (await readManifest(store, name, signal));
     cache.set(name, manifest);
+    if (historyIdOf(manifest.cluster) !== history) {
+      return new BackupDamagedError(
+        `${store.place}${name} belongs to backup history ${historyIdOf(manifest.cluster)}; move the backup to the directory of that history`,
+      );
+    }
     return objects.includes(manifest.stored.name)
       ? manifest
       : new BackupDamagedError(
@@ -151,23 +229,24 @@ async function manifestOf(
   }
 }
 
-function historyOf(listing: Listing, snapshots: readonly StoredSnapshot[]): History {
-  const { id, folder, clusterId, timeline, segments } = listing;
+function historyOf(
+  { id, folder, clusterId, timeline, indexNames, hasSegments }: Listing,
+  snapshots: readonly StoredSnapshot[],
+  index: HistoryIndex | undefined,
+  folded: Folded,
+): History {
   const manifests = snapshots.filter(isUsable).map(({ manifest }) => manifest);
+  const indexed = hasSegments ? (index?.runs ?? []) : [];
   return {
-    ...{ id, folder, clusterId, timeline, snapshots },
-    segments: segments.toSorted((a, b) => Number(a.first - b.first)),
+    ...{ id, folder, clusterId, timeline, snapshots, index, indexNames },
+    segments: [...indexed, ...folded.segments].toSorted((a, b) => Number(a.first - b.first)),
+    storedAtMs: snapshots.reduce((newest, { storedAtMs }) => Math.max(newest, storedAtMs), folded.storedAtMs),
     clusterUids: [...new Set(manifests.map(({ cluster }) => cluster.uid))],
     generation: manifests.at(-1)?.cluster.generation ?? 0,
     parent:
       timeline > 1
         ? historyIdOf({ id: clusterId, timeline: timeline - 1 })
         : manifests.findLast(({ cluster }) => cluster.parent !== undefined)?.cluster.parent,
-    isContinuous: segments.length > 0 || manifests.some(({ continuous }) => continuous === true),
+    isContinuous: hasSegments || manifests.some(({ continuous }) => continuous === true),
   };
-}
-
-/** Returns whether a name is that of a snapshot, a manifest or a segment. */
-export function isBackupObject(name: string): boolean {
-  return (readSnapshotName(name) ?? readSegmentName(name)) !== undefined;
 }

@@ -16,7 +16,10 @@ export const BACKUP_FORMAT = 1;
 
 export type BackupManifest = {
   readonly format: typeof BACKUP_FORMAT;
-  /** In RFC 3339 format, according to the clock of the process that took the backup. */
+  /**
+   * In RFC 3339 format, according to the clock of the process that took the backup. The snapshot has no later change.
+   * Manifests of layouts 1 and 2 round the time down to a second.
+   */
   readonly takenAt: string;
   readonly cluster: {
     readonly name: string;
@@ -34,10 +37,14 @@ export type BackupManifest = {
   readonly schedule: string | null;
   /** Set if the schedule also archives changes. */
   readonly continuous?: true;
+  /** Why a backup without a schedule was taken. Manifests of layouts 1 and 2 do not record it. */
+  readonly purpose?: BackupPurpose;
+  /** The EtcdBackup that took a backup without a schedule. */
+  readonly takenBy?: { readonly name: string; readonly uid?: string };
   readonly etcd: {
     readonly version: string;
     readonly memberId: EtcdId;
-    /** The snapshot contains at least all changes up to this revision. */
+    /** The last revision in the snapshot. In layouts 1 and 2, the snapshot can contain a few more. */
     readonly revision: number;
     /**
      * etcd's hash of all keys at a revision that the snapshot contains. The hash is comparable only at the same
@@ -47,6 +54,8 @@ export type BackupManifest = {
       readonly value: number;
       readonly revision: number;
       readonly compactRevision: number;
+      /** A second member that was asked for the same hash. */
+      readonly witness?: { readonly memberId: EtcdId; readonly agrees: boolean };
     } | null;
   };
   /** The snapshot as etcd sent it, including the trailing 32-byte hash. */
@@ -56,6 +65,14 @@ export type BackupManifest = {
   readonly compression: 'none' | 'zstd';
   readonly encryption: BackupCipher | null;
 };
+
+/**
+ * A `Safety` backup holds the data that a restore was about to replace. An `Interim` snapshot only shortens the replay
+ * of the changes that an archive has stored.
+ */
+const PURPOSES = ['OnDemand', 'Safety', 'Interim'] as const;
+
+export type BackupPurpose = (typeof PURPOSES)[number];
 
 export type BackupCipher = {
   /** Tink's streaming encryption with segments of 64 KiB; see `encryption.ts`. */
@@ -70,7 +87,7 @@ const integer = v.pipe(v.number(), v.safeInteger());
 const sha256 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'not a hexadecimal SHA-256 hash'));
 const sizeAndHash = { bytes: count, sha256 };
 
-const manifestSchema = v.object({
+export const manifestSchema = v.object({
   format: v.literal(BACKUP_FORMAT),
   takenAt: v.pipe(v.string(), v.isoTimestamp()),
   cluster: v.object({
@@ -84,6 +101,8 @@ const manifestSchema = v.object({
   }),
   schedule: v.nullable(v.string()),
   continuous: v.exactOptional(v.literal(true)),
+  purpose: v.exactOptional(v.picklist(PURPOSES)),
+  takenBy: v.exactOptional(v.object({ name: v.string(), uid: v.exactOptional(v.string()) })),
   etcd: v.object({
     version: v.pipe(
       v.string(),
@@ -91,13 +110,23 @@ const manifestSchema = v.object({
     ),
     memberId: etcdIdSchema,
     revision: v.pipe(count, v.minValue(1)),
-    hash: v.nullable(v.object({ value: count, revision: count, compactRevision: integer })),
+    hash: v.nullable(
+      v.object({
+        value: count,
+        revision: count,
+        compactRevision: integer,
+        witness: v.exactOptional(v.object({ memberId: etcdIdSchema, agrees: v.boolean() })),
+      }),
+    ),
   }),
   snapshot: v.object(sizeAndHash),
   stored: v.object({ ...sizeAndHash, name: v.string() }),
   compression: v.picklist(['none', 'zstd']),
   encryption: v.nullable(v.object({ algorithm: v.literal('AES256-GCM-HKDF-64KB'), keyId: v.string() })),
 });
+
+/** A file with at least this many of the fields above is a manifest, even if it is damaged or of a newer format. */
+const OWN_FIELDS_MIN = 5;
 
 const numberedSchema = v.object({ format: v.number() });
 const hashedSchema = v.looseObject({ sha256 });
@@ -115,6 +144,10 @@ export function parseManifest(text: string): BackupManifest | UnusableManifest {
     json = JSON.parse(text);
   } catch {
     return { why: 'no-manifest', invalid: 'it is not valid JSON' };
+  }
+  // Other tools also put JSON files with a checksum or a format next to their snapshots.
+  if (Object.keys(manifestSchema.entries).filter((key) => key in Object(json)).length < OWN_FIELDS_MIN) {
+    return { why: 'no-manifest', invalid: 'it lacks the fields of a manifest' };
   }
   const hashed = v.safeParse(hashedSchema, json);
   if (hashed.success && hashed.output.sha256 !== hashOf(hashed.output)) {
@@ -147,4 +180,9 @@ function hashOf(manifest: object): string {
 
 function issueText(issue: v.BaseIssue<unknown>): string {
   return `${v.getDotPath(issue) ?? 'it'}: ${issue.message}`;
+}
+
+/** Returns the latest time at which the snapshot can have been taken. */
+export function takenAtMsOf({ takenAt }: Pick<BackupManifest, 'takenAt'>): number {
+  return Date.parse(takenAt) + (takenAt.includes('.') ? 0 : 999);
 }

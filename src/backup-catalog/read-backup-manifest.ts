@@ -1,6 +1,6 @@
 import { text as textOf } from 'node:stream/consumers';
 import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
-import { BACKUP_EXTENSIONS, MANIFEST_EXTENSION } from './backup-names.ts';
+import { BACKUP_EXTENSIONS, directoryOf, MANIFEST_EXTENSION } from './backup-names.ts';
 import { BackupTooNewError } from './backup-too-new.ts';
 import type { BackupManifest } from './manifest.ts';
 import { parseManifest } from './manifest.ts';
@@ -26,13 +26,24 @@ export async function readManifest(
   if ('invalid' in manifest) {
     throw errorOf(location, manifest);
   }
-  const { stored } = manifest;
-  if (stored.name.replace(BACKUP_EXTENSIONS, MANIFEST_EXTENSION) !== name) {
+  const located = locateManifest(manifest, name);
+  if (manifestNameOf(located) !== name) {
     throw new BackupDamagedError(
-      `${location} is the manifest (metadata file) of another backup; restore ${stored.name} instead`,
+      `${location} is the manifest (metadata file) of another backup; restore ${manifest.stored.name} instead`,
     );
   }
-  return manifest;
+  return located;
+}
+
+/** Points a manifest at the snapshot next to `name`. A backup can be copied, or be read from another directory level. */
+export function locateManifest(manifest: BackupManifest, name: string): BackupManifest {
+  const { stored } = manifest;
+  const file = stored.name.slice(directoryOf(stored.name).length);
+  return { ...manifest, stored: { ...stored, name: `${directoryOf(name)}${file}` } };
+}
+
+export function manifestNameOf({ stored }: BackupManifest): string {
+  return stored.name.replace(BACKUP_EXTENSIONS, MANIFEST_EXTENSION);
 }
 
 function errorOf(

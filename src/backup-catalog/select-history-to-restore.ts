@@ -2,7 +2,7 @@
 
 import { lineagesOf, ownLineageOf, supersedes } from './backup-history-lineage.ts';
 import type { History } from './backup-revision-history.ts';
-import { describeHistory, endMsOf, newestRevisionOf } from './backup-revision-history.ts';
+import { describeHistory, endMsOf, newestRevisionOf, purposeOf } from './backup-revision-history.ts';
 import { NoBackupError } from './read-backup-manifest.ts';
 
 /** Several histories match the request. The message lists them. */
@@ -29,6 +29,8 @@ type Selection = {
   readonly history?: string | undefined;
   /** If set, the histories of other clusters are ignored. */
   readonly clusterUid?: string | undefined;
+  /** The history that the archive last reported. */
+  readonly archived?: { readonly history: string } | undefined;
 };
 
 const LISTED_MAX = 8;
@@ -40,7 +42,10 @@ export function selectHistory(all: readonly History[], selection: Selection): Hi
   if (histories.length === 0) {
     throw new NoBackupError(`${place} holds no complete backup`);
   }
-  const started = histories.filter((history) => hasStarted(history, target));
+  const begun = histories.filter((history) => hasStarted(history, target));
+  // A restore that was cancelled must not change what the next restore selects.
+  const regular = begun.filter((each) => target.kind === 'revision' || !hasOnlySafetyBackups(each));
+  const started = regular.length > 0 ? regular : begun;
   if (started.length === 0) {
     throw new PointMissingError(
       `there is no backup from before ${describeTarget(target)}; the backup store holds ${listOf(histories)}`,
@@ -52,6 +57,11 @@ export function selectHistory(all: readonly History[], selection: Selection): Hi
       (target.kind === 'revision' && target.revision <= newestRevisionOf(history)) ||
       !started.some((other) => supersedes(lineages, other, history)),
   );
+  const living = matching.find(({ id }) => target.kind === 'latest' && id === selection.archived?.history);
+  // The archive knows which history of its own cluster lives. A re-created cluster still needs the user's choice.
+  if (living !== undefined && lineages.some((lineage) => matching.every((each) => lineage.includes(each)))) {
+    return living;
+  }
   const [only, second] = matching;
   if (only === undefined || second !== undefined) {
     throw new HistoryAmbiguousError(
@@ -74,6 +84,10 @@ function candidateHistories(
     throw new NoBackupError(`${place} has no backup history ${history}; it holds ${listOf(stored)}`);
   }
   return named;
+}
+
+function hasOnlySafetyBackups({ snapshots, segments }: History): boolean {
+  return segments.length === 0 && snapshots.every((each) => purposeOf(each) === 'Safety');
 }
 
 function hasStarted(history: History, target: RestoreTarget): boolean {

@@ -1,19 +1,57 @@
 /** Summarizes a catalog for the status of an EtcdBackup and for `kubectl etcd backups`. */
 
 import type { StoredHistory, StoredPoint } from '../api/types/backup-catalog.ts';
-import { timestampOf } from '../runtime/timestamp.ts';
 import { lineagesOf } from './backup-history-lineage.ts';
 import type { History } from './backup-revision-history.ts';
-import { endMsOf, isUsable } from './backup-revision-history.ts';
+import { endMsOf, isUsable, keyIdOf } from './backup-revision-history.ts';
 import type { Point } from './restorable-ranges.ts';
 import { gapsOf, rangesOf } from './restorable-ranges.ts';
+import type { PointRequest } from './select-restore-point.ts';
+import { selectLatest } from './select-restore-point.ts';
+
+/** Whose view a summary takes. Without `keyIds`, all keys count as available. */
+type Viewer = Partial<Pick<PointRequest, 'keyIds' | 'schedule'>>;
 
 /** Returns the histories, newest first, each with at most `entriesMax` ranges and gaps. */
-export function summaryOf(histories: readonly History[], entriesMax = Infinity): readonly StoredHistory[] {
+export function summaryOf(
+  histories: readonly History[],
+  entriesMax = Infinity,
+  viewer: Viewer = {},
+): readonly StoredHistory[] {
+  const folders = Map.groupBy(histories, ({ folder }) => folder);
   return lineagesOf(histories)
     .toSorted((a, b) => Math.max(...b.map(endMsOf)) - Math.max(...a.map(endMsOf)))
     .flatMap((lineage) => lineage.toReversed())
-    .map((history) => summarize(history, entriesMax));
+    .map((history) => ({
+      ...summarize(history, entriesMax),
+      ...selectionOf(folders.get(history.folder) ?? [], history, viewer),
+    }));
+}
+
+/** Asks the selection what a restore of the latest state gives, with and without the ID of this history. */
+function selectionOf(
+  histories: readonly History[],
+  history: History,
+  viewer: Viewer,
+): Pick<StoredHistory, 'latest' | 'isDefault'> {
+  const keyIds = viewer.keyIds ?? [
+    ...new Set(
+      histories.flatMap(({ snapshots }) => snapshots.filter(isUsable).flatMap((each) => keyIdOf(each) ?? [])),
+    ),
+  ];
+  const select = (id: string | undefined) => {
+    try {
+      return selectLatest(histories, { ...viewer, place: '', keyIds, history: id });
+    } catch {
+      // The restore reports why it refuses such a request.
+      return undefined;
+    }
+  };
+  const latest = select(history.id)?.point;
+  return {
+    ...(latest === undefined ? {} : { latest: storedPoint(latest) }),
+    ...(select(undefined)?.history === history ? { isDefault: true } : {}),
+  };
 }
 
 function summarize(history: History, entriesMax: number): StoredHistory {
@@ -22,12 +60,13 @@ function summarize(history: History, entriesMax: number): StoredHistory {
   const gaps = gapsOf(history, ranges);
   const clusterUID = clusterUids.at(-1) ?? undefined;
   const omitted = Math.max(0, ranges.length - entriesMax) + Math.max(0, gaps.length - entriesMax);
-  const unusableSnapshots = snapshots.filter((each) => !isUsable(each)).length;
+  const errors = snapshots.flatMap(({ manifest }) => (manifest instanceof Error ? [manifest.message] : []));
+  const unusableReason = errors.at(-1);
   return {
     ...{ id, path: folder, clusterID: clusterId, snapshots: snapshots.length },
     ...(clusterUID === undefined ? {} : { clusterUID }),
     ...(parent === undefined ? {} : { parent }),
-    ...(unusableSnapshots === 0 ? {} : { unusableSnapshots }),
+    ...(unusableReason === undefined ? {} : { unusableSnapshots: errors.length, unusableReason }),
     ...(omitted === 0 ? {} : { omitted }),
     ranges: ranges.slice(-entriesMax).map(({ first, last, keyId }) => ({
       ...{ from: storedPoint(first), to: storedPoint(last) },
@@ -39,6 +78,7 @@ function summarize(history: History, entriesMax: number): StoredHistory {
   };
 }
 
+/** The time has milliseconds, so that a restore to that time gives that revision. */
 function storedPoint({ revision, timeMs }: Point): StoredPoint {
-  return { revision: Number(revision), time: timestampOf(timeMs) };
+  return { revision: Number(revision), time: new Date(timeMs).toISOString() };
 }

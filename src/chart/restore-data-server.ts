@@ -6,10 +6,10 @@ import { parseQuantity } from '../api/quantity.ts';
 import { folderOf, historyIdOf } from '../backup-catalog/backup-names.ts';
 import { isPermanent, problemOf } from '../jobs/job-runtime/job-errors.ts';
 import { prepareCopy } from '../jobs/restore/prepare-data-to-serve.ts';
-import { quotaFitting } from '../model/disk-space-budget.ts';
+import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts';
 import { podNameOf } from '../model/member-names-and-urls.ts';
 import type { JobFacts } from '../model/restore/state-machine-types.ts';
-import type { Transaction } from '../model/restore-progress-record.ts';
+import type { RestoreSelection, Transaction } from '../model/restore-progress-record.ts';
 import { PORTS } from '../resources/ports.ts';
 import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 import type { BackupPick, RestoreJobConfig } from '../resources/restore/restore-job-config.ts';
@@ -28,6 +28,11 @@ type RestoreValues = NonNullable<ChartConfig['restore']>;
 /** The retries outlast the restart of a store or a Pod. */
 const ATTEMPTS_MAX = 6;
 const RETRY_MS = 10_000;
+
+const DOWNLOADING = {
+  kind: 'working',
+  progress: { reason: 'Downloading', message: 'Downloading and verifying the data to restore.' },
+} as const;
 
 export class RestoreDataServer {
   readonly #context: ChartContext;
@@ -54,10 +59,7 @@ export class RestoreDataServer {
   ): void {
     const { config, logger } = this.#context;
     const { signal } = this.#stop;
-    this.#facts = {
-      kind: 'working',
-      progress: { reason: 'Downloading', message: 'Downloading and verifying the data to restore.' },
-    };
+    this.#facts = DOWNLOADING;
     // The survivor's Pod has just been replaced, so DNS caches may still have its old address.
     const address = observed.pods.find(({ name }) => name === active.survivor?.name)?.podIP;
     this.#serve(jobConfigOf(config, restore, active, { maxLearners, address }), signal).catch(
@@ -81,7 +83,16 @@ export class RestoreDataServer {
   async #serve(job: RestoreJobConfig, signal: AbortSignal): Promise<void> {
     const identity = this.#identity;
     // Each attempt produces a different cluster ID, so the ID shows which copy the seed downloaded.
-    const { dataDirectory, manifest, ...copy } = await prepareCopy(job, randomUUID(), identity, signal);
+    const onSelected = async (selection: RestoreSelection): Promise<void> => {
+      this.#facts = { ...DOWNLOADING, selection };
+    };
+    const { dataDirectory, manifest, selection, remarks, ...copy } = await prepareCopy(
+      job,
+      randomUUID(),
+      identity,
+      onSelected,
+      signal,
+    );
     const { server, listSha256, bytes } = await serveData(dataDirectory, {
       host: '0.0.0.0',
       port: RESTORE_PORT,
@@ -89,10 +100,13 @@ export class RestoreDataServer {
     });
     signal.addEventListener('abort', () => server.close());
     const host = urlHostOf(this.#context.environment[POD_ADDRESS_VARIABLE] ?? '');
-    const summary = `Revision ${copy.revision} was prepared${manifest ? ` from ${manifest.stored.name}` : ''}.`;
+    const summary = [
+      `Revision ${copy.revision} was prepared${manifest ? ` from ${manifest.stored.name}` : ''}.`,
+      ...remarks,
+    ].join(' ');
     this.#context.logger.info(summary);
     this.#facts = {
-      ...{ kind: 'serving', listSha256, summary },
+      ...{ kind: 'serving', listSha256, summary, selection },
       url: `${identity === undefined ? 'http' : 'https'}://${host}:${RESTORE_PORT}`,
       data: { ...copy, bytes, ...(manifest && { parent: historyIdOf(manifest.cluster) }) },
     };
@@ -106,6 +120,7 @@ function jobConfigOf(
   { maxLearners, address }: { readonly maxLearners: number; readonly address: string | undefined },
 ): RestoreJobConfig {
   const { name, namespace, version, backup, security } = config;
+  const bytesMax = quotaFitting(parseQuantity(config.volumeSize) ?? 0);
   const member = active.survivor?.name ?? podNameOf(name, 0);
   const host = memberHostIn(config, member);
   const isSecure = security !== 'none';
@@ -118,6 +133,8 @@ function jobConfigOf(
       active.survivor === undefined
         ? pickOf(config, restore)
         : { kind: 'survivor', member, url, maxLearners },
+    ...(active.selection === undefined ? {} : { pinned: active.selection }),
+    targetFolder: folderOf(config),
     target: {
       ...{
         version,
@@ -125,12 +142,13 @@ function jobConfigOf(
         token: active.uid,
         revisionFloor: active.revisionFloor,
         bumpsRevision: true,
+        quotaBytes: Math.min(bytesMax, Object(config.options)['quotaBackendBytes'] ?? QUOTA_BYTES_DEFAULT),
       },
       peerUrl: `${hasTls(config) ? 'https' : 'http'}://${host}:${PORTS.peer}`,
     },
     snapshot: {
       skipsHashCheck: false,
-      bytesMax: quotaFitting(parseQuantity(config.volumeSize) ?? 0),
+      bytesMax,
       ...(config.rootPasswordSecret === null ? { missingAuth: 'set auth.rbac.create=true' } : {}),
     },
     isSecure,
@@ -147,7 +165,6 @@ function pickOf(config: ChartConfig, { path, time, history }: RestoreValues): Ba
   const folder = path || own;
   return {
     ...{ kind: 'newest', folder, ...selected },
-    // The directory of this release also has the safety backup of the data that is being replaced.
     ...(folder === own ? { schedule: config.name } : {}),
     ...(time === '' ? {} : { untilMs: Date.parse(time) }),
   };

@@ -2,7 +2,6 @@
 
 import { timeSpanMs } from '../api/parse-duration.ts';
 import type { BackupStore } from '../api/types/backup-store.ts';
-import type { ManifestCache } from '../backup-catalog/list-stored-backups.ts';
 import { backUp, cleanUp } from '../jobs/backup/run-backup-job.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
 import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
@@ -97,13 +96,13 @@ export async function takeChartBackup(
       service: chartNamesOf(name).peerService,
     },
     schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,
+    ...(kind === 'safety' ? { isSafetyBackup: true } : {}),
   };
-  const cache: ManifestCache = new Map();
   await using opened = await openJobStore(job);
-  const { stored, etcd } = await backUp(job, { ...opened, cache, onProgress: () => {} }, signal);
+  const { stored, etcd } = await backUp(job, { ...opened, onProgress: () => {} }, signal);
   logger.info({ stored: stored.name, revision: etcd.revision }, 'backup stored');
   // The backup is stored, so a failure from here on must not make Kubernetes take another one.
-  await cleanUp(opened.store, job, cache, logger, signal).catch((error: unknown) =>
+  await cleanUp(opened.store, job, new Map(), logger, signal).catch((error: unknown) =>
     logger.warn({ why: errorText(error) }, 'failed to delete expired backups'),
   );
 }

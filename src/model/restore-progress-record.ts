@@ -30,6 +30,14 @@ const timestamp = v.pipe(v.string(), v.isoTimestamp());
 /** Name and digest identify a request even if its object is re-created. The UID identifies one object. */
 const identity = { name: v.string(), uid: v.string(), specDigest: v.string() };
 
+/** What a restore has selected in a backup store. The snapshot of another tool has no history. */
+export const selectionSchema = v.object({
+  history: v.exactOptional(v.string()),
+  /** Absent if a Job of an earlier release made the selection. */
+  snapshot: v.exactOptional(v.string()),
+  revision: count,
+});
+
 const preparedSchema = v.object({
   /** Absent if a Job of format 1 prepared the data. */
   clusterId: v.exactOptional(etcdIdSchema),
@@ -58,6 +66,8 @@ const transactionSchema = v.object({
   fenced: v.exactOptional(v.array(v.string())),
   /** The member whose data a recovery uses. */
   survivor: v.exactOptional(v.object({ name: v.string(), ordinal: count })),
+  /** The first selection that a Job reported. No other data is offered to the seed. */
+  selection: v.exactOptional(selectionSchema),
   /** Set when the data is offered to the seed. */
   cutover: v.exactOptional(
     v.object({
@@ -96,6 +106,7 @@ const recordSchema = v.object({
   revisionFloor: count,
 });
 
+export type RestoreSelection = Readonly<v.InferOutput<typeof selectionSchema>>;
 export type PreparedData = Readonly<v.InferOutput<typeof preparedSchema>>;
 export type Transaction = Readonly<v.InferOutput<typeof transactionSchema>>;
 export type FinishedRestore = Readonly<v.InferOutput<typeof finishedSchema>>;
@@ -117,4 +128,9 @@ export function isOutagePlanned(active: Transaction | undefined): boolean {
     active.state !== 'Joining' &&
     (active.cutover ?? active.fenced) !== undefined
   );
+}
+
+/** Returns whether two selections mean the same keys. Several snapshots can lead to one revision of a history. */
+export function isSameSelection(a: RestoreSelection, b: RestoreSelection): boolean {
+  return a.history === b.history && a.revision === b.revision;
 }

@@ -11,3 +11,11 @@ export type StreamDigest = {
 export async function* streamOf(chunks: readonly Uint8Array[]): ByteStream {
   yield* chunks;
 }
+
+/** Passes a stream through unchanged, and shows each chunk to `observe`. */
+export async function* observeStream(bytes: ByteStream, observe: (chunk: Uint8Array) => void): ByteStream {
+  for await (const chunk of bytes) {
+    observe(chunk);
+    yield chunk;
+  }
+}

@@ -132,6 +132,19 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
     invalid: ['0s', '00d0h'],
     valid: ['10d', '0d1h'],
   }),
+  ...textCases<EtcdBackupSpec>(
+    'changes-max-age-is-a-time-span',
+    (changesMaxAge) => retaining({ changesMaxAge }),
+    SPANS,
+  ),
+  ...textCases<EtcdBackupSpec>(
+    'changes-max-age-above-zero',
+    (changesMaxAge) => retaining({ changesMaxAge }),
+    {
+      invalid: ['0s', '00d0h'],
+      valid: ['7d', '0d1h'],
+    },
+  ),
   ...casesOf<EtcdBackupSpec>('retention-of-a-schedule', {
     invalid: [{ ...SINGLE, retentionPolicy: { maxBackups: 3 } }],
     valid: [

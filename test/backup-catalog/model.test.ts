@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { rangesOf } from '../../src/backup-catalog/restorable-ranges.ts';
-import type { RetentionPolicy } from '../../src/jobs/retention/expired-backups.ts';
+import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { errorCode, errorText } from '../../src/runtime/error-text.ts';
 import { aKey, BackupWorld } from '../jobs/support/backup-world.ts';
 import type { Keys } from '../jobs/support/model-etcd.ts';
@@ -26,7 +26,7 @@ const operation = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('write'),
       key: small,
-      count: fc.integer({ min: 1, max: 3 }),
+      count: fc.constantFrom(1, 2, 3, 12),
       isDelete: fc.boolean(),
     }),
   },
@@ -36,12 +36,15 @@ const operation = fc.oneof(
       kind: fc.constant('backup'),
       maxBackups: fc.integer({ min: 1, max: 4 }),
       maxAgeMs: fc.constantFrom(undefined, 20_000),
+      changesMaxAgeMs: fc.constantFrom(undefined, 8_000),
     }),
   },
   { weight: 3, arbitrary: fc.record({ kind: fc.constant('toggle-archive') }) },
   fc.record({ kind: fc.constant('one-off'), word: fc.constantFrom(...KEY_WORDS) }),
   fc.record({ kind: fc.constant('change-key'), word: fc.constantFrom(...KEY_WORDS) }),
   fc.record({ kind: fc.constant('compact') }),
+  fc.record({ kind: fc.constant('safety-backup') }),
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('index') }) },
   fc.record({ kind: fc.constant('roll-back'), by: fc.integer({ min: 1, max: 6 }) }),
   fc.record({ kind: fc.constant('restore'), choice: fc.nat(1_000) }),
   fc.record({ kind: fc.constant('re-create') }),
@@ -60,6 +63,8 @@ class Model {
 
   constructor() {
     const { world } = this;
+    // About every fifteenth segment leads to an interim snapshot.
+    world.volumeBytesMin = 1_000_000;
     world.store = {
       ...world.memory,
       write: (name, bytes, signal) => {
@@ -82,11 +87,21 @@ class Model {
         break;
       case 'backup':
         await world.backUp();
-        await this.#prune({ maxBackups: step.maxBackups, maxAgeMs: step.maxAgeMs });
+        await this.#prune({
+          maxBackups: step.maxBackups,
+          maxAgeMs: step.maxAgeMs,
+          changesMaxAgeMs: step.changesMaxAgeMs,
+        });
         await this.#assertLatest();
         break;
       case 'one-off':
         await world.backUp(null, keyOf(step.word), false);
+        break;
+      case 'safety-backup':
+        await world.safetyBackUp();
+        break;
+      case 'index':
+        await world.index();
         break;
       case 'toggle-archive':
         await (world.isArchiving ? world.stopArchive() : world.startArchive());
@@ -157,13 +172,16 @@ class Model {
 
   async #assertLatest(): Promise<void> {
     const { world } = this;
-    assert.deepEqual(
-      await world.restore({ schedule: 'nightly', clusterUid: world.cluster.uid }),
-      world.etcd.keys,
-    );
+    const pick = { schedule: 'nightly', clusterUid: world.cluster.uid };
+    const restored = await world.restore(pick).catch((error: unknown) => {
+      // With wrong clocks, a replaced history can look as if it had been written to later.
+      assert.ok(this.hasClockJumped && errorCode(error) === 'HISTORY_AMBIGUOUS', errorText(error));
+      return world.etcd.keys;
+    });
+    assert.deepEqual(restored, world.etcd.keys);
   }
 
-  async #prune(policy: Partial<RetentionPolicy>): Promise<void> {
+  async #prune(policy: Parameters<BackupWorld['prune']>[0]): Promise<void> {
     const { world } = this;
     const summary = async () =>
       (await world.histories()).map((history) => ({
@@ -179,7 +197,7 @@ class Model {
   }
 }
 
-test('every point that the catalog offers restores to the state that the cluster had', async () => {
+test('every point that the catalog offers restores to the state that the cluster had, and no other does', async () => {
   let [points, times] = [0, 0];
   await fc.assert(
     fc.asyncProperty(fc.array(operation, { maxLength: 40, size: 'max' }), async (steps) => {
@@ -191,6 +209,7 @@ test('every point that the catalog offers restores to the state that the cluster
       await world.stopArchive();
       for (const { pick, key } of await model.offeredPoints()) {
         const restored = await world.restore(pick, key ?? aKey('unused'));
+        assert.equal((await world.plan(pick, key ?? aKey('unused'))).revision, BigInt(pick.untilRevision));
         const states = [...(model.writers.get(pick.history) ?? [])].map((etcd) =>
           etcd.states.get(BigInt(pick.untilRevision)),
         );
@@ -200,12 +219,51 @@ test('every point that the catalog offers restores to the state that the cluster
         );
         points += 1;
       }
+      await assertListing(model);
       times += model.hasClockJumped ? 0 : await assertTimes(model);
     }),
     { numRuns: RUNS },
   );
   assert.ok(points > RUNS && times > 0, `${points} revisions and ${times} times were restored`);
 });
+
+/** Asserts that revisions outside the listing are refused, and that its times and latest points restore as stated. */
+async function assertListing({ world, hasClockJumped }: Model): Promise<void> {
+  const keys = aKey('one', 'two');
+  const revisionOf = (pick: Parameters<BackupWorld['plan']>[0]) =>
+    world.plan(pick, keys).then(
+      ({ revision }) => Number(revision),
+      (error: unknown) =>
+        assert.match(errorCode(error) ?? errorText(error), /^(POINT_MISSING|HISTORY_AMBIGUOUS)$/),
+    );
+  const listing = summaryOf(await world.histories());
+  if (listing.length > 0) {
+    assert.equal(await revisionOf({}), listing.find(({ isDefault }) => isDefault)?.latest?.revision);
+  }
+  for (const { id: history, ranges, latest } of listing) {
+    assert.equal(await revisionOf({ history }), latest?.revision);
+    const ends = ranges.flatMap(({ from, to }) => [from, to]);
+    for (const untilRevision of ends.flatMap(({ revision }) => [
+      revision - 2,
+      revision - 1,
+      revision + 1,
+      revision + 2,
+    ])) {
+      const isOffered = ranges.some(
+        ({ from, to }) => from.revision <= untilRevision && untilRevision <= to.revision,
+      );
+      assert.equal(await revisionOf({ history, untilRevision }), isOffered ? untilRevision : undefined);
+    }
+    for (const { revision, time } of hasClockJumped ? [] : ends) {
+      // The virtual clock gives several revisions the same time.
+      const found = (await revisionOf({ history, untilMs: Date.parse(time) })) ?? 0;
+      assert.ok(
+        found >= revision && found <= revision + 12,
+        `${history} at ${time}: ${found} instead of ${revision}`,
+      );
+    }
+  }
+}
 
 /**
  * Asserts that a restore by time in a continuous history gives the exact state or is rejected. Returns the number of

@@ -4,8 +4,9 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { describe, it } from 'node:test';
 import { predecessorOf } from '../../src/backup-catalog/backup-history-lineage.ts';
+import { estimateHighestRevision } from '../../src/backup-catalog/estimate-highest-revision.ts';
 import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
-import { aKey, BackupWorld } from '../jobs/support/backup-world.ts';
+import { aKey, BackupWorld, FOLDER } from '../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../jobs/support/model-etcd.ts';
 
 function aWorld(t: TestContext): BackupWorld {
@@ -32,14 +33,77 @@ describe('the latest state', () => {
     assert.equal(await world.names({ schedule: 'nightly' }), 'day');
   });
 
-  it('of a schedule without an archive is its own newest backup, not a safety backup', async (t) => {
+  it('B1: is the newest backup of any EtcdBackup, and the listing says the same', async (t) => {
+    const world = aWorld(t);
+    await world.put('night');
+    await world.backUp();
+    await world.put('day');
+    await world.backUp(null);
+    assert.equal(await world.names({ schedule: 'nightly' }), 'day night');
+    assert.partialDeepStrictEqual(summaryOf(await world.histories()), [
+      { latest: { revision: 3 }, isDefault: true },
+    ]);
+  });
+
+  it('B2: is never a safety backup, which its revision still selects', async (t) => {
     const world = aWorld(t);
     await world.put('good');
     await world.backUp();
     await world.put('mistake');
-    await world.backUp(null);
-    assert.equal(await world.names({ schedule: 'nightly' }), 'good');
-    assert.equal(await world.names(), 'good mistake');
+    await world.safetyBackUp();
+    for (const pick of [{}, { schedule: 'nightly' }, { history: 'a1' }, { untilMs: world.nowMs }]) {
+      assert.equal(await world.names(pick), 'good');
+    }
+    assert.match((await world.plan()).remark ?? '', /revision 3 .* safety backup .* restore revision 3 /);
+    assert.equal(summaryOf(await world.histories())[0]?.latest?.revision, 2);
+    assert.equal(await world.names({ untilRevision: 3 }), 'good mistake');
+
+    [world.etcd, world.cluster] = [
+      new ModelEtcd('b2', 1_000n),
+      { uid: 'uid-1', generation: 2, parent: 'a1' },
+    ];
+    await world.safetyBackUp();
+    assert.equal(await world.names(), 'good');
+    await assert.rejects(world.plan({ history: 'b2' }), {
+      code: 'POINT_MISSING',
+      message: /restore revision 1000/,
+    });
+  });
+
+  it('B2: stays what an earlier attempt selected, even if that snapshot has expired', async (t) => {
+    const world = aWorld(t);
+    await world.put('good');
+    const { stored } = await world.backUp();
+    const pinned = { history: 'a1', snapshot: stored.name, revision: 2 };
+    await world.backUp();
+    await world.put('mistake');
+    await world.backUp();
+    const snapshotOf = async () => (await world.plan({}, undefined, pinned)).routes[0]?.snapshot;
+    assert.equal((await snapshotOf())?.manifest.stored.name, stored.name);
+    await world.prune({ maxBackups: 2 });
+    assert.equal((await snapshotOf())?.revision, 2);
+    await world.prune({ maxBackups: 1 });
+    await assert.rejects(snapshotOf(), { code: 'POINT_MISSING' });
+  });
+
+  it('B7: is not an abandoned restore after the volumes went back', async (t) => {
+    const world = aWorld(t);
+    const living = world.etcd;
+    await world.put('base');
+    await world.backUp();
+    [world.etcd, world.cluster] = [
+      new ModelEtcd('b2', 1_000n),
+      { uid: 'uid-1', generation: 2, parent: 'a1' },
+    ];
+    await world.backUp();
+    await world.backUp();
+    [world.etcd, world.cluster] = [living, { uid: 'uid-1', generation: 1 }];
+    const revision = await world.put('later');
+    await world.backUp();
+    await assert.rejects(world.plan(), { code: 'HISTORY_AMBIGUOUS' });
+    assert.equal(await world.names({ archived: { history: 'a1', revision } }), 'base later');
+    await world.prune({ maxBackups: 2 });
+    assert.equal(await world.names({ history: 'a1', untilRevision: 2 }), 'base');
   });
 
   it('is the highest revision, regardless of the timestamps', async (t) => {
@@ -102,7 +166,11 @@ describe('the latest state', () => {
     world.skewMs = -86_400_000;
     await world.backUp();
     assert.equal(await world.names(), 'restored');
-    assert.equal(await world.names({ untilRevision: 500 }), 'old');
+    assert.equal(await world.names({ untilRevision: 2 }), 'old');
+    await assert.rejects(world.plan({ untilRevision: 500 }), {
+      code: 'POINT_MISSING',
+      message: /restore revision 2 /,
+    });
   });
 });
 
@@ -113,7 +181,8 @@ describe('a store with the backups of two clusters with the same name', () => {
     for (const pick of [
       {},
       { schedule: 'nightly' },
-      { untilMs: Date.parse('2099-01-01') },
+      { untilMs: world.nowMs },
+      { archived: { history: 'b2', revision: 1 } },
       { untilRevision: 2 },
     ]) {
       await assert.rejects(world.plan(pick), {
@@ -151,88 +220,39 @@ describe('a store with the backups of two clusters with the same name', () => {
   });
 });
 
-describe('a point in time', () => {
-  it('is exact while the archive ran', async (t) => {
-    const world = aWorld(t);
-    await world.startArchive();
-    await world.put('a');
-    await world.pass(60);
-    const untilMs = world.nowMs - 1;
-    await world.put('b');
-    assert.equal(await world.names({ untilMs }), 'a');
-    assert.equal(await world.names({ untilRevision: 3 }), 'a b');
-  });
-
-  it('inside an outage is rejected with the revisions on both sides, which can be restored', async (t) => {
-    const world = aWorld(t);
-    await world.startArchive();
-    await world.put('early');
-    await world.stopArchive();
-    await world.put('acknowledged');
-    const untilMs = world.nowMs;
-    await world.put('mistake');
-    await world.startArchive();
-    await assert.rejects(world.plan({ untilMs }), {
-      code: 'POINT_MISSING',
-      message: /between revision 2 \(.*\) and revision 4 \(/,
+describe('a store that is read from another directory level', () => {
+  for (const prefix of ['prod/team/demo/', '']) {
+    it(`B11: restores from "${prefix}"`, async (t) => {
+      const world = aWorld(t);
+      await world.startArchive();
+      for (let count = 0; count < 12; count++) {
+        await world.put(`k${count % 2}`, String(count));
+      }
+      await world.stopArchive();
+      await world.index();
+      for (const [name, object] of [...world.memory.objects]) {
+        world.memory.objects.delete(name);
+        world.memory.objects.set(name.replace(FOLDER, prefix), object);
+      }
+      assert.deepEqual(await world.restore({ folder: prefix }), world.etcd.keys);
     });
-    assert.equal(await world.names({ untilRevision: 3 }), 'acknowledged early');
-    assert.partialDeepStrictEqual(summaryOf(await world.histories())[0]?.gaps, [
-      { from: { revision: 2 }, to: { revision: 4 }, cause: 'TimesUnknown' },
-    ]);
-  });
+  }
 
-  it('inside a gap is rejected with the revisions on both sides', async (t) => {
+  it('says why a snapshot is unusable', async (t) => {
     const world = aWorld(t);
-    await world.startArchive();
-    await world.put('a');
-    await world.stopArchive();
-    await world.put('b');
-    const untilMs = world.nowMs;
-    await world.put('c');
-    world.etcd.compactRevision = world.etcd.put('d', 'x');
-    await world.startArchive();
-    await assert.rejects(world.plan({ untilMs }), { message: /between revision 2 \(.*\) and revision 5 \(/ });
-    await assert.rejects(world.plan({ untilRevision: 3 }), {
-      message: /restore revision 2 \(.*\) or revision 5 \(/,
-    });
-    await assert.rejects(world.plan({ untilMs: 1 }), { message: /no backup from before 1970.*a1/ });
+    world.memory.objects.delete((await world.backUp()).stored.name);
+    assert.match(summaryOf(await world.histories())[0]?.unusableReason ?? '', /is missing/);
   });
+});
 
-  it('after the last change needs the confirmation of the archive', async (t) => {
-    const world = aWorld(t);
-    await world.startArchive();
-    const revision = await world.put('a');
-    await world.pass(30);
-    const untilMs = world.nowMs - 10_000;
-    await assert.rejects(world.plan({ untilMs }), {
-      message: /the archive ends at revision 2 .*restore revision 2$/,
-    });
-    const archived = { history: 'a1', revision, timeMs: world.state.confirmedAtMs ?? 0 };
-    assert.equal(await world.names({ untilMs, archived }), 'a');
-  });
-
-  it('does not resolve to the base snapshot of an archive that never stored a change', async (t) => {
-    const world = aWorld(t);
-    await world.startArchive();
-    await world.stopArchive();
-    await world.put('acknowledged');
-    await assert.rejects(world.plan({ untilMs: world.nowMs }), { code: 'POINT_MISSING' });
-  });
-
-  it('has older snapshots as fallbacks, because a snapshot can contain more revisions than its name states', async (t) => {
-    const world = aWorld(t);
-    await world.startArchive();
-    await world.put('a');
-    await world.backUp();
-    await world.put('b');
-    const { routes } = await world.plan();
-    assert.deepEqual(
-      routes.map(({ snapshot, segments }) => [snapshot.revision, segments.length]),
-      [
-        [2, 1],
-        [1, 2],
-      ],
-    );
-  });
+it('B13: the estimate of the highest revision covers every history, and rises with time', async (t) => {
+  const world = aWorld(t);
+  await world.backUp();
+  world.etcd = new ModelEtcd('b2', 1_000_000_011n);
+  await world.backUp();
+  const estimate = () => estimateHighestRevision(world.store, [FOLDER], world.nowMs, t.signal);
+  const first = await estimate();
+  assert.ok(first >= 1_000_000_011);
+  world.jump(60_000);
+  assert.equal(await estimate(), first + 60 * 10_000);
 });

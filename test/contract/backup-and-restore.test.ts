@@ -16,10 +16,13 @@ import { formatManifest } from '../../src/backup-catalog/manifest.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/backup-format/encryption-keys.ts';
 import { buildData } from '../../src/jobs/restore/build-data-directory.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { verdictOf } from '../../src/jobs/verify/run-restore-test.ts';
 import { verifyBackup } from '../../src/jobs/verify/verify-backup.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
+import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
 import { startEtcd } from '../support/etcd-process.ts';
-import { etcdutlOf, installedHasher } from '../support/installed-etcd.ts';
+import { etcdutlOf, installedEtcd, installedHasher } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
@@ -71,6 +74,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       t.signal,
     );
     assert.deepEqual(sources, ['m1'], 'the snapshot is not taken from the leader');
+    assert.equal(manifest.etcd.hash?.witness?.agrees, true);
 
     for (const bumpsRevision of [false, true]) {
       const dataDirectory = join(folder, `data-${bumpsRevision}`);
@@ -81,6 +85,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
           key: KEY,
           etcdutl: await etcdutlOf(version, t.signal),
           hasher: await installedHasher(version, t.signal),
+          etcd: createPrivateEtcd(await installedEtcd(version, t.signal)),
         },
         manifest,
         {
@@ -135,6 +140,7 @@ test('rejects a backup that was damaged before upload or comes from a newer etcd
       key: undefined,
       etcdutl: await etcdutlOf(version, t.signal),
       hasher: await installedHasher(version, t.signal),
+      etcd: createPrivateEtcd(await installedEtcd(version, t.signal)),
     };
     await assert.rejects(buildData(deps, wrong, options, join(folder, 'work'), t.signal), { code });
     const { existsSync } = await import('node:fs');
@@ -143,13 +149,15 @@ test('rejects a backup that was damaged before upload or comes from a newer etcd
 });
 
 for (const version of TRIED_ETCD_VERSIONS) {
-  test(`restores a backup during which etcd ${version} compacted the revision of the hash`, async (t) => {
+  test(`restores a backup of etcd ${version} without a hash, and does not call it verified`, async (t) => {
     const { store, manifest, folder } = await aBackup(t, version, true);
     const etcdutl = await etcdutlOf(version, t.signal);
     const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
     const deps = { store, key: undefined, programs, clock: systemClock };
     const pick = { kind: 'named', name: manifest.stored.name } as const;
-    assert.equal((await verifyBackup(deps, pick, version, join(folder, 'work'), t.signal)).revision, 3n);
+    const built = await verifyBackup(deps, pick, version, join(folder, 'work'), t.signal);
+    assert.equal(built.revision, 2n);
+    assert.partialDeepStrictEqual(verdictOf(built), { status: 'Unknown', reason: 'NotCompared' });
   });
 
   test(`a restore test verifies a backup of etcd ${version}, and detects differing keys`, async (t) => {
@@ -163,15 +171,14 @@ for (const version of TRIED_ETCD_VERSIONS) {
     assert.ok(hash !== null);
     const wrong = { ...manifest, etcd: { ...manifest.etcd, hash: { ...hash, value: hash.value + 1 } } };
     writeFileSync(join(folder, 'store', manifest.stored.name.replace(/db$/, 'json')), formatManifest(wrong));
-    // etcdutl detects the wrong hash, except on 3.5, where only the running etcd can compute it.
     await assert.rejects(verifyBackup(deps, pick, version, join(folder, 'wrong'), t.signal), {
-      code: /^(BACKUP_DAMAGED|DRILL_FAILED)$/,
+      code: 'BACKUP_DAMAGED',
       message: new RegExp(String.raw`\b${hash.value}\b.*\b${hash.value + 1}\b`),
     });
   });
 }
 
-async function aBackup(t: TestContext, version: string, compactsAfterHash = false) {
+async function aBackup(t: TestContext, version: string, compactsBeforeHash = false) {
   const etcd = await startRealEtcd(t, version);
   const clients = createEtcd3Clients(undefined, undefined, SNAPSHOT_WINDOW);
   t.after(() => clients.close());
@@ -181,11 +188,14 @@ async function aBackup(t: TestContext, version: string, compactsAfterHash = fals
   const maintenance = createEtcd3MaintenanceApi(clients);
   const snapshots = createEtcd3SnapshotApi(clients, maintenance);
   const snapshot: typeof snapshots.snapshot = async (clientUrl, signal) => {
-    if (compactsAfterHash) {
+    const started = await snapshots.snapshot(clientUrl, signal);
+    assert.ok(started.kind === 'answered');
+    const bytes = inChunks(await allOf(started.value.bytes));
+    if (compactsBeforeHash) {
       const { header } = await clients.of(clientUrl).put('key').value('later');
       await clients.of(clientUrl).kv.compact({ revision: header.revision, physical: true });
     }
-    return snapshots.snapshot(clientUrl, signal);
+    return { ...started, value: { ...started.value, bytes } };
   };
   const manifest = await takeBackup(
     {

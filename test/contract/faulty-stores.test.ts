@@ -8,7 +8,7 @@ import { listMultipartUploads } from '../../src/adapters/backup-store/multipart-
 import { createS3Store } from '../../src/adapters/backup-store/s3-store.ts';
 import { StoreError, type StoreErrorCode } from '../../src/adapters/backup-store/store-error.ts';
 import type { S3Settings } from '../../src/adapters/backup-store/store-settings.ts';
-import { isBackupObject } from '../../src/backup-catalog/list-stored-backups.ts';
+import { isBackupObject } from '../../src/backup-catalog/list-histories.ts';
 import { createPrng, type Prng } from '../simulation/prng.ts';
 import type { Fault, SeenRequest } from '../support/faulty-http-proxy.ts';
 import { TEST_SEED } from '../support/test-seed.ts';

@@ -64,14 +64,19 @@ export async function startLoneMember(t: TestContext, version: string) {
   };
 }
 
-/** Restores as the Job does, starts etcd on the result, and returns its keys separated by spaces. */
-export async function restoredKeys(
+/** Returns the keys of `restoredData`, separated by spaces. */
+export async function restoredKeys(...args: Parameters<typeof restoredData>): Promise<string> {
+  return (await restoredData(...args)).keyValues.map(({ key }) => key.toString()).join(' ');
+}
+
+/** Restores as the Job does, and runs etcd on the result until the test ends. */
+export async function restoredData(
   t: TestContext,
   version: string,
   source: Pick<ArchiveTarget, 'store' | 'key'>,
   pick: Partial<Extract<BackupPick, { kind: 'newest' }>> = {},
-): Promise<string> {
-  await using addresses = await claimLoopbackAddresses();
+) {
+  const addresses = await claimLoopbackAddresses();
   const [folder, address, { signal }] = [aStoreDirectory(), addresses.of(0), t];
   const dataDirectory = join(folder, 'data');
   const tools = {
@@ -87,15 +92,21 @@ export async function restoredKeys(
     token: 'restored',
     bumpsRevision: true,
   };
-  await buildSelectedData(
+  const { revision } = await buildSelectedData(
     { ...source, ...tools },
     { kind: 'newest', folder: folderOf(STORED_CLUSTER), ...pick },
     options,
     join(folder, 'work'),
     signal,
   );
-  await using etcd = await startEtcd({ version, address, dataDirectory, signal });
+  const etcd = await startEtcd({ version, address, dataDirectory, signal });
   const clients = openClients();
-  t.after(() => clients.close());
-  return (await clients.of(etcd.clientUrl).getAll().keys()).join(' ');
+  t.after(async () => {
+    clients.close();
+    await etcd.stop('SIGKILL');
+    await addresses[Symbol.asyncDispose]();
+  });
+  const client = clients.of(etcd.clientUrl);
+  const { kvs: keyValues } = await client.kv.range({ key: Buffer.of(0), range_end: Buffer.of(0) });
+  return { revision, keyValues, client };
 }

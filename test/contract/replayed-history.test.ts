@@ -17,8 +17,8 @@ import {
   encodeChange,
   encodeHeader,
 } from '../../src/jobs/backup-format/change-segment-codec.ts';
-import { raftRequestsOf } from '../../src/jobs/backup-format/changes-to-raft-entries.ts';
 import type { Change } from '../../src/jobs/backup-format/revision-change-types.ts';
+import { LeaseLedger } from '../../src/jobs/restore/lease-ledger.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { allOf, inChunks } from '../jobs/byte-fixtures.ts';
@@ -78,10 +78,9 @@ describe('a history that is replayed through the WAL', () => {
         ...['--initial-cluster', `m0=${peerUrl}`, '--initial-advertise-peer-urls', peerUrl],
       ]);
       const log = await openWalAppender(data);
-      let id = 0n;
+      const ledger = new LeaseLedger();
       for await (const change of decodeChanges(inChunks(segment), CLUSTER)) {
-        id += 1n;
-        for (const request of raftRequestsOf(change, id)) {
+        for (const request of ledger.requestsOf(change)) {
           await log.append(request);
         }
       }

@@ -13,15 +13,18 @@ const PORT = 7070;
 const CREDENTIALS = { accessKeyId: 'tester', secretAccessKey: 'tester-secret' };
 const BUCKET = 'backups';
 
-/** Returns the settings of an empty bucket. */
-export async function startS3Server(t: Pick<TestContext, 'after' | 'signal'>): Promise<S3Settings> {
+/** Returns the settings of an empty bucket, and the directory in which each file is an object. */
+export async function startS3Server(
+  t: Pick<TestContext, 'after' | 'signal'>,
+): Promise<S3Settings & { readonly bucketFolder: string }> {
   const program = await ensureGoTool(VERSITYGW);
-  const { address } = await startServer(t, PORT, ({ address, folder }) => {
+  const { address, folder } = await startServer(t, PORT, ({ address, folder }) => {
     mkdirSync(join(folder, BUCKET));
     const identity = ['--access', CREDENTIALS.accessKeyId, '--secret', CREDENTIALS.secretAccessKey];
     return [program, '--port', `${address}:${PORT}`, ...identity, 'posix', folder];
   });
   return {
+    bucketFolder: join(folder, BUCKET),
     kind: 's3',
     bucket: BUCKET,
     path: '',

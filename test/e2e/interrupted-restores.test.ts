@@ -1,6 +1,6 @@
 /** Tests restores and recoveries that lose their Job, are canceled, or run on ephemeral storage. */
 import assert from 'node:assert/strict';
-import { keysOf, put, restore } from './support/backup-steps.ts';
+import { applyBackup, backUp, beginRestore, keysOf, put, restore } from './support/backup-steps.ts';
 import { e2eTest } from './support/e2e-test.ts';
 import {
   BACKED_UP,
@@ -12,6 +12,7 @@ import {
   limitPods,
   loseQuorum,
   REPLACE,
+  readRestore,
   resultOf,
 } from './support/restore-steps.ts';
 import { applyCluster } from './support/test-cluster.ts';
@@ -109,3 +110,42 @@ e2eTest(
     assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
   },
 );
+
+e2eTest(
+  'B2: a restore of a schedule keeps its first choice after an eviction, and the next one skips the safety backup',
+  { minutes: 10 },
+  async (testbed) => {
+    const cluster = await createBackedUpCluster(testbed, { size: 1 });
+    const { space } = cluster;
+    const { kubectl } = space;
+    await applyBackup(cluster, 'yearly', { schedule: '@yearly' });
+    const fromSchedule = { ...REPLACE, backupName: 'yearly' };
+    await beginRestore(space, 'back', fromSchedule);
+    await space.view.until('the Job has a Pod', () => jobPodOf(space, 'back'));
+    await kubectl.must(
+      ['wait', 'etcdrestore/back', '--for=jsonpath={.status.selection.revision}', '--timeout=180s'],
+      DELETION,
+    );
+    const { selection } = (await readRestore(space, 'back')).status ?? {};
+    await kubectl.must(['delete', 'pod', jobPodOf(space, 'back') ?? '', '--wait=false']);
+    await backUp(cluster, 'meanwhile');
+    assert.equal(await resultOf(space, 'back'), 'Completed Completed');
+    assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+    assert.equal((await readRestore(space, 'back')).status?.restoredRevision, selection?.revision);
+
+    await cluster.untilSettled({ size: 1 });
+    await put(cluster, 'shop/mistake', 'yes');
+    await restore(space, 'safety', { ...REPLACE, backupName: 'good' });
+    await cluster.untilSettled({ size: 1 });
+    await restore(space, 'again', fromSchedule);
+    assert.deepEqual(await keysOf(cluster, 'shop/'), CURRENT);
+  },
+);
+
+e2eTest('a re-created EtcdBackup still restores its first result', { minutes: 8 }, async (testbed) => {
+  const cluster = await createBackedUpCluster(testbed, { size: 1 });
+  await cluster.space.kubectl.must(['delete', 'etcdbackup', 'good', '--cascade=foreground'], DELETION);
+  assert.equal((await backUp(cluster, 'good')).conditions?.[0]?.reason, 'AlreadyRan');
+  await restore(cluster.space, 'back', REPLACE);
+  assert.deepEqual(await keysOf(cluster, 'shop/'), BACKED_UP);
+});

@@ -31,6 +31,8 @@ export type RealApiServer = AsyncDisposable & {
   readonly token: string;
   /** PEM of the CA to trust. */
   readonly ca: string;
+  /** The client URL of the server's etcd. */
+  readonly etcdUrl: string;
   /** Stops the process with `signal` (default SIGTERM). The stored objects are preserved. */
   stop(signal?: NodeJS.Signals): Promise<void>;
   /** Restarts the server at the same address after `stop`, and waits until it is ready. */
@@ -98,6 +100,7 @@ export async function startRealApiServer(
   return {
     ...server,
     url: urlOf(address),
+    etcdUrl: etcd.clientUrl,
     token: folder.token,
     ca,
     tokenOf: (account) => folder.tokens.get(account) ?? '',

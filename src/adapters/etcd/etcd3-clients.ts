@@ -4,6 +4,7 @@ import { noop } from 'cockatiel';
 import {
   Etcd3,
   type IHashKVResponse,
+  type ILeaseLeasesResponse,
   type ILeaseTimeToLiveResponse,
   type IOptions,
   type IWatchRequest,
@@ -25,6 +26,7 @@ export type Etcd3Clients = {
 export type DialUrlResolver = (clientUrl: string, signal: AbortSignal) => Promise<string>;
 
 type WatchStream = AsyncIterable<IWatchResponse> & {
+  readonly _readableState: { highWaterMark: number };
   write(request: IWatchRequest): boolean;
   cancel(): void;
 };
@@ -67,6 +69,10 @@ export class HashingEtcd3 extends Etcd3 {
     return this.pool.exec('Lease', 'leaseTimeToLive', { ID: lease.toString() }, options);
   }
 
+  listLeases(options: CallOptions): Promise<ILeaseLeasesResponse> {
+    return this.pool.exec('Lease', 'leaseLeases', {}, options);
+  }
+
   /** etcd3's own method passes its arguments in the wrong order, so it sends no token. */
   openSnapshot(): Promise<SnapshotStream> {
     return this.pool.withConnection('Maintenance', ({ client, metadata }) =>
@@ -79,6 +85,8 @@ export class HashingEtcd3 extends Etcd3 {
   openWatch(request: IWatchRequest): Promise<WatchStream> {
     return this.pool.withConnection('Watch', ({ client, metadata }) => {
       const stream = (client as unknown as WatchClient).watch(metadata);
+      // gRPC would buffer 16 responses of any size, and has no option for that number.
+      stream._readableState.highWaterMark = 1;
       stream.write(request);
       return stream;
     });
@@ -89,7 +97,11 @@ export class HashingEtcd3 extends Etcd3 {
  * The flow-control window for clients that read snapshots. With the default of 64 KiB, a snapshot takes 1.6 times as
  * long (measured with 1.3 GB). 8 MiB is no faster.
  */
-export const SNAPSHOT_WINDOW: ChannelOptions = { 'grpc-node.flow_control_window': 1_048_576 };
+export const SNAPSHOT_WINDOW: ChannelOptions = {
+  'grpc-node.flow_control_window': 1_048_576,
+  // The size of a watch response follows the member's `max-request-bytes`, which can exceed gRPC's limit of 4 MiB.
+  'grpc.max_receive_message_length': -1,
+};
 
 /** Nine members, plus the same number of addresses of recently replaced members. */
 const CLIENTS_MAX = 18;

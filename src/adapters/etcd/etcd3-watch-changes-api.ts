@@ -1,6 +1,6 @@
 import type { IKeyValue, IWatchResponse } from 'etcd3';
-import { callOnce } from './etcd3-call.ts';
-import type { Etcd3Clients } from './etcd3-clients.ts';
+import { type Call, callOnce } from './etcd3-call.ts';
+import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import {
   type ChangesApi,
   CompactedError,
@@ -14,34 +14,50 @@ const ALL_KEYS = { key: Buffer.of(0), range_end: Buffer.of(0) };
 const DEADLINE_MS = 10_000;
 
 export function createEtcd3ChangesApi(clients: Etcd3Clients): ChangesApi {
+  const call = async <T>(
+    clientUrl: string,
+    request: (client: HashingEtcd3, options: Parameters<Call<T>>[0]) => Promise<T>,
+    failure: string,
+    signal: AbortSignal,
+  ): Promise<T> => {
+    const result = await callOnce(
+      async (options, callSignal) => request(await clients.reach(clientUrl, callSignal), options),
+      DEADLINE_MS,
+      signal,
+    );
+    if (!result.ok) {
+      throw new Error(`${failure}: ${result.text}`);
+    }
+    return result.value;
+  };
   return {
     changes: (clientUrl, first, signal) => watchFrom(clients, clientUrl, first, signal),
-    revisionOf: async (clientUrl, signal) => {
+    revisionOf: async (url, signal) => {
       const request = { key: ALL_KEYS.key, count_only: true };
-      const result = await callOnce(
-        async (options, callSignal) =>
-          (await clients.reach(clientUrl, callSignal)).kv.range(request, options),
-        DEADLINE_MS,
+      const failure = `${url} is not responding or has no quorum`;
+      const { header } = await call(
+        url,
+        (client, options) => client.kv.range(request, options),
+        failure,
         signal,
       );
-      if (!result.ok) {
-        throw new Error(`${clientUrl} is not responding or has no quorum: ${result.text}`);
-      }
-      return BigInt(result.value.header.revision);
+      return BigInt(header.revision);
     },
-    ttlOf: async (clientUrl, lease, signal) => {
-      const result = await callOnce(
-        async (options, callSignal) =>
-          (await clients.reach(clientUrl, callSignal)).leaseTimeToLive(lease, options),
-        DEADLINE_MS,
+    ttlOf: async (url, lease, signal) => {
+      const failure = `failed to read the TTL of a lease from ${url}`;
+      const { grantedTTL } = await call(
+        url,
+        (client, options) => client.leaseTimeToLive(lease, options),
+        failure,
         signal,
       );
-      if (!result.ok) {
-        throw new Error(`failed to read the TTL of a lease from ${clientUrl}: ${result.text}`);
-      }
       // etcd returns 0 for a lease that no longer exists.
-      const seconds = BigInt(result.value.grantedTTL);
-      return seconds > 0n ? seconds : undefined;
+      return BigInt(grantedTTL) > 0n ? BigInt(grantedTTL) : undefined;
+    },
+    leasesOf: async (url, signal) => {
+      const failure = `failed to list the leases of ${url}`;
+      const { leases } = await call(url, (client, options) => client.listLeases(options), failure, signal);
+      return leases.map(({ ID }) => BigInt(ID));
     },
   };
 }

@@ -71,6 +71,11 @@ export async function restoreSnapshot(
   }
 }
 
+/** Rewrites the database of a stopped etcd without its free pages. Temporarily needs space for the new file. */
+export async function defragment(program: string, dataDirectory: string, signal: AbortSignal): Promise<void> {
+  await run(program, ['defrag', '--data-dir', dataDirectory], signal);
+}
+
 /** The first etcd minor version whose etcdutl can hash a database file. */
 const HASHER_MINOR = 6;
 

@@ -1,31 +1,62 @@
 /**
- * Accesses a small bucket in etcd's database file (bbolt, file format 2) without starting etcd. etcdutl has no command
+ * Accesses a bucket in etcd's database file (bbolt, file format 2) without starting etcd. etcdutl has no command
  * for this, and is not in the agent's image.
  */
+import { readSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 const MAGIC = 0xed0cdaed;
-const PAGE_HEADER_BYTES = 16;
-const ELEMENT_BYTES = 16;
-const BUCKET_HEADER_BYTES = 16;
-const META_BYTES = 80;
-const BRANCH_PAGE = 0x01;
-const LEAF_PAGE = 0x02;
+export const PAGE_HEADER_BYTES = 16;
+export const ELEMENT_BYTES = 16;
+export const BUCKET_HEADER_BYTES = 16;
+export const META_BYTES = 80;
+export const BRANCH_PAGE = 0x01;
+export const LEAF_PAGE = 0x02;
 /** The relevant buckets have only a few entries. The limit also prevents an endless loop in a corrupt file. */
 const READ_BYTES_MAX = 4 * 1024 * 1024;
+const LEAVES_PER_TURN = 1_000;
+
+type Entry = readonly [key: Buffer, value: Buffer];
 
 type Reader = {
-  readonly file: FileHandle;
-  readonly pageBytes: number;
+  readonly read: (position: number, length: number) => Buffer | Promise<Buffer>;
   leftBytes: number;
   /** The position in the file of each buffer that was read. Keys and values are views of these buffers. */
-  readonly positions: Map<ArrayBufferLike, number>;
+  readonly positions?: Map<ArrayBufferLike, number>;
 };
 
-/** Returns the entries of a top-level bucket. A missing bucket is empty. @throws Error if the file is not readable */
+/** Returns the entries of a small top-level bucket. A missing bucket is empty. @throws Error if the file is not readable */
 export async function readBoltBucket(path: string, bucket: string): Promise<ReadonlyMap<string, Buffer>> {
   await using file = await open(path);
   return await readBucket(file, bucket, new Map());
+}
+
+/**
+ * Calls `visit` for each entry of a top-level bucket of any size, in key order. Reads synchronously, which is ten times
+ * as fast for single pages.
+ * @throws Error if the file is not readable
+ */
+export async function walkBoltBucket(
+  path: string,
+  bucket: string,
+  visit: (key: Buffer, value: Buffer) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  await using file = await open(path);
+  const read = (position: number, length: number): Buffer => {
+    const buffer = Buffer.allocUnsafe(length);
+    return complete(buffer, readSync(file.fd, buffer, 0, length, position));
+  };
+  let leaves = 0;
+  for await (const entries of leavesOfBucket({ read, leftBytes: (await file.stat()).size }, bucket)) {
+    for (const [key, value] of entries) {
+      visit(key, value);
+    }
+    if (++leaves % LEAVES_PER_TURN === 0) {
+      await nextTurn(undefined, { signal });
+    }
+  }
 }
 
 /** Replaces a value with one of the same length. Data pages have no checksum. @throws Error if there is no such value */
@@ -36,7 +67,7 @@ export async function overwriteBoltValue(
   value: Uint8Array,
 ): Promise<void> {
   await using file = await open(path, 'r+');
-  const positions: Reader['positions'] = new Map();
+  const positions = new Map<ArrayBufferLike, number>();
   const old = (await readBucket(file, bucket, positions)).get(key);
   const page = old && positions.get(old.buffer);
   if (page === undefined || old?.length !== value.length) {
@@ -48,24 +79,35 @@ export async function overwriteBoltValue(
 async function readBucket(
   file: FileHandle,
   bucket: string,
-  positions: Reader['positions'],
+  positions: Map<ArrayBufferLike, number>,
 ): Promise<ReadonlyMap<string, Buffer>> {
-  const first = await readMeta(file, 0);
-  const second = await readMeta(file, first.pageBytes);
-  const { root, pageBytes } = second.transaction > first.transaction ? second : first;
-  const reader = { file, pageBytes, leftBytes: READ_BYTES_MAX, positions };
-  const value = new Map(await entriesOf(reader, await readPage(reader, root))).get(bucket);
-  if (value === undefined) {
-    return new Map();
-  }
-  // A small bucket is stored inline, and has the root page 0.
-  const pageId = Number(value.readBigUInt64LE(0));
-  const page = pageId === 0 ? value.subarray(BUCKET_HEADER_BYTES) : await readPage(reader, pageId);
-  return new Map(await entriesOf(reader, page));
+  const read = async (position: number, length: number): Promise<Buffer> => {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
+    return complete(buffer, bytesRead);
+  };
+  const leaves = await Array.fromAsync(
+    leavesOfBucket({ read, leftBytes: READ_BYTES_MAX, positions }, bucket),
+  );
+  return new Map(leaves.flat().map(([key, value]) => [key.toString('latin1'), value]));
 }
 
-async function readMeta(file: FileHandle, position: number) {
-  const meta = (await readAt(file, position, META_BYTES)).subarray(PAGE_HEADER_BYTES);
+async function* leavesOfBucket(reader: Reader, bucket: string): AsyncGenerator<readonly Entry[]> {
+  const first = parseMeta(await reader.read(0, META_BYTES));
+  const second = parseMeta(await reader.read(first.pageBytes, META_BYTES));
+  const { root, pageBytes } = second.transaction > first.transaction ? second : first;
+  const buckets = await Array.fromAsync(leavesOf(reader, pageBytes, await readPage(reader, pageBytes, root)));
+  const [, value] = buckets.flat().find(([name]) => name.toString('latin1') === bucket) ?? [];
+  if (value !== undefined) {
+    // A small bucket is stored inline, and has the root page 0.
+    const id = Number(value.readBigUInt64LE(0));
+    const page = id === 0 ? value.subarray(BUCKET_HEADER_BYTES) : await readPage(reader, pageBytes, id);
+    yield* leavesOf(reader, pageBytes, page);
+  }
+}
+
+/** Parses one of the first two pages. The one with the higher transaction is current. @throws Error */
+export function parseMeta(page: Buffer) {
+  const meta = page.subarray(PAGE_HEADER_BYTES);
   if (meta.readUInt32LE(0) !== MAGIC) {
     throw new Error('the file is not a bbolt database');
   }
@@ -76,45 +118,45 @@ async function readMeta(file: FileHandle, position: number) {
   };
 }
 
-async function readPage(reader: Reader, id: number): Promise<Buffer> {
-  const { file, pageBytes } = reader;
-  const overflowPages = (await readAt(file, id * pageBytes, PAGE_HEADER_BYTES)).readUInt32LE(12);
-  const bytes = (overflowPages + 1) * pageBytes;
+async function readPage(reader: Reader, pageBytes: number, id: number): Promise<Buffer> {
+  const start = await reader.read(id * pageBytes, pageBytes);
+  const bytes = (start.readUInt32LE(12) + 1) * pageBytes;
   reader.leftBytes -= bytes;
   if (reader.leftBytes < 0) {
-    throw new Error(`the bbolt bucket is larger than ${READ_BYTES_MAX} bytes`);
+    throw new Error('the bbolt bucket is larger than expected');
   }
-  const page = await readAt(file, id * pageBytes, bytes);
-  reader.positions.set(page.buffer, id * pageBytes);
+  const page = bytes === pageBytes ? start : await reader.read(id * pageBytes, bytes);
+  reader.positions?.set(page.buffer, id * pageBytes);
   return page;
 }
 
-async function entriesOf(reader: Reader, page: Buffer): Promise<readonly (readonly [string, Buffer])[]> {
+async function* leavesOf(reader: Reader, pageBytes: number, page: Buffer): AsyncGenerator<readonly Entry[]> {
   const flags = page.readUInt16LE(8);
-  const entries: (readonly [string, Buffer])[] = [];
-  for (let index = 0; index < page.readUInt16LE(10); index++) {
-    const at = PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
-    if (flags === BRANCH_PAGE) {
-      entries.push(
-        ...(await entriesOf(reader, await readPage(reader, Number(page.readBigUInt64LE(at + 8))))),
+  const elements = Array.from(
+    { length: page.readUInt16LE(10) },
+    (_, index) => PAGE_HEADER_BYTES + index * ELEMENT_BYTES,
+  );
+  if (flags === BRANCH_PAGE) {
+    for (const at of elements) {
+      yield* leavesOf(
+        reader,
+        pageBytes,
+        await readPage(reader, pageBytes, Number(page.readBigUInt64LE(at + 8))),
       );
-    } else if (flags === LEAF_PAGE) {
+    }
+  } else if (flags === LEAF_PAGE) {
+    yield elements.map((at) => {
       const keyAt = at + page.readUInt32LE(at + 4);
       const valueAt = keyAt + page.readUInt32LE(at + 8);
-      entries.push([
-        page.toString('latin1', keyAt, valueAt),
-        page.subarray(valueAt, valueAt + page.readUInt32LE(at + 12)),
-      ]);
-    } else {
-      throw new Error(`a bbolt page has the unexpected type ${flags}`);
-    }
+      return [page.subarray(keyAt, valueAt), page.subarray(valueAt, valueAt + page.readUInt32LE(at + 12))];
+    });
+  } else {
+    throw new Error(`a bbolt page has the unexpected type ${flags}`);
   }
-  return entries;
 }
 
-async function readAt(file: FileHandle, position: number, length: number): Promise<Buffer> {
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, position);
-  if (bytesRead < length) {
+function complete(buffer: Buffer, bytesRead: number): Buffer {
+  if (bytesRead < buffer.length) {
     throw new Error('the database file is truncated');
   }
   return buffer;

@@ -1,8 +1,11 @@
 /**
- * Waits for an etcd without a leader to apply its WAL. Its client port stays closed, so only its metrics show progress.
+ * Observes an etcd without a leader that applies its WAL. Its client port stays closed, but its metrics and its peer
+ * port respond, and neither requires authentication.
  */
+import * as v from 'valibot';
 import type { Clock } from '../../runtime/clock.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
+import type { HashKv } from './member-api.ts';
 import { readMetrics } from './startup-status-reader.ts';
 
 /** The temporary etcd has stopped making progress on the replayed changes. */
@@ -10,60 +13,69 @@ class ReplayStalledError extends Error {
   readonly code = 'REPLAY_STALLED';
 }
 
-const POLL_MS = 100;
+const POLL_MS = 40;
 const RESPONSE_MS_MAX = 5_000;
-/** etcd loads its WAL first, and a busy disk can stall it for several seconds. */
-const STALLED_MS = 120_000;
-/** etcd commits to its database file every 100 ms while it has pending writes (3.5 to 3.7). */
-const QUIET_POLLS = 5;
+/** etcd first indexes its whole database and loads its WAL, without any sign of progress. */
+const STALLED_MS = 10 * 60_000;
 
 /**
- * Resolves once the store has reached `revision` and has most likely written everything to its database file.
- * @returns the revision that the store reached
+ * Polls until `isDone` holds, and returns the revision of the store from then on.
  * @throws ReplayStalledError
  */
 export async function waitUntilApplied(
   http: HttpClient,
   clock: Pick<Clock, 'nowMs' | 'pause'>,
   metricsUrl: string,
-  revision: bigint,
+  isDone: () => Promise<boolean>,
   signal: AbortSignal,
 ): Promise<bigint> {
-  let seen = { revision: 0, commits: '' };
-  let movedAtMs = clock.nowMs();
-  for (let quiet = 0; quiet < QUIET_POLLS; ) {
+  let commits: string | undefined;
+  for (
+    let movedAtMs = clock.nowMs();
+    clock.nowMs() - movedAtMs < STALLED_MS;
+    await clock.pause(POLL_MS, signal)
+  ) {
     signal.throwIfAborted();
+    const wasDone = await isDone();
     const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: RESPONSE_MS_MAX }, signal);
-    if (answer.kind === 'answered') {
-      const metrics = readMetrics(answer.body);
-      const now = {
-        revision: Number(metrics.get('etcd_debugging_mvcc_current_revision') ?? 0),
-        commits: metrics.get('etcd_disk_backend_commit_duration_seconds_count') ?? '',
-      };
-      const hasMoved = now.revision !== seen.revision || now.commits !== seen.commits;
-      quiet = hasMoved || BigInt(now.revision) < revision ? 0 : quiet + 1;
-      movedAtMs = hasMoved ? clock.nowMs() : movedAtMs;
-      seen = now;
+    const metrics = readMetrics(answer.kind === 'answered' ? answer.body : '');
+    const revision = metrics.get('etcd_debugging_mvcc_current_revision');
+    if (wasDone && revision !== undefined) {
+      return BigInt(Number(revision));
     }
-    if (clock.nowMs() - movedAtMs > STALLED_MS) {
-      throw new ReplayStalledError(
-        `the temporary etcd has been stuck at revision ${seen.revision} for ${STALLED_MS / 1_000} s while replaying backed-up changes to revision ${revision}; check its log for the cause`,
-      );
-    }
-    await clock.pause(POLL_MS, signal);
+    const before = commits;
+    commits = metrics.get('etcd_disk_backend_commit_duration_seconds_count') ?? commits;
+    movedAtMs = commits === before ? movedAtMs : clock.nowMs();
   }
-  return BigInt(seen.revision);
+  throw new ReplayStalledError(
+    `the temporary etcd has made no progress for ${STALLED_MS / 60_000} minutes while replaying backed-up changes; check its log for the cause`,
+  );
 }
 
-/**
- * Returns whether etcd rejects writes because of an alarm. Alarms are stored in the data, and disarming one requires
- * the ID of the member that raised it.
- */
-export async function hasActiveAlarm(
+const hashSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({ hash: v.optional(v.number(), 0), compact_revision: v.optional(v.number(), 0) }),
+);
+
+/** Returns the hash of all keys up to `revision`, or undefined if etcd cannot compute it. 0 means the latest revision. */
+export async function readPeerHash(
   http: HttpClient,
-  metricsUrl: string,
+  peerUrl: string,
+  revision: bigint,
   signal: AbortSignal,
-): Promise<boolean> {
-  const answer = await http.send({ url: `${metricsUrl}/health`, timeoutMs: RESPONSE_MS_MAX }, signal);
-  return answer.kind === 'answered' && answer.body.includes('ALARM');
+): Promise<Omit<HashKv, 'revision'> | undefined> {
+  const body = `{"revision":${revision}}`;
+  // Node does not frame the body of a GET request automatically.
+  const headers = { 'content-length': String(body.length) };
+  const answer = await http.send(
+    { url: `${peerUrl}/members/hashkv`, headers, body, timeoutMs: STALLED_MS },
+    signal,
+  );
+  signal.throwIfAborted();
+  if (answer.kind !== 'answered' || answer.status !== 200) {
+    return undefined;
+  }
+  const { hash, compact_revision } = v.parse(hashSchema, answer.body);
+  return { hash, compactRevision: BigInt(compact_revision) };
 }

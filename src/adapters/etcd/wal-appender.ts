@@ -32,8 +32,11 @@ type WalAppender = {
   append(data: Uint8Array): Promise<void>;
   /** Records that a raft snapshot with this `raftpb.ConfState` replaces all entries up to `index`. */
   skipTo(index: bigint, confState: Uint8Array): Promise<void>;
-  /** Marks all entries as committed and syncs the file. Without this call, the appended entries have no effect. */
-  finish(): Promise<void>;
+  /**
+   * Marks all entries as committed, syncs the file, and returns the last index. Without this call, the appended entries
+   * have no effect. A disposable WAL is not synced, and is usually deleted before it reaches the disk.
+   */
+  finish(options?: { readonly isDisposable: boolean }): Promise<bigint>;
 };
 
 /** Opens the WAL in `dataDirectory`. Rejects if there is no WAL, or if it does not end the way etcd leaves it. */
@@ -107,7 +110,7 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
         ]),
       );
     },
-    finish: async () => {
+    finish: async (options) => {
       try {
         // raftpb.HardState
         await add(
@@ -119,7 +122,8 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
           ]),
         );
         await flush();
-        await file.sync();
+        await (options?.isDisposable ? undefined : file.sync());
+        return index;
       } finally {
         await file.close();
       }

@@ -30,4 +30,6 @@ export type ChangesApi = {
    * respond.
    */
   ttlOf(clientUrl: string, lease: bigint, signal: AbortSignal): Promise<bigint | undefined>;
+  /** Returns the IDs of all leases, which a watch does not show. Rejects if the member does not respond. */
+  leasesOf(clientUrl: string, signal: AbortSignal): Promise<readonly bigint[]>;
 };

@@ -68,6 +68,15 @@ export interface StoredHistory {
    * @format int64
    */
   readonly unusableSnapshots?: number;
+  /** Why the newest of those snapshots cannot be used. */
+  readonly unusableReason?: string;
+  /**
+   * The point that a restore of this backup history without `pointInTime` selects. Not set if such a restore would be
+   * refused.
+   */
+  readonly latest?: StoredPoint;
+  /** Whether a restore without `history` and `pointInTime` selects this backup history. */
+  readonly isDefault?: boolean;
   /** The ranges of revisions that can be restored, oldest first. */
   readonly ranges: readonly RestorableRange[];
   /** The outages of continuous backup, oldest first. */

@@ -55,9 +55,7 @@ export interface EtcdBackupSpec extends BackupStore {
    * @default false
    */
   readonly suspend?: boolean;
-  /**
-   * Periodically restores the newest backup as a test, to verify that the backup can be restored. Requires `schedule`.
-   */
+  /** Periodically restores the newest backup as a test, and compares its keys. Requires `schedule`. */
   readonly drill?: RestoreDrill;
   /**
    * Which scheduled backups to keep. If not set, all backups are kept. If several limits are set, a backup must meet
@@ -67,7 +65,7 @@ export interface EtcdBackupSpec extends BackupStore {
   /**
    * Enables continuous backup for point-in-time recovery (PITR). Every change between scheduled backups is also stored,
    * so you can restore any revision or time since the oldest retained backup. Changes to users and roles are not
-   * stored: a restored cluster has the users and roles of the last scheduled backup before the restored point. Requires
+   * stored: a restored cluster has the users and roles of the last snapshot before the restored point. Requires
    * `schedule`.
    */
   readonly continuous?: ContinuousBackup;
@@ -143,6 +141,11 @@ export interface BackupRetentionPolicy {
   readonly maxBackups?: number;
   /** The maximum age of a backup, such as `30d`. Must be longer than zero. */
   readonly maxAge?: BackupTimeSpan;
+  /**
+   * How far back you can restore any revision or time, such as `7d`. The older changes of continuous backup are
+   * deleted, and the older backups stay restorable. If not set, all changes since the oldest backup are kept.
+   */
+  readonly changesMaxAge?: BackupTimeSpan;
   /**
    * Keeps one backup (the last) per hour, day, week or month, for as many recent periods as you specify. All other
    * backups are deleted. At least one count must be set.

@@ -72,8 +72,9 @@ export interface EtcdRestoreSpec {
   readonly clusterTemplate?: EtcdClusterSpec;
   /**
    * The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source` directory. With
-   * continuous backup, exactly this point is restored. Otherwise, the newest backup at or before this point is
-   * restored. Ignored if `backupName` refers to a one-time backup.
+   * a revision, and with continuous backup, exactly this point is restored, or the restore fails. Without continuous
+   * backup, a time selects the newest backup at or before that time. Not allowed if `backupName` refers to a one-time
+   * backup.
    */
   readonly pointInTime?: PointInTime;
   /**
@@ -199,6 +200,21 @@ export interface RestoredData {
    * @format int64
    */
   readonly startRevision?: number;
+  /** The selection that the restored data was built from. */
+  readonly selection?: RestoreSelection;
+}
+
+/** What a restore has selected in the backup store. */
+export interface RestoreSelection {
+  /** The ID of the backup history. Not set for the snapshot of another tool. */
+  readonly history?: string;
+  /** The name of the snapshot, relative to the `path` of the backup store. */
+  readonly snapshot?: string;
+  /**
+   * The revision to restore.
+   * @format int64
+   */
+  readonly revision: number;
 }
 
 /** The last report of the Job that prepares the data. */
@@ -227,6 +243,8 @@ export interface EtcdRestoreStatus {
    * longer be rolled back.
    */
   readonly clusterID?: string;
+  /** What the first Pod of the restore Job selected. Every retry restores the same data. */
+  readonly selection?: RestoreSelection;
   /** The last report of the restore Job. */
   readonly job?: RestoreJobReport;
   /**

@@ -36,6 +36,11 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
   ...cronRules<EtcdBackupSpec>('drill.schedule', 'drill', ({ drill }) => drill?.schedule),
   timeZoneRule('timeZone', ({ timeZone }) => timeZone),
   timeSpanRule('retentionPolicy.maxAge', 'max-age', ({ retentionPolicy }) => retentionPolicy?.maxAge),
+  timeSpanRule(
+    'retentionPolicy.changesMaxAge',
+    'changes-max-age',
+    ({ retentionPolicy }) => retentionPolicy?.changesMaxAge,
+  ),
   timeSpanRule('continuous.maxLag', 'max-lag', ({ continuous }) => continuous?.maxLag),
   timeSpanRule('ttl', 'ttl', ({ ttl }) => ttl),
   {
@@ -89,6 +94,14 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
     cel: '!has(self.retentionPolicy) || has(self.schedule)',
     isSatisfied: ({ spec }) => spec.retentionPolicy === undefined || spec.schedule !== undefined,
     message: 'retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule',
+  },
+  {
+    name: 'changes-max-age-above-zero',
+    field: 'spec.retentionPolicy',
+    cel: "!has(self.changesMaxAge) || !self.changesMaxAge.matches('^(0+[smhdw])+$')",
+    isSatisfied: ({ spec }) => !/^(0+[smhdw])+$/.test(spec.retentionPolicy?.changesMaxAge ?? ''),
+    message:
+      'retentionPolicy.changesMaxAge must be longer than zero, or every change would expire at once: set a duration such as 7d, or remove changesMaxAge',
   },
   ...RETENTION_RULES,
 ];

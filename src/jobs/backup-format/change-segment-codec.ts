@@ -8,7 +8,7 @@ import { encodeMessage, encodeVarint, type WrittenField } from '../../adapters/e
 import type { WatchedEvent } from '../../adapters/etcd/watch-changes-api.ts';
 import { type EtcdId, etcdIdOfHex } from '../../model/member.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import type { Change, Lease } from './revision-change-types.ts';
+import type { Change, ChangeNotes, Lease } from './revision-change-types.ts';
 
 /** The format that this release writes, and the newest format that it can read. */
 const CHANGES_FORMAT = 1n;
@@ -30,23 +30,37 @@ export function encodeHeader(clusterId: EtcdId): Buffer {
   );
 }
 
-export function encodeChange({ revision, seenAtMs, events, leases }: Change): Buffer {
-  return delimited(
-    encodeMessage([
-      [1, revision],
-      [2, BigInt(seenAtMs)],
-      ...events.map((event): WrittenField => [3, encodeEvent(event)]),
-      ...leases.map(
-        ({ id, ttlSeconds }): WrittenField => [
-          4,
-          encodeMessage([
-            [1, id],
-            [2, ttlSeconds],
-          ]),
-        ],
-      ),
-    ]),
-  );
+export function encodeChange(change: Change): Buffer {
+  return withNotes(encodeEvents(change), change);
+}
+
+/** Encodes the part of a change that the watch delivers. `withNotes` completes it. */
+export function encodeEvents({ revision, seenAtMs, events }: Omit<Change, keyof ChangeNotes>): Buffer {
+  return encodeMessage([
+    [1, revision],
+    [2, BigInt(seenAtMs)],
+    ...events.map((event): WrittenField => [3, encodeEvent(event)]),
+  ]);
+}
+
+export function withNotes(events: Uint8Array, notes: ChangeNotes | undefined): Buffer {
+  const { leases = [], endedLeases = [], liveLeases, hash } = notes ?? {};
+  const fields = [
+    ...leases.map(({ id, ttlSeconds }): WrittenField => [4, encodeNumbers([id, ttlSeconds])]),
+    ...endedLeases.map((id): WrittenField => [5, id]),
+  ];
+  if (liveLeases !== undefined) {
+    fields.push([6, encodeMessage(liveLeases.map((id) => [1, id]))]);
+  }
+  if (hash !== undefined) {
+    fields.push([7, encodeNumbers([BigInt(hash.hash), hash.revision, hash.compactRevision])]);
+  }
+  return delimited(fields.length === 0 ? events : Buffer.concat([events, encodeMessage(fields)]));
+}
+
+/** Encodes a message whose fields 1, 2 and so on are these numbers. */
+function encodeNumbers(numbers: readonly bigint[]): Buffer {
+  return encodeMessage(numbers.map((number, index) => [index + 1, number]));
 }
 
 /** Decodes the changes in a segment, which must belong to the cluster `clusterId`. @throws ChangesUnreadableError */
@@ -132,23 +146,40 @@ function checkHeader(message: Uint8Array, clusterId: EtcdId): void {
 }
 
 function decodeChange(message: Uint8Array): Change {
-  let revision = 0n;
-  let seenAtMs = 0n;
   const events: WatchedEvent[] = [];
   const leases: Lease[] = [];
+  const endedLeases: bigint[] = [];
+  const others = new Map<number, bigint | Uint8Array>();
   for (const [number, value] of fieldsOf(message)) {
-    if (number === 1 && typeof value === 'bigint') {
-      revision = value;
-    } else if (number === 2 && typeof value === 'bigint') {
-      seenAtMs = value;
-    } else if (number === 3 && typeof value === 'object') {
+    if (number === 3 && typeof value === 'object') {
       events.push(decodeEvent(value));
     } else if (number === 4 && typeof value === 'object') {
       const fields = new Map(fieldsOf(value));
       leases.push({ id: numberIn(fields, 1), ttlSeconds: numberIn(fields, 2) });
+    } else if (number === 5) {
+      endedLeases.push(signed(value));
+    } else {
+      others.set(number, value);
     }
   }
-  return { revision, seenAtMs: Number(seenAtMs), events, leases };
+  const [live, hash] = [others.get(6), others.get(7)];
+  const change = { revision: numberIn(others, 1), seenAtMs: Number(numberIn(others, 2)), events, leases };
+  return endedLeases.length === 0 && live === undefined && hash === undefined
+    ? change
+    : {
+        ...change,
+        ...(endedLeases.length === 0 ? {} : { endedLeases }),
+        ...(typeof live === 'object' ? { liveLeases: fieldsOf(live).map(([, id]) => signed(id)) } : {}),
+        ...(typeof hash === 'object' ? { hash: decodeHash(new Map(fieldsOf(hash))) } : {}),
+      };
+}
+
+function decodeHash(fields: ReadonlyMap<number, bigint | Uint8Array>): NonNullable<Change['hash']> {
+  return {
+    hash: Number(numberIn(fields, 1)),
+    revision: numberIn(fields, 2),
+    compactRevision: numberIn(fields, 3),
+  };
 }
 
 function encodeEvent(event: WatchedEvent): Buffer {
@@ -175,7 +206,10 @@ function decodeEvent(message: Uint8Array): WatchedEvent {
 }
 
 function numberIn(fields: ReadonlyMap<number, bigint | Uint8Array>, number: number): bigint {
-  const value = fields.get(number) ?? 0n;
+  return signed(fields.get(number) ?? 0n);
+}
+
+function signed(value: bigint | Uint8Array): bigint {
   return typeof value === 'bigint' ? BigInt.asIntN(64, value) : 0n;
 }
 

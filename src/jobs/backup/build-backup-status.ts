@@ -57,6 +57,20 @@ export function completedStatus(
   };
 }
 
+/** Returns the status of a re-created EtcdBackup, which keeps its earlier result. `current` is that of the new backup. */
+export function repeatedStatus(
+  start: RunStart,
+  earlier: BackupManifest,
+  location: string,
+  current: EtcdBackupStatus,
+): EtcdBackupStatus {
+  const message = `An EtcdBackup of this name already stored revision ${earlier.etcd.revision} at ${earlier.takenAt}, so this object and its restores refer to that backup. The current data was stored separately as ${current.storagePath}. To refer to new data, create an EtcdBackup with a new name.`;
+  return {
+    ...completedStatus(start, earlier, location, Date.parse(earlier.takenAt)),
+    conditions: [readyCondition('True', 'AlreadyRan', message, start, current.completionTime)],
+  };
+}
+
 /** Returns the Ready condition. Until the backup completes, the transition time is the start time. */
 function readyCondition(
   status: 'True' | 'False',

@@ -13,16 +13,24 @@ export class NoMemberError extends Error {
 }
 
 /** The member to take a snapshot from. */
-export type SnapshotMember = ChosenMember & { readonly clusterId: EtcdId; readonly clientUrl: string };
+export type SnapshotMember = ChosenMember & {
+  readonly clusterId: EtcdId;
+  readonly clientUrl: string;
+  /** The second choice, whose hash shows whether the members agree on the data. */
+  readonly witness: { readonly memberId: EtcdId; readonly clientUrl: string } | undefined;
+};
 
 /** Finds the member to back up, using the first of `clientUrls` that responds. @throws NoMemberError */
 export async function findMember(
   { members, maintenance }: FindMemberDeps,
   clientUrls: readonly string[],
   signal: AbortSignal,
+  excluded: readonly EtcdId[] = [],
 ): Promise<SnapshotMember> {
   const { clusterId, members: listed } = await listConfirmedMembers(members, clientUrls, signal);
-  const voters = votersOf(listed).filter(isStarted);
+  const voters = votersOf(listed)
+    .filter(isStarted)
+    .filter(({ id }) => !excluded.includes(id));
   const candidates = await Promise.all(
     voters.map(async (member) => {
       const answer = await maintenance.status(urlOf(member), signal);
@@ -33,7 +41,10 @@ export async function findMember(
   if ('problem' in chosen) {
     throw new NoMemberError(`no member is available for a backup: ${chosen.problem}`);
   }
-  return { ...chosen, clusterId, clientUrl: urlOf(chosen.member) };
+  const second = chooseMember(candidates.filter(({ member }) => member !== chosen.member));
+  const witness =
+    'problem' in second ? undefined : { memberId: second.member.id, clientUrl: urlOf(second.member) };
+  return { ...chosen, clusterId, clientUrl: urlOf(chosen.member), witness };
 }
 
 /** Returns a member list that a quorum has confirmed. A partitioned member could otherwise return an outdated list. */

@@ -1,8 +1,9 @@
 /** The entry point of a backup Job, which takes one backup, reports its progress, and applies the retention policy. */
 
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { isBackupObject } from '../../backup-catalog/list-histories.ts';
 import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
-import { isBackupObject } from '../../backup-catalog/list-stored-backups.ts';
+import { readUnscheduledBackups } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
@@ -14,6 +15,7 @@ import {
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
+import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import { beginRun } from '../job-runtime/backup-object-for-run.ts';
 import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
@@ -24,7 +26,7 @@ import { backupFolderOf, catalogStatusOf, listStore, ownerOf } from '../job-runt
 import { pruneBackups } from '../retention/prune-backups.ts';
 import { LEFTOVER_AGE_MS } from '../retention/select-objects-to-delete.ts';
 import { takeCatalogedBackup } from './add-backup-to-history.ts';
-import { completedStatus, failedStatus, runningStatus } from './build-backup-status.ts';
+import { completedStatus, failedStatus, repeatedStatus, runningStatus } from './build-backup-status.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runBackupJob(
@@ -39,15 +41,20 @@ export async function runBackupJob(
   const start = { startTime: timestampOf(Date.now()), observedGeneration: run.generation };
   const cache: ManifestCache = new Map();
   await using cleanUps = new AsyncDisposableStack();
-  let store: BackupStore;
+  let opened: OpenedStore;
   try {
-    const opened = cleanUps.use(await openJobStore(config));
-    store = opened.store;
+    opened = cleanUps.use(await openJobStore(config));
+    const { store } = opened;
+    const earlier = await findEarlierResult(store, config, Date.now(), signal);
     const onProgress = (member: string, bytes: number): void =>
       writer.writeProgress(() => runningStatus(start, member, bytes), signal);
-    const manifest = await backUp(config, { ...opened, onProgress, cache }, signal);
+    const manifest = await backUp(config, { ...opened, onProgress }, signal);
     logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
-    await writer.writeResult(completedStatus(start, manifest, store.place, Date.now()), signal);
+    const result = completedStatus(start, manifest, store.place, Date.now());
+    await writer.writeResult(
+      earlier === undefined ? result : repeatedStatus(start, earlier, store.place, result),
+      signal,
+    );
   } catch (error) {
     await writer.writeResult(failedStatus(start, error), signal).catch(() => undefined);
     throw error;
@@ -58,9 +65,10 @@ export async function runBackupJob(
   }
   // The backup is stored, so a failure from here on must not make Kubernetes take another one.
   try {
-    const retentionError = await cleanUp(store, config, cache, logger, signal);
+    const retentionError = await cleanUp(opened.store, config, cache, logger, signal);
     const catalog = catalogStatusOf(config, {
-      ...(await listStore(store, config, signal, cache)),
+      ...(await listStore(opened.store, config, signal, cache)),
+      keyIds: keyIdsOf(opened.key),
       retentionError,
     });
     await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
@@ -69,9 +77,27 @@ export async function runBackupJob(
   }
 }
 
+/**
+ * Returns the first backup that an earlier EtcdBackup of this name stored. Velero and Argo CD re-create objects without
+ * their status, and the name must keep meaning the same data. After its `ttl`, a name is free again.
+ */
+export async function findEarlierResult(
+  store: BackupStore,
+  config: BackupJobConfig,
+  nowMs: number,
+  signal: AbortSignal,
+): Promise<BackupManifest | undefined> {
+  const { backup, schedule, ttlMs = Infinity } = config;
+  const stored = schedule === null ? await readUnscheduledBackups(store, backupFolderOf(config), signal) : [];
+  const first = stored.find(
+    ({ purpose, takenBy, takenAt }) =>
+      purpose !== 'Interim' && takenBy?.name === backup.name && nowMs - Date.parse(takenAt) < ttlMs,
+  );
+  return first?.takenBy?.uid === backup.uid ? undefined : first;
+}
+
 type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
   readonly onProgress: (member: string, bytes: number) => void;
-  readonly cache: ManifestCache;
 };
 
 /** Takes one backup, and adds it to the catalog in the store. */
@@ -80,7 +106,7 @@ export async function backUp(
   deps: BackUpDeps,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  const { store, key, onProgress, cache } = deps;
+  const { store, key, onProgress } = deps;
   const { backup, schedule } = config;
   const cluster = await openCluster(config);
   let member = '';
@@ -98,9 +124,10 @@ export async function backUp(
         ...{ ...config.cluster, namespace: backup.namespace, clientUrls: cluster.clientUrls },
         schedule: schedule === null ? null : backup.name,
         isContinuous: schedule?.maxLagMs !== undefined,
+        purpose: config.isSafetyBackup === true ? 'Safety' : 'OnDemand',
+        takenBy: { name: backup.name, uid: backup.uid },
       },
       signal,
-      cache,
     );
   } finally {
     cluster.close();
@@ -116,13 +143,13 @@ export async function cleanUp(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const folder = backupFolderOf(config);
-  const { maxBackups, maxAgeMs, keep } = config.schedule?.retention ?? {};
+  const { maxBackups, maxAgeMs, keep, changesMaxAgeMs } = config.schedule?.retention ?? {};
   const owner = { ...ownerOf(config), schedule: config.schedule === null ? null : config.backup.name };
   const { removed, refused } = await pruneBackups(
     store,
     folder,
     owner,
-    { maxBackups, maxAgeMs, keep },
+    { maxBackups, maxAgeMs, keep, changesMaxAgeMs },
     Date.now(),
     signal,
     cache,

@@ -4,8 +4,10 @@
  */
 
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { SnapshotRevisionScanner } from '../../adapters/etcd/snapshot-revision.ts';
 import { BACKUP_FORMAT, type BackupManifest, formatManifest } from '../../backup-catalog/manifest.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
+import { observeStream, streamOf } from '../../runtime/byte-stream.ts';
 import { compressStream } from '../backup-format/compression.ts';
 import { encryptStream } from '../backup-format/encryption.ts';
 import { type BackupKey, cipherOf } from '../backup-format/encryption-keys.ts';
@@ -13,7 +15,10 @@ import { verifySnapshotStream } from '../backup-format/verify-snapshot.ts';
 import { storeAndVerify } from './store-and-verify.ts';
 
 /** The manifest fields that are known before the first byte of the snapshot arrives. */
-export type SnapshotOrigin = Pick<BackupManifest, 'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'etcd'>;
+export type SnapshotOrigin = Pick<
+  BackupManifest,
+  'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'purpose' | 'takenBy' | 'etcd'
+>;
 
 export type StoreSnapshotDeps = {
   readonly store: BackupStore;
@@ -24,45 +29,46 @@ export type StoreSnapshotDeps = {
   readonly onProgress: (bytes: number) => void;
 };
 
-/** Stores `snapshot` as `name` plus extensions for its compression and encryption, and then stores its manifest. */
+/**
+ * Stores `snapshot` as `name` plus extensions for its compression and encryption, and then stores its manifest. `hash`
+ * replaces that of `origin`, so that it can be confirmed during the upload.
+ */
 export async function storeSnapshot(
   deps: StoreSnapshotDeps,
   name: string,
   snapshot: ByteStream,
   origin: SnapshotOrigin,
   signal: AbortSignal,
+  hash = Promise.resolve(origin.etcd.hash),
 ): Promise<BackupManifest> {
   const { store, key, compression, onProgress } = deps;
   const file = `${name}.db${compression === 'zstd' ? '.zst' : ''}${key === undefined ? '' : '.enc'}`;
   const plain = Promise.withResolvers<StreamDigest>();
-  const checked = verifySnapshotStream(reportProgress(snapshot, onProgress), plain.resolve);
+  const scanner = new SnapshotRevisionScanner();
+  let count = 0;
+  const observed = observeStream(snapshot, (chunk) => {
+    scanner.push(chunk);
+    count += chunk.length;
+    onProgress(count);
+  });
+  const checked = verifySnapshotStream(observed, plain.resolve);
   const packed = compression === 'zstd' ? compressStream(checked) : checked;
   const sealed = key === undefined ? packed : encryptStream(packed, key.bytes);
   const stored = await storeAndVerify(store, file, sealed, signal);
   const manifest: BackupManifest = {
     format: BACKUP_FORMAT,
     ...origin,
+    // After a compaction, the database can lack its last revision.
+    etcd: {
+      ...origin.etcd,
+      revision: Math.max(origin.etcd.revision, Number(scanner.revision ?? 0)),
+      hash: await hash,
+    },
     snapshot: await plain.promise,
     stored: { name: file, ...stored },
     compression,
     encryption: key === undefined ? null : cipherOf(key),
   };
-  await storeAndVerify(store, `${name}.json`, oneChunk(formatManifest(manifest)), signal);
+  await storeAndVerify(store, `${name}.json`, streamOf([Buffer.from(formatManifest(manifest))]), signal);
   return manifest;
-}
-
-async function* reportProgress(
-  bytes: ByteStream,
-  onProgress: (bytes: number) => void,
-): AsyncGenerator<Uint8Array, void, undefined> {
-  let count = 0;
-  for await (const chunk of bytes) {
-    count += chunk.length;
-    onProgress(count);
-    yield chunk;
-  }
-}
-
-async function* oneChunk(text: string): AsyncGenerator<Uint8Array, void, undefined> {
-  yield Buffer.from(text);
 }

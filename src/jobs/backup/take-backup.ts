@@ -1,10 +1,12 @@
 /** Takes one backup: chooses a member, requests its snapshot, and stores the snapshot. */
 
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import type { SnapshotApi } from '../../adapters/etcd/snapshot-api.ts';
+import { type SnapshotApi, SnapshotInterruptedError } from '../../adapters/etcd/snapshot-api.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { EtcdId } from '../../model/member.ts';
-import { timestampOf } from '../../runtime/timestamp.ts';
+import { signalWithTimeout, withAbortScope } from '../../runtime/abort-signals.ts';
+import type { ByteStream } from '../../runtime/byte-stream.ts';
+import { errorText } from '../../runtime/error-text.ts';
 import {
   type FindMemberDeps,
   findMember,
@@ -28,50 +30,126 @@ export type TakeBackupDeps = FindMemberDeps &
   };
 
 /** What is known about the cluster before any member is contacted. */
-export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id' | 'timeline'> & {
-  /** The cluster ID that `generation` and `parent` belong to. */
-  readonly id?: string;
-  readonly isContinuous?: boolean;
-  readonly clientUrls: readonly string[];
-  readonly schedule: string | null;
-};
+export type BackedUpCluster = Omit<BackupManifest['cluster'], 'id' | 'timeline'> &
+  Pick<BackupManifest, 'purpose' | 'takenBy'> & {
+    /** The cluster ID that `generation` and `parent` belong to. */
+    readonly id?: string;
+    readonly isContinuous?: boolean;
+    readonly clientUrls: readonly string[];
+    readonly schedule: string | null;
+  };
+
+const MEMBERS_TRIED_MAX = 3;
+/** Enough to hash 8 GiB. A member that has stopped responding must not delay a backup for longer. */
+const HASH_MS_MAX = 120_000;
 
 /** Takes and stores a backup of `cluster`. Returns the manifest after the backup was read back from the store. */
 export async function takeBackup(
   deps: TakeBackupDeps,
-  { clientUrls, schedule, isContinuous, ...cluster }: BackedUpCluster,
+  cluster: BackedUpCluster,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  const source = await findMember(deps, clientUrls, signal);
+  const failures = new Map<EtcdId, string>();
+  while (failures.size < MEMBERS_TRIED_MAX) {
+    const source = await findMember(deps, cluster.clientUrls, signal, [...failures.keys()]).catch(
+      (error: unknown) => {
+        if (failures.size === 0) {
+          throw error;
+        }
+      },
+    );
+    if (source === undefined) {
+      break;
+    }
+    try {
+      return await withAbortScope(signal, (scope, stop) =>
+        backUpMember(deps, cluster, source, scope).finally(stop),
+      );
+    } catch (error) {
+      if (!(error instanceof SnapshotInterruptedError)) {
+        throw error;
+      }
+      failures.set(source.member.id, `from ${source.member.name}: ${errorText(error)}`);
+    }
+  }
+  throw new NoMemberError(`failed to get a snapshot ${[...failures.values()].join('; and ')}`);
+}
+
+async function backUpMember(
+  deps: TakeBackupDeps,
+  { clientUrls: _urls, schedule, isContinuous, purpose = 'OnDemand', takenBy, ...cluster }: BackedUpCluster,
+  source: SnapshotMember,
+  signal: AbortSignal,
+): Promise<BackupManifest> {
   deps.onMember(source);
   const { clientUrl, clusterId, status } = source;
   const timeline = (await deps.timelineOf?.(source)) ?? 1;
-  const hash = await deps.maintenance.hashKv(clientUrl, 0n, signal);
   const snapshot = await deps.snapshots.snapshot(clientUrl, signal);
   if (snapshot.kind === 'unknown') {
-    throw new NoMemberError(`failed to get a snapshot from ${source.member.name}: ${snapshot.why}`);
+    throw new SnapshotInterruptedError(snapshot.why);
   }
-  const { bytes, revision } = snapshot.value;
+  // The content of a snapshot is fixed once its first bytes arrive.
+  const bytes = await afterFirstChunk(snapshot.value.bytes);
   const origin: SnapshotOrigin = {
-    takenAt: timestampOf(deps.nowMs()),
+    takenAt: new Date(deps.nowMs()).toISOString(),
     cluster: { ...identityOf(cluster, clusterId), ...(timeline === 1 ? {} : { timeline }) },
     schedule,
     ...(isContinuous === true ? { continuous: true } : {}),
+    ...(schedule === null ? { purpose, ...(takenBy && { takenBy }) } : {}),
     etcd: {
       version: status.version,
       memberId: status.memberId,
-      revision: Number(revision),
-      hash:
-        hash.kind === 'unknown'
-          ? null
-          : {
-              value: hash.value.hash,
-              revision: Number(hash.value.revision),
-              compactRevision: Number(hash.value.compactRevision),
-            },
+      revision: Number(snapshot.value.revision),
+      hash: null,
     },
   };
-  return storeSnapshot(deps, deps.nameOf(origin), bytes, origin, signal);
+  return storeSnapshot(
+    deps,
+    deps.nameOf(origin),
+    bytes,
+    origin,
+    signal,
+    readHash(deps, source, origin, signal),
+  );
+}
+
+async function afterFirstChunk(bytes: ByteStream): Promise<ByteStream> {
+  const chunks = bytes[Symbol.asyncIterator]();
+  const first = await chunks.next();
+  return (async function* () {
+    yield* first.done === true ? [] : [first.value];
+    yield* { [Symbol.asyncIterator]: () => chunks };
+  })();
+}
+
+/**
+ * Reads the hash right after the snapshot has started, so that both almost always have the same compaction revision.
+ * A second member is asked too, because the source alone cannot show that it differs from the others. A hash blocks its
+ * member, so interim snapshots, which can be frequent, have no witness.
+ */
+async function readHash(
+  { maintenance }: TakeBackupDeps,
+  { clientUrl, witness }: SnapshotMember,
+  { purpose, etcd: { revision } }: SnapshotOrigin,
+  signal: AbortSignal,
+): Promise<BackupManifest['etcd']['hash']> {
+  const hashOf = async (url: string) => {
+    const scope = signalWithTimeout(signal, HASH_MS_MAX);
+    const exact = await maintenance.hashKv(url, BigInt(revision), scope);
+    // Older versions hash their compaction revision only if they are asked for the latest revision.
+    const answer = exact.kind === 'answered' ? exact : await maintenance.hashKv(url, 0n, scope);
+    return answer.kind === 'answered' && (answer === exact || answer.value.revision === BigInt(revision))
+      ? { value: answer.value.hash, revision, compactRevision: Number(answer.value.compactRevision) }
+      : null;
+  };
+  const hash = await hashOf(clientUrl);
+  if (hash === null || witness === undefined || purpose === 'Interim') {
+    return hash;
+  }
+  const second = await hashOf(witness.clientUrl);
+  return second?.compactRevision === hash.compactRevision
+    ? { ...hash, witness: { memberId: witness.memberId, agrees: second.value === hash.value } }
+    : hash;
 }
 
 /**

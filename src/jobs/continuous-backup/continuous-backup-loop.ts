@@ -9,49 +9,58 @@ import type { NamedCluster } from '../../backup-catalog/backup-names.ts';
 import { folderOf, historyIdOf } from '../../backup-catalog/backup-names.ts';
 import type { History } from '../../backup-catalog/backup-revision-history.ts';
 import { newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
-import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import { segmentNameOf } from '../../backup-catalog/segment-names.ts';
-import type { EtcdId } from '../../model/member.ts';
+import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { BackoffRule } from '../../runtime/backoff.ts';
 import { backoffDelayMs } from '../../runtime/backoff.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import type { ContinuityDeps } from './detect-cluster-divergence.ts';
-import { continuityOf } from './detect-cluster-divergence.ts';
+import { ArchiveUpkeep, type UpkeepDeps } from './archive-upkeep.ts';
+import type { ComparedMember, ContinuityDeps } from './detect-cluster-divergence.ts';
+import { continuityOf, readContinuedHistory } from './detect-cluster-divergence.ts';
 import type { OpenSegment } from './pending-changes-buffer.ts';
 import { writeSegment } from './store-change-segment.ts';
 import type { FollowDeps } from './watch-etcd-changes.ts';
 import { followChanges, RevisionMissingError } from './watch-etcd-changes.ts';
 
 export type RecordDeps = Omit<FollowDeps, 'store' | 'onConfirmed' | 'clock'> &
-  ContinuityDeps & {
+  ContinuityDeps &
+  Pick<UpkeepDeps, 'volumeBytesMin'> & {
     readonly clock: Clock;
     readonly random: () => number;
     /** Returns the member to watch. */
     readonly findMember: (signal: AbortSignal) => Promise<FollowedMember>;
-    /** Stores a snapshot in this timeline of the member's cluster ID, as the base of new changes. */
+    /** Stores a snapshot in this timeline of the member's cluster ID. */
     readonly takeSnapshot: (
       member: FollowedMember,
       timeline: number,
+      kind: 'base' | 'interim',
       signal: AbortSignal,
     ) => Promise<BackupManifest>;
+    /** Thins out the interim snapshots and updates the indexes. Returns why that failed, if it did. */
+    readonly prune: (member: FollowedMember, signal: AbortSignal) => Promise<string | undefined>;
     readonly onNotification: (news: ArchiveNotification) => void;
   };
 
-type FollowedMember = { readonly clientUrl: string; readonly clusterId: EtcdId };
+type FollowedMember = ComparedMember;
+
+type Start = Extract<ArchiveNotification, { readonly kind: 'follows' }>;
 
 export type ArchiveNotification =
-  /** The archive continues `history` after the revision `from`. `histories` is the catalog at that time. */
+  /** The archive continues `history` after the revision `from`. */
   | {
       readonly kind: 'follows';
       readonly member: FollowedMember;
       readonly history: History;
-      readonly histories: readonly History[];
       readonly from: bigint;
     }
+  /** What the store held at `atMs`. */
+  | { readonly kind: 'listed'; readonly histories: readonly History[]; readonly atMs: number }
+  /** The archive continues, but restores and listings can become slow. */
+  | { readonly kind: 'upkeep-failed'; readonly why: string }
   /** Every change up to this time is stored. */
   | { readonly kind: 'confirmed'; readonly wallMs: number }
   | { readonly kind: 'stored'; readonly segment: Segment }
@@ -74,21 +83,18 @@ export async function recordChanges(
   signal: AbortSignal,
 ): Promise<void> {
   const { clock, random, onNotification } = deps;
-  const cache: ManifestCache = new Map();
   let failures = 0;
   let isCompacted = false;
   while (!signal.aborted) {
     try {
-      const start = await findStart(deps, cluster, { cache, isCompacted }, signal);
+      const start = await findStart(deps, cluster, isCompacted, signal);
       isCompacted = false;
       onNotification(start);
       const onConfirmed = (wallMs: number): void => {
         failures = 0;
         onNotification({ kind: 'confirmed', wallMs });
       };
-      const store = (segment: OpenSegment): Promise<void> =>
-        storeSegment(deps, start.history, segment, signal);
-      await followChanges({ ...deps, onConfirmed, store }, start.member.clientUrl, start.from + 1n, signal);
+      await followWithUpkeep({ ...deps, onConfirmed }, start, signal);
     } catch (error) {
       if (signal.aborted) {
         return;
@@ -104,28 +110,62 @@ export async function recordChanges(
   }
 }
 
+function followWithUpkeep(
+  deps: RecordDeps & Pick<FollowDeps, 'onConfirmed'>,
+  { member, history, from }: Start,
+  signal: AbortSignal,
+): Promise<void> {
+  const { onNotification } = deps;
+  const onFailure = (why: string): void => onNotification({ kind: 'upkeep-failed', why });
+  return withAbortScope(signal, async (scope, stop) => {
+    const tidy = async (): Promise<History | undefined> => {
+      const refused = await deps.prune(member, scope);
+      if (refused !== undefined) {
+        onFailure(refused);
+      }
+      const atMs = deps.wallMs();
+      const { histories } = await readCatalog(deps.store, history.folder, scope);
+      onNotification({ kind: 'listed', histories, atMs });
+      return histories.find(({ id }) => id === history.id);
+    };
+    const takeSnapshot = () => deps.takeSnapshot(member, history.timeline, 'interim', scope);
+    const upkeep = new ArchiveUpkeep(
+      { ...deps, keyId: deps.key?.id ?? null, tidy, takeSnapshot, onFailure },
+      history,
+    );
+    const store = async (segment: OpenSegment): Promise<void> =>
+      upkeep.onStored(await storeSegment(deps, history, segment, signal), segment.bytes);
+    const running = upkeep.run(scope);
+    try {
+      await followChanges({ ...deps, store }, member.clientUrl, from + 1n, signal);
+    } finally {
+      stop();
+      await running;
+    }
+  });
+}
+
 async function findStart(
   deps: RecordDeps,
   cluster: NamedCluster,
-  { cache, isCompacted }: { readonly cache: ManifestCache; readonly isCompacted: boolean },
+  isCompacted: boolean,
   signal: AbortSignal,
-): Promise<Extract<ArchiveNotification, { readonly kind: 'follows' }>> {
+): Promise<Start> {
   const { store, onNotification } = deps;
   const member = await deps.findMember(signal);
-  const before = await readCatalog(store, folderOf(cluster), signal, cache);
+  const readHistory = () => readContinuedHistory(deps, folderOf(cluster), member, signal);
   const {
     history: continued,
     timeline,
     resumeAfter,
-  } = await continuityOf(deps, before.histories, member, signal);
+  } = await continuityOf(deps, await readHistory(), member, signal);
   if (continued !== undefined && resumeAfter !== undefined && !isCompacted) {
-    return { kind: 'follows', member, history: continued, histories: before.histories, from: resumeAfter };
+    return { kind: 'follows', member, history: continued, from: resumeAfter };
   }
   onNotification({ kind: 'needs-snapshot', why: snapshotReasonOf(continued, timeline) });
-  const manifest = await deps.takeSnapshot(member, timeline, signal);
-  const { histories } = await readCatalog(store, folderOf(cluster), signal, cache);
-  const history = histories.find(({ id }) => id === historyIdOf(manifest.cluster));
-  if (history?.clusterId !== member.clusterId) {
+  const manifest = await deps.takeSnapshot(member, timeline, 'base', signal);
+  const history = await readHistory();
+  if (history?.id !== historyIdOf(manifest.cluster)) {
     throw new Error(
       `the backup store ${store.place} does not list the snapshot of cluster ${member.clusterId} that was just stored`,
     );
@@ -135,7 +175,7 @@ async function findStart(
   if (after + 1n < from) {
     onNotification({ kind: 'gap', after, before: from });
   }
-  return { kind: 'follows', member, history, histories, from };
+  return { kind: 'follows', member, history, from };
 }
 
 function snapshotReasonOf(continued: History | undefined, timeline: number): string {
@@ -161,19 +201,20 @@ function isPermanentStoreError(error: unknown): boolean {
 async function storeSegment(
   deps: RecordDeps,
   { folder, id, clusterId }: History,
-  { first, last, lastSeenAtMs, isLate, changes }: OpenSegment,
+  open: OpenSegment,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<Segment> {
+  const { first, last, lastSeenAtMs, isLate } = open;
   const { key, clock, random, onNotification } = deps;
   const span = { first, last, lastSeenAtMs, isLate, keyId: key?.id ?? null };
   const segment = { ...span, name: segmentNameOf(`${folder}${id}/`, span) };
   for (let failures = 1; ; failures++) {
     try {
       await withGracePeriod(LAST_WRITE_MS, signal, (scope) =>
-        writeSegment(deps, segment, clusterId, changes, scope),
+        writeSegment(deps, segment, clusterId, open.encoded(), scope),
       );
       onNotification({ kind: 'stored', segment });
-      return;
+      return segment;
     } catch (error) {
       if (signal.aborted || isPermanentStoreError(error)) {
         throw error;

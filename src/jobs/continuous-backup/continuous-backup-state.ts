@@ -1,4 +1,5 @@
 /** The state of an archive, derived from its notifications. */
+import { countOf } from '../../backup-catalog/segment-names.ts';
 import type { ArchiveNotification } from './continuous-backup-loop.ts';
 
 export type ArchiveState = {
@@ -41,12 +42,18 @@ export function applyArchiveNotification(
         history.snapshots.findLast(({ revision }) => BigInt(revision) === from)?.takenAtMs;
       return {
         ...state,
-        ...{ history: history.id, segments: history.segments.length, newestRevision: from, newestAtMs },
+        ...{ history: history.id, segments: countOf(history.segments), newestRevision: from, newestAtMs },
         confirmedAtMs: state.history === history.id ? state.confirmedAtMs : undefined,
         problem: undefined,
         isSnapshotting: false,
       };
     }
+    case 'listed': {
+      const { segments = [] } = notification.histories.find(({ id }) => id === state.history) ?? {};
+      return { ...state, segments: countOf(segments) };
+    }
+    case 'upkeep-failed':
+      return state;
     case 'confirmed':
       return { ...state, confirmedAtMs: notification.wallMs };
     case 'stored':

@@ -14,12 +14,15 @@ import type {
 } from '../../backup-catalog/backup-revision-history.ts';
 import { isUsable, mayDecrypt, newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
 import { chainOf } from '../../backup-catalog/find-segments-between-revisions.ts';
+import { readEndOfHistory } from '../../backup-catalog/list-stored-backups.ts';
 import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
+import { NEWEST_SEGMENTS } from '../../backup-catalog/segment-runs.ts';
+import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { signalWithTimeout, withAbortScope } from '../../runtime/abort-signals.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { encodeChange } from '../backup-format/change-segment-codec.ts';
+import { encodeEvents } from '../backup-format/change-segment-codec.ts';
 import type { BackupKey } from '../backup-format/encryption-keys.ts';
 import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import type { Change } from '../backup-format/revision-change-types.ts';
@@ -30,6 +33,14 @@ export type ContinuityDeps = {
   readonly key: BackupKey | undefined;
   readonly changes: ChangesApi;
   readonly maintenance: Pick<MaintenanceApi, 'hashKv'>;
+  /** If set, a comparison that fails counts as unknown. A snapshot is better in the wrong history than not taken. */
+  readonly toleratesFailure?: boolean;
+};
+
+export type ComparedMember = {
+  readonly clientUrl: string;
+  readonly clusterId: EtcdId;
+  readonly status: Pick<EtcdStatus, 'revision'>;
 };
 
 type Continuity = {
@@ -46,23 +57,28 @@ type Comparison = 'same' | 'different' | 'unknown';
 
 /** Each hash reads the entire database. */
 const HASHES_MAX = 3;
-const COMPARED_SEGMENTS_MAX = 8;
 const COMPARISON_MS_MAX = 120_000;
 
+/** Reads the end of the newest history of the member's cluster ID. */
+export function readContinuedHistory(
+  { store }: ContinuityDeps,
+  folder: string,
+  { clusterId, status }: ComparedMember,
+  signal: AbortSignal,
+): Promise<History | undefined> {
+  return readEndOfHistory(store, folder, { clusterId, revision: status.revision ?? 0n }, signal);
+}
+
 /**
- * Compares the cluster with its stored history. Read `histories` before this call, so that no stored object is newer
- * than the cluster's response.
+ * Compares the cluster with its stored history. Read `history` before this call, so that no stored object is newer than
+ * the cluster's response.
  */
 export async function continuityOf(
   deps: ContinuityDeps,
-  histories: readonly History[],
-  { clientUrl, clusterId }: { readonly clientUrl: string; readonly clusterId: EtcdId },
+  history: History | undefined,
+  { clientUrl, clusterId }: ComparedMember,
   signal: AbortSignal,
 ): Promise<Continuity> {
-  const history = histories
-    .filter((each) => each.clusterId === clusterId)
-    .toSorted((a, b) => a.timeline - b.timeline)
-    .at(-1);
   if (history === undefined) {
     return { history, timeline: 1, resumeAfter: undefined };
   }
@@ -98,7 +114,9 @@ function resumePointOf(
   hashes: ReadonlyMap<StoredSnapshot, Comparison>,
 ): bigint | undefined {
   const ranges = rangesOf(history).filter((range) => range.keyId === keyId);
-  const isRestorable = (revision: bigint): boolean => ranges.some(({ last }) => last.revision === revision);
+  const isRestorable = (revision: bigint): boolean =>
+    // Without the older segments, the chain from the snapshot cannot be checked. The next snapshot repairs a gap.
+    ranges.some(({ last }) => last.revision === revision || history.isPartial);
   const canResumeAfter = (revision: bigint): boolean =>
     history.segments.every(({ last }) => last <= revision) &&
     history.snapshots.every((each) => each.revision <= revision || hashes.get(each) === 'same');
@@ -115,7 +133,10 @@ function resumePointOf(
 
 /** Returns the last few segments that lead to the highest revision without a gap. */
 function tailOf(segments: readonly Segment[]): readonly Segment[] {
-  const recent = segments.toSorted((a, b) => Number(a.last - b.last)).slice(-COMPARED_SEGMENTS_MAX);
+  const recent = segments
+    .toSorted((a, b) => Number(a.last - b.last))
+    .slice(-NEWEST_SEGMENTS)
+    .filter(({ count }) => count === undefined);
   const end = recent.at(-1)?.last;
   return (
     recent.map(({ first }) => chainOf(recent, first - 1n)).find(({ reached }) => reached === end)?.segments ??
@@ -136,7 +157,11 @@ async function compareHash(
   }
   const revision = BigInt(hash.revision);
   // etcd 3.5 hashes its compaction revision only if it is asked for the latest revision.
-  const answer = await maintenance.hashKv(clientUrl, revision === current ? 0n : revision, signal);
+  const answer = await maintenance.hashKv(
+    clientUrl,
+    revision === current ? 0n : revision,
+    signalWithTimeout(signal, COMPARISON_MS_MAX),
+  );
   const isComparable =
     answer.kind === 'answered' &&
     answer.value.compactRevision === BigInt(hash.compactRevision) &&
@@ -172,7 +197,7 @@ async function compareChanges(
       if (error instanceof CompactedError) {
         // The events at the compaction revision itself may be incomplete.
         from = error.compactRevision > from ? error.compactRevision : from + 1n;
-      } else if (UNREADABLE.includes(errorCode(error) ?? '')) {
+      } else if (isTolerated(deps, error, signal)) {
         return 'unknown';
       } else {
         throw error;
@@ -180,6 +205,10 @@ async function compareChanges(
     }
   }
   return 'unknown';
+}
+
+function isTolerated({ toleratesFailure }: ContinuityDeps, error: unknown, signal: AbortSignal): boolean {
+  return UNREADABLE.includes(errorCode(error) ?? '') || (toleratesFailure === true && !signal.aborted);
 }
 
 const UNREADABLE = [
@@ -202,7 +231,7 @@ async function compareStreams(
     if (value.revision !== change.revision) {
       return 'unknown';
     }
-    if (!encodeChange({ ...change, events: value.events }).equals(encodeChange(change))) {
+    if (!encodeEvents({ ...change, events: value.events }).equals(encodeEvents(change))) {
       return 'different';
     }
   }

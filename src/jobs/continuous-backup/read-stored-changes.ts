@@ -1,7 +1,9 @@
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { mayDecrypt } from '../../backup-catalog/backup-revision-history.ts';
 import { BackupKeyError } from '../../backup-catalog/find-backups-for-revision.ts';
+import { chainOf } from '../../backup-catalog/find-segments-between-revisions.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
+import { expandRun, RUN_SEGMENTS_MAX } from '../../backup-catalog/segment-runs.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { streamOf } from '../../runtime/byte-stream.ts';
 import { errorText } from '../../runtime/error-text.ts';
@@ -10,15 +12,13 @@ import { decompressStream, isDecompressionError } from '../backup-format/compres
 import { DecryptionError, decryptStream } from '../backup-format/encryption.ts';
 import type { BackupKey } from '../backup-format/encryption-keys.ts';
 import { keysOf } from '../backup-format/encryption-keys.ts';
-import { LeaseGrants } from '../backup-format/lease-grants.ts';
 import type { Change } from '../backup-format/revision-change-types.ts';
 import { readAhead } from './read-ahead.ts';
 
 type ReadChangesDeps = { readonly store: BackupStore; readonly key: BackupKey | undefined };
 
 /**
- * Yields every revision after `from`, once and in order, from a chain of segments. Each lease is granted with the first
- * change that uses it, because a snapshot may have been taken while the lease did not exist.
+ * Yields every revision after `from`, once and in order, from a chain of segments and runs.
  * @throws ChangesUnreadableError, BackupKeyError, DecryptionError, StoreError
  */
 export async function* readChanges(
@@ -28,24 +28,52 @@ export async function* readChanges(
   from: bigint,
   signal: AbortSignal,
 ): AsyncGenerator<Change, void, undefined> {
-  const grants = new LeaseGrants();
   let reached = from;
-  for await (const [segment, content] of readAhead(deps.store, segments, signal)) {
-    for await (const change of readSegment(deps, clusterId, segment, content, signal)) {
-      if (change.revision > reached + 1n) {
-        throw unusableError(segment, `it is missing revision ${reached + 1n}`);
+  for await (const objects of objectsOf(deps.store, segments, from, signal)) {
+    for await (const [segment, content] of readAhead(deps.store, objects, signal)) {
+      for await (const change of readSegment(deps, clusterId, segment, content, signal)) {
+        if (change.revision > reached + 1n) {
+          throw unusableError(segment, `it is missing revision ${reached + 1n}`);
+        }
+        if (change.revision > reached) {
+          reached = change.revision;
+          yield change;
+        }
       }
-      if (change.revision > reached) {
-        reached = change.revision;
-        yield grants.complete(change);
-      } else {
-        grants.skip(change);
+      if (reached < segment.last) {
+        throw unusableError(segment, `it ends before revision ${segment.last}`);
       }
-    }
-    if (reached < segment.last) {
-      throw unusableError(segment, `it ends before revision ${segment.last}`);
     }
   }
+}
+
+/** Yields the stored objects of a chain, a limited number at a time. */
+async function* objectsOf(
+  store: BackupStore,
+  segments: readonly Segment[],
+  from: bigint,
+  signal: AbortSignal,
+): AsyncGenerator<readonly Segment[], void, undefined> {
+  let objects: Segment[] = [];
+  let reached = from;
+  for (const run of segments.filter(({ last }) => last > from)) {
+    const chain =
+      run.count === undefined
+        ? { segments: [run], reached: run.last }
+        : chainOf(await expandRun(store, run, signal), reached);
+    objects.push(...chain.segments);
+    reached = chain.reached > reached ? chain.reached : reached;
+    if (reached < run.last || objects.length >= RUN_SEGMENTS_MAX) {
+      yield objects;
+      objects = [];
+    }
+    if (reached < run.last) {
+      throw new ChangesUnreadableError(
+        `the changes after revision ${reached} are missing from ${store.place}, although they were once stored; restore to revision ${reached} or earlier`,
+      );
+    }
+  }
+  yield objects;
 }
 
 async function* readSegment(

@@ -25,7 +25,7 @@ export function archiveStatusOf(
       ...(history === undefined ? {} : { history }),
       ...(confirmedAtMs === undefined ? {} : { confirmedTime: timestampOf(confirmedAtMs) }),
       ...(newestRevision === undefined ? {} : { newestRevision: Number(newestRevision) }),
-      ...(newestAtMs === undefined ? {} : { newestTime: timestampOf(newestAtMs) }),
+      ...(newestAtMs === undefined ? {} : { newestTime: new Date(newestAtMs).toISOString() }),
       segments,
       ...(lagMs === undefined ? {} : { lagSeconds: Math.floor(lagMs / 1_000) }),
     },

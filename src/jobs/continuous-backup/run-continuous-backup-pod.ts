@@ -21,10 +21,12 @@ import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { createBoundedServer } from '../../runtime/http-server-with-limits.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
 import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
-import { openJobStore } from '../job-runtime/open-job-store.ts';
+import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
+import { readBackupStatus } from '../job-runtime/read-backup-status.ts';
 import type { Secrets } from '../job-runtime/read-mounted-secrets.ts';
 import { readSecrets } from '../job-runtime/read-mounted-secrets.ts';
 import { catalogStatusOf } from '../job-runtime/report-stored-backups.ts';
@@ -58,18 +60,17 @@ export async function runArchive(
   ).listen(ARCHIVE_PORT);
   const stopped = new AbortController();
   const reporting = reportPeriodically(status.api, config, () => state, logger, stopped.signal);
-  const onNotification = (notification: ArchiveNotification, location: string): void => {
+  const onNotification = (notification: ArchiveNotification, opened?: OpenedStore): void => {
     state = applyArchiveNotification(state, notification);
     logNotification(logger, notification);
-    if (notification.kind === 'follows') {
-      const catalog = catalogStatusOf(config, {
-        location,
-        histories: notification.histories,
-        atMs: Date.now(),
-      });
-      status
-        .writerOf(config.backup, STATUS_OWNERS.catalog)
-        .writeResult({ catalog }, signal)
+    if (notification.kind === 'listed' && opened !== undefined) {
+      const listing = { ...notification, location: opened.store.place, keyIds: keyIdsOf(opened.key) };
+      // Only the backup Job applies the retention policy, so its error is carried over.
+      readBackupStatus(status.api, config.backup, signal)
+        .then(({ catalog: before }) => {
+          const catalog = catalogStatusOf(config, { ...listing, retentionError: before?.retentionError });
+          return status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
+        })
         .catch(() => undefined);
     }
   };
@@ -77,7 +78,7 @@ export async function runArchive(
     try {
       await archiveUntilSecretsChange(config, onNotification, signal);
     } catch (error) {
-      onNotification({ kind: 'interrupted', why: errorText(error) }, '');
+      onNotification({ kind: 'interrupted', why: errorText(error) });
       await systemClock.pause(RETRY_MS, signal);
     }
   }
@@ -92,7 +93,7 @@ export async function runArchive(
  */
 async function archiveUntilSecretsChange(
   config: BackupJobConfig,
-  onNotification: (notification: ArchiveNotification, location: string) => void,
+  onNotification: (notification: ArchiveNotification, opened: OpenedStore) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const secrets = readSecrets(config.secrets);
@@ -109,11 +110,13 @@ async function archiveUntilSecretsChange(
       {
         ...{ ...cluster, store: opened.store, key: opened.key, maxLagMs: config.schedule?.maxLagMs ?? 0 },
         compression: config.compression ? 'zstd' : 'none',
+        quotaBytes: config.cluster.quotaBytes,
+        recordsHashes: config.schedule?.isTested === true,
         clientUrls: async () => {
           await cluster.reloadCertificates();
           return cluster.clientUrls;
         },
-        onNotification: (notification) => onNotification(notification, opened.store.place),
+        onNotification: (notification) => onNotification(notification, opened),
       },
       { ...config.cluster, namespace: config.backup.namespace, schedule: config.backup.name },
       AbortSignal.any([signal, changed.signal]),
@@ -146,8 +149,8 @@ function logNotification(logger: Logger, notification: ArchiveNotification): voi
       { after: String(notification.after), before: String(notification.before) },
       'archive: revisions are missing',
     );
-  } else if (notification.kind === 'needs-snapshot' || notification.kind === 'interrupted') {
-    logger[notification.kind === 'interrupted' ? 'warn' : 'info'](
+  } else if ('why' in notification) {
+    logger[notification.kind === 'needs-snapshot' ? 'info' : 'warn'](
       { why: notification.why },
       `archive: ${notification.kind}`,
     );

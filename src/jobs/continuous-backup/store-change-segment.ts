@@ -1,7 +1,7 @@
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
-import { streamOf } from '../../runtime/byte-stream.ts';
+import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { storeAndVerify } from '../backup/store-and-verify.ts';
 import { encodeHeader } from '../backup-format/change-segment-codec.ts';
@@ -17,11 +17,11 @@ export async function writeSegment(
   deps: { readonly store: BackupStore; readonly key: BackupKey | undefined },
   segment: Segment,
   clusterId: EtcdId,
-  changes: readonly Uint8Array[],
+  changes: Iterable<Uint8Array>,
   signal: AbortSignal,
 ): Promise<void> {
   const { store, key } = deps;
-  const packed = compressStream(streamOf([encodeHeader(clusterId), ...changes]));
+  const packed = compressStream(inLargeChunks(encodeHeader(clusterId), changes));
   try {
     await storeAndVerify(
       store,
@@ -38,4 +38,20 @@ export async function writeSegment(
       signal.throwIfAborted();
     }
   }
+}
+
+/** Each chunk costs a round trip to the thread pool, which takes longer than compressing a small change. */
+const CHUNK_BYTES = 64 * 1024;
+
+async function* inLargeChunks(header: Uint8Array, changes: Iterable<Uint8Array>): ByteStream {
+  let [pieces, bytes] = [[header], 0];
+  for (const change of changes) {
+    pieces.push(change);
+    bytes += change.length;
+    if (bytes >= CHUNK_BYTES) {
+      yield Buffer.concat(pieces);
+      [pieces, bytes] = [[], 0];
+    }
+  }
+  yield Buffer.concat(pieces);
 }

@@ -2,18 +2,15 @@
 
 import type { ChangesApi, WatchedChange } from '../../adapters/etcd/watch-changes-api.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { FALLBACK_TTL_SECONDS, leaseIdsIn } from '../backup-format/lease-grants.ts';
+import { type AnnotatorDeps, SegmentAnnotator } from './annotate-segments.ts';
 import { CHECKPOINT_EVERY_MS, Checkpoints } from './change-timestamp-checkpoints.ts';
 import { OpenSegment } from './pending-changes-buffer.ts';
 
-export type FollowDeps = {
+export type FollowDeps = AnnotatorDeps & {
   readonly changes: ChangesApi;
-  readonly clock: Pick<Clock, 'nowMs' | 'pause'>;
   /** The wall clock. */
   readonly wallMs: () => number;
-  readonly maxLagMs: number;
-  /** Stores a segment. The watch is not read in the meantime, and etcd retains new changes. */
+  /** Stores a segment. Meanwhile, the next segment fills up. After that, etcd retains new changes. */
   readonly store: (segment: OpenSegment) => Promise<void>;
   /** Called with a time up to which every change is stored. */
   readonly onConfirmed: (wallMs: number) => void;
@@ -39,7 +36,7 @@ export function followChanges(
   signal: AbortSignal,
 ): Promise<void> {
   return withAbortScope(signal, async (scope, stop) => {
-    const follower = new Follower(deps, clientUrl, first);
+    const follower = new Follower(deps, clientUrl, first, stop);
     try {
       await follower.checkpoint(scope);
       follower.checkpointPeriodically(scope).catch(stop);
@@ -50,7 +47,7 @@ export function followChanges(
       }
     } finally {
       stop();
-      await follower.store();
+      await follower.finish(scope);
     }
   });
 }
@@ -59,11 +56,17 @@ class Follower {
   readonly #deps: FollowDeps;
   readonly #clientUrl: string;
   readonly #checkpoints = new Checkpoints();
+  readonly #annotator: SegmentAnnotator;
+  readonly #onFailure: (error: unknown) => void;
   #received: bigint;
   #stored: bigint;
   #segment: OpenSegment | undefined;
+  /** Settles when the closed segments are stored. */
+  #storing = Promise.resolve();
 
-  constructor(deps: FollowDeps, clientUrl: string, first: bigint) {
+  constructor(deps: FollowDeps, clientUrl: string, first: bigint, onFailure: (error: unknown) => void) {
+    this.#annotator = new SegmentAnnotator(deps, clientUrl);
+    this.#onFailure = onFailure;
     this.#deps = deps;
     this.#clientUrl = clientUrl;
     this.#received = first - 1n;
@@ -105,7 +108,7 @@ class Follower {
       const next = await Promise.race([due, nextChange]);
       signal.throwIfAborted();
       if (next === undefined) {
-        await this.#onTimer();
+        await this.#onTimer(signal);
         due = timer();
         continue;
       }
@@ -116,27 +119,48 @@ class Follower {
       // The rejection is handled when the promise is awaited, which may be after another failure.
       nextChange.catch(() => undefined);
       const isFirst = await this.#receive(next.value, signal);
-      if (isFirst || this.#remainingMs() === 0) {
+      // While changes are waiting, they win every race against the timer.
+      if (this.#remainingMs() === 0) {
+        await this.#closeSegment(signal);
+      } else if (isFirst) {
         due = timer();
       }
     }
   }
 
-  async store(): Promise<void> {
+  /** Stores everything that was received. */
+  async finish(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#closeSegment(signal);
+      await this.#storing;
+    } finally {
+      this.#annotator.close();
+    }
+  }
+
+  /** Waits until the previous segment is stored, and starts storing the open segment. */
+  async #closeSegment(signal: AbortSignal): Promise<void> {
+    await this.#storing;
     const segment = this.#segment;
     this.#segment = undefined;
     if (segment !== undefined) {
-      await this.#deps.store(segment);
-      this.#stored = segment.last;
-      this.#confirm();
+      this.#storing = this.#store(segment, signal);
+      this.#storing.catch(this.#onFailure);
     }
+  }
+
+  async #store(segment: OpenSegment, signal: AbortSignal): Promise<void> {
+    await this.#annotator.complete(segment, signal);
+    await this.#deps.store(segment);
+    this.#stored = segment.last;
+    this.#confirm();
   }
 
   #remainingMs(): number {
     return this.#segment?.remainingMs(this.#deps.maxLagMs, this.#deps.clock.nowMs()) ?? STALLED_MS;
   }
 
-  async #onTimer(): Promise<void> {
+  async #onTimer(signal: AbortSignal): Promise<void> {
     const missing = this.#received + 1n;
     if (
       this.#segment === undefined &&
@@ -146,33 +170,25 @@ class Follower {
         `the watch on ${this.#clientUrl} does not deliver revision ${missing}, although the cluster has already reached that revision`,
       );
     }
-    await this.store();
+    await this.#closeSegment(signal);
   }
 
   /** Returns whether the change opened a segment. */
-  async #receive({ revision, events }: WatchedChange, signal: AbortSignal): Promise<boolean> {
-    const { changes, clock, wallMs } = this.#deps;
+  async #receive(change: WatchedChange, signal: AbortSignal): Promise<boolean> {
+    const { revision, events } = change;
+    const { clock, wallMs } = this.#deps;
     if (revision !== this.#received + 1n) {
       throw new RevisionMissingError(this.#clientUrl, this.#received + 1n, revision);
     }
     const [seenAtMs, isLate] = [wallMs(), this.#checkpoints.isLate(revision, clock.nowMs())];
     if (this.#segment?.isLate === !isLate) {
-      await this.store();
+      await this.#closeSegment(signal);
     }
-    // Each segment has the TTLs of all its leases, so that a replay can start at any segment.
-    const leases = await Promise.all(
-      leaseIdsIn({ events })
-        .filter((id) => this.#segment?.leases.has(id) !== true)
-        .map(async (id) => ({
-          id,
-          ttlSeconds: (await changes.ttlOf(this.#clientUrl, id, signal)) ?? FALLBACK_TTL_SECONDS,
-        })),
-    );
-    const change = { revision, seenAtMs, events, leases };
     const isFirst = this.#segment === undefined;
-    this.#segment?.add(change);
-    this.#segment ??= new OpenSegment(change, isLate, clock.nowMs());
+    this.#segment ??= new OpenSegment(revision, isLate, clock.nowMs());
+    this.#segment.add({ revision, seenAtMs, events });
     this.#received = revision;
+    await this.#annotator.observe(this.#segment, change);
     return isFirst;
   }
 

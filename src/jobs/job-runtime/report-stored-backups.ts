@@ -22,11 +22,13 @@ type Listing = {
   readonly histories: readonly History[];
   /** When the listing started. */
   readonly atMs: number;
+  /** The keys that a restore of this EtcdBackup has. */
+  readonly keyIds?: readonly string[];
   readonly retentionError?: string | undefined;
 };
 
 export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: Listing): BackupCatalog {
-  const { location, histories, atMs, retentionError } = listing;
+  const { location, histories, atMs, keyIds, retentionError } = listing;
   const newest = ownLineageOf(histories, ownerOf({ cluster }))
     .flatMap(({ snapshots }) => snapshots.filter(isUsable))
     .findLast(({ schedule, manifest }) => schedule === backup.name && manifest.cluster.uid === cluster.uid);
@@ -38,7 +40,7 @@ export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: L
       : { lastBackupTime: timestampOf(newest.takenAtMs > atMs ? newest.storedAtMs : newest.takenAtMs) }),
     ...(predecessor === undefined ? {} : { predecessor }),
     ...(retentionError === undefined ? {} : { retentionError }),
-    histories: summaryOf(histories, ENTRIES_MAX).filter(
+    histories: summaryOf(histories, ENTRIES_MAX, keyIds && { keyIds, schedule: backup.name }).filter(
       ({ id }, index) => index < HISTORIES_MAX || id === predecessor,
     ),
   };

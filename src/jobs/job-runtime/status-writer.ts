@@ -37,31 +37,32 @@ export class StatusWriter<Status> {
     }
   }
 
-  /** Writes a result, with retries. Rejects if the API server does not accept the status. */
-  async writeResult(status: Status, signal: AbortSignal): Promise<void> {
+  /**
+   * Writes a result, with retries, and returns the whole status, or undefined if the object was deleted. Rejects if the
+   * API server does not accept the status.
+   */
+  async writeResult(status: Status, signal: AbortSignal): Promise<Status | undefined> {
     this.#lastMs = Number.POSITIVE_INFINITY;
     await this.#inFlight;
     let why = '';
     for (let attempt = 1; attempt <= ATTEMPTS_MAX && !signal.aborted; attempt++) {
-      const failure = await this.#write(status, signal);
-      if (failure === undefined) {
-        return;
+      const result = await this.#write(status, signal);
+      if (typeof result !== 'string') {
+        return result.status;
       }
-      why = failure;
+      why = result;
       await pause(RETRY_MS, signal);
     }
     throw new Error(`failed to write the status of the ${this.#deps.type.kind}: ${why}`);
   }
 
-  /**
-   * Returns why the write failed, or undefined on success. A deleted object counts as success, because it needs no
-   * status.
-   */
-  async #write(status: Status, signal: AbortSignal): Promise<string | undefined> {
+  /** Returns a string that says why the write failed. A deleted object counts as success, because it needs no status. */
+  async #write(status: Status, signal: AbortSignal): Promise<{ readonly status?: Status } | string> {
     const { api, type, object: metadata, logger } = this.#deps;
     const outcome = await api.applyStatus(type, { metadata, status }, signal);
     if (outcome.kind === 'done' || outcome.kind === 'not-found') {
-      return undefined;
+      // The API server has validated the status against the schema.
+      return outcome.kind === 'done' ? { status: outcome.value.status as Status } : {};
     }
     const why = failureText(outcome);
     logger.warn({ why }, 'failed to write the status');

@@ -6,12 +6,14 @@ import {
   MANIFEST_EXTENSION,
   readSnapshotName,
 } from '../../backup-catalog/backup-names.ts';
+import { estimateHighestRevision } from '../../backup-catalog/estimate-highest-revision.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { NoBackupError, readManifest } from '../../backup-catalog/read-backup-manifest.ts';
+import { isSameSelection, type RestoreSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
-import { errorCode } from '../../runtime/error-text.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { readChanges } from '../continuous-backup/read-stored-changes.ts';
-import type { BuildDataDeps, BuildDataOptions } from './build-data-directory.ts';
+import type { BuildDataDeps, BuildDataOptions, BuiltDatabase } from './build-data-directory.ts';
 import { buildData } from './build-data-directory.ts';
 import type { SnapshotRules } from './build-from-snapshot-file.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
@@ -20,16 +22,25 @@ import type { Replay } from './replay-changes.ts';
 import { resolveBackupPath } from './resolve-backup-path.ts';
 
 type BuildSelectedDeps = BuildDataDeps &
-  Pick<Replay, 'etcd' | 'batchBytes'> & {
+  Pick<Replay, 'batchBytes'> & {
     /** If set, a named file without a manifest is restored as the snapshot of another tool. */
     readonly snapshot?: SnapshotRules | undefined;
+    /** What an earlier attempt of this restore selected. */
+    readonly pinned?: RestoreSelection | undefined;
+    /** Records the selection. Called before a backup is downloaded. */
+    readonly onSelected?: (selection: RestoreSelection) => Promise<void>;
+    /** The directory with the backups of earlier clusters that had the name of the restored cluster. */
+    readonly targetFolder?: string | undefined;
   };
 
-export type BuiltData = {
+export type BuiltData = BuiltDatabase & {
   /** The manifest of the snapshot that was used. Undefined for the snapshot of another tool. */
   readonly manifest: BackupManifest | undefined;
-  /** The revision of the data before the revision bump. */
-  readonly revision: bigint;
+  readonly selection?: RestoreSelection;
+  /** The revision floor that was applied, if the store has raised it. */
+  readonly revisionFloor?: number;
+  /** Sentences about backups that were passed over. */
+  readonly remarks: readonly string[];
 };
 
 /** Errors that affect only one snapshot. An older snapshot with more replayed changes might still work. */
@@ -43,27 +54,64 @@ export async function buildSelectedData(
   workFolder: string,
   signal: AbortSignal,
 ): Promise<BuiltData> {
-  const { store, etcd, batchBytes } = deps;
+  const { store, batchBytes, pinned } = deps;
   const pick = await resolveBackupPath(store, requested, signal);
   if (pick.kind === 'named') {
-    return buildNamed(deps, pick, options, workFolder, signal);
+    return buildNamed(deps, { ...pick, name: pinned?.snapshot ?? pick.name }, options, workFolder, signal);
   }
-  const { history, revision, isExact, routes } = await planSource(deps, pick, Date.now(), signal);
-  let firstError: unknown;
-  for (const { snapshot, segments } of routes) {
+  const { history, revision, isExact, routes, remark } = await planSource(deps, pick, Date.now(), signal);
+  const snapshot = routes[0]?.snapshot.manifest.stored.name ?? '';
+  const selection = pinned ?? { history: history.id, snapshot, revision: Number(revision) };
+  await deps.onSelected?.(selection);
+  const revisionFloor = await revisionFloorOf(deps, snapshot, options, signal);
+  const errors: unknown[] = [];
+  for (const {
+    snapshot: { manifest },
+    segments,
+  } of routes) {
     const changesAfter = (from: bigint) => readChanges(deps, history.clusterId, segments, from, signal);
-    const replay = isExact || segments.length > 0 ? { etcd, revision, changesAfter, batchBytes } : undefined;
+    const replay = isExact || segments.length > 0 ? { revision, changesAfter, batchBytes } : undefined;
     try {
-      await buildData(deps, snapshot.manifest, options, workFolder, signal, replay);
-      return { manifest: snapshot.manifest, revision };
+      const built = await buildData(
+        deps,
+        manifest,
+        { ...options, revisionFloor },
+        workFolder,
+        signal,
+        replay,
+      );
+      const fallback = errors
+        .slice(0, 1)
+        .map((error) => `A newer snapshot could not be used: ${errorText(error)}.`);
+      return {
+        ...built,
+        manifest,
+        selection,
+        revisionFloor,
+        remarks: [...(remark ? [remark] : []), ...fallback],
+      };
     } catch (error) {
       if (!SNAPSHOT_ERRORS.includes(errorCode(error) ?? '')) {
         throw error;
       }
-      firstError ??= error;
+      errors.push(error);
     }
   }
-  throw firstError;
+  throw errors[0];
+}
+
+/** The record of a cluster's revisions is lost with the cluster, so the store is asked as well. */
+async function revisionFloorOf(
+  { store, targetFolder }: BuildSelectedDeps,
+  snapshot: string,
+  { bumpsRevision, revisionFloor = 0 }: BuildDataOptions,
+  signal: AbortSignal,
+): Promise<number> {
+  const sourceFolder = readSnapshotName(snapshot) && snapshot.replace(/[^/]+\/snapshots\/[^/]+$/, '');
+  const folders = [sourceFolder, targetFolder].filter((each) => each !== undefined);
+  return bumpsRevision
+    ? Math.max(revisionFloor, await estimateHighestRevision(store, folders, Date.now(), signal))
+    : revisionFloor;
 }
 
 async function buildNamed(
@@ -87,14 +135,27 @@ async function buildNamed(
     }
     return { rules, error };
   });
+  const revisionFloor = await revisionFloorOf(deps, pick.name, options, signal);
   if ('rules' in manifest) {
     const bytes = await store.read(pick.name, signal).catch((error: unknown) => {
       throw errorCode(manifest.error) === 'BACKUP_MISSING' ? manifest.error : error;
     });
     const file = { title: `${store.place}${pick.name}`, bytes, rules: manifest.rules };
+    const revision = await buildFromSnapshotFile(
+      deps,
+      file,
+      { ...options, revisionFloor },
+      workFolder,
+      signal,
+    );
+    const selection = await confirmSelection(deps, { snapshot: pick.name, revision: Number(revision) });
     return {
       manifest: undefined,
-      revision: await buildFromSnapshotFile(deps.etcdutl, file, options, workFolder, signal),
+      revision,
+      comparedRevision: undefined,
+      selection,
+      revisionFloor,
+      remarks: [],
     };
   }
   const history = historyIdOf(manifest.cluster);
@@ -103,6 +164,40 @@ async function buildNamed(
       `${manifest.stored.name} belongs to backup history ${history}, not to ${pick.history}`,
     );
   }
-  await buildData(deps, manifest, options, workFolder, signal);
-  return { manifest, revision: BigInt(manifest.etcd.revision) };
+  const selection = await confirmSelection(deps, {
+    history,
+    snapshot: manifest.stored.name,
+    revision: manifest.etcd.revision,
+  });
+  const built = await buildData(deps, manifest, { ...options, revisionFloor }, workFolder, signal);
+  return { ...built, manifest, selection, revisionFloor, remarks: [] };
+}
+
+/** Other tools overwrite their files, so a name can mean other data in a later attempt. */
+async function confirmSelection(
+  { pinned, onSelected }: BuildSelectedDeps,
+  found: RestoreSelection,
+): Promise<RestoreSelection> {
+  if (pinned !== undefined && !isSameSelection(pinned, found)) {
+    throw new NoBackupError(
+      `${found.snapshot} was replaced while the restore ran: it had revision ${pinned.revision}, and now has revision ${found.revision}`,
+    );
+  }
+  await onSelected?.(pinned ?? found);
+  return pinned ?? found;
+}
+
+/** Returns a sentence that says what was compared with the cluster's own data, and what was not. */
+export function describeComparison({ manifest, revision, comparedRevision }: BuiltData): string {
+  if (manifest === undefined) {
+    return '';
+  }
+  if (comparedRevision === undefined) {
+    return 'The checksums are correct, but the keys were not compared with a hash from the cluster.';
+  }
+  const rest =
+    comparedRevision < revision
+      ? ` Revisions ${comparedRevision + 1n} to ${revision} were verified by checksums only.`
+      : '';
+  return `The hash of all keys and values at revision ${comparedRevision} matches the hash that the cluster reported.${rest}`;
 }

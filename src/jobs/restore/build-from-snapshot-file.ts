@@ -1,8 +1,11 @@
 /** Builds a data directory from a snapshot that has no manifest, because another tool has written it. */
-import { rename, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { restoreSnapshot, revisionIn } from '../../adapters/etcd/etcdutl.ts';
-import { readDatabaseFacts } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
+import { revisionIn } from '../../adapters/etcd/etcdutl.ts';
+import {
+  readDatabaseFacts,
+  readDatabaseProgress,
+} from '../../adapters/etcd/read-offline-cluster-metadata.ts';
 import { BackupTooNewError } from '../../backup-catalog/backup-too-new.ts';
 import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
@@ -10,8 +13,8 @@ import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import type { BuildDataOptions } from './build-data-directory.ts';
-import { inWorkFolder } from './build-data-directory.ts';
+import type { BuildDataDeps, BuildDataOptions } from './build-data-directory.ts';
+import { buildFromDatabase, inWorkFolder } from './build-data-directory.ts';
 import { SnapshotFileError, unpackSnapshot } from './unpack-snapshot.ts';
 
 /** What the target cluster allows for such a snapshot. */
@@ -29,26 +32,23 @@ const HASH_BYTES = 32;
 
 /** Returns the revision of the snapshot. See `buildData` for `workFolder`. */
 export function buildFromSnapshotFile(
-  etcdutl: string,
+  programs: Pick<BuildDataDeps, 'etcdutl' | 'etcd'>,
   snapshot: SnapshotFile,
-  { version, ...data }: BuildDataOptions,
+  options: BuildDataOptions,
   workFolder: string,
   signal: AbortSignal,
 ): Promise<bigint> {
   const { title, bytes, rules } = snapshot;
   return inWorkFolder(workFolder, async (folder) => {
     const file = join(folder, 'snapshot.db');
-    const restored = join(folder, 'data');
     await unpackSnapshot(bytes, { title, file, bytesMax: rules.bytesMax }, signal);
     try {
-      await checkDatabase(file, snapshot, version);
-      const revision = await revisionIn(etcdutl, file, signal);
-      await restoreSnapshot(
-        etcdutl,
-        { ...data, file, revision, skipsHashCheck: rules.skipsHashCheck, dataDirectory: restored },
-        signal,
-      );
-      await rename(restored, data.dataDirectory);
+      await checkDatabase(file, snapshot, options.version);
+      const { compactRevision } = await readDatabaseProgress(file);
+      const last = await revisionIn(programs.etcdutl, file, signal);
+      const revision = last > compactRevision ? last : compactRevision;
+      const source = { title, file, revision, hash: undefined, skipsHashCheck: rules.skipsHashCheck };
+      await buildFromDatabase({ ...programs, hasher: undefined }, source, options, folder, signal);
       return revision;
     } catch (error) {
       const isDamage =

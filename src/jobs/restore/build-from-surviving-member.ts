@@ -64,8 +64,11 @@ export async function buildFromSurvivor(
 
 /** Runs etcd until it has applied its entire WAL to its database. */
 async function applyWal(etcd: PrivateEtcd, dataDirectory: string, signal: AbortSignal): Promise<void> {
-  const use = (http: HttpClient, metricsUrl: string, scope: AbortSignal): Promise<string | undefined> =>
-    waitUntilEtcdServes(http, systemClock, metricsUrl, scope);
+  const use = (
+    http: HttpClient,
+    { metricsUrl }: { readonly metricsUrl: string },
+    scope: AbortSignal,
+  ): Promise<string | undefined> => waitUntilEtcdServes(http, systemClock, metricsUrl, scope);
   const why = await withPrivateEtcd(etcd, dataDirectory, use, signal);
   if (why !== undefined) {
     throw new SurvivorUnusableError(`failed to start etcd on the data of the surviving member: ${why}`);

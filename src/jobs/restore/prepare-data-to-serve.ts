@@ -7,6 +7,7 @@ import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import { fetchData } from '../../adapters/transfer/download-data-directory.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
+import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import { startRevisionOf } from '../../model/restore-revision-bump.ts';
 import {
   type BackupPick,
@@ -17,7 +18,7 @@ import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { openJobStore } from '../job-runtime/open-job-store.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
 import type { BuiltData } from './build-from-restore-point.ts';
-import { buildSelectedData } from './build-from-restore-point.ts';
+import { buildSelectedData, describeComparison } from './build-from-restore-point.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
 import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
@@ -34,12 +35,19 @@ export type PreparedCopy = {
   readonly startRevision: number;
   readonly clusterId: EtcdId;
   readonly dataDirectory: string;
+  /** Undefined if the data does not come from a backup store. */
+  readonly selection: RestoreSelection | undefined;
+  /** Sentences about what was verified, and about backups that were passed over. */
+  readonly remarks: readonly string[];
 };
+
+type OnSelected = (selection: RestoreSelection) => Promise<void>;
 
 export async function prepareCopy(
   config: RestoreJobConfig,
   token: string,
   identity: TlsMaterial | undefined,
+  onSelected: OnSelected,
   signal: AbortSignal,
 ): Promise<PreparedCopy> {
   const { version: text, ...target } = config.target;
@@ -52,11 +60,13 @@ export async function prepareCopy(
   await rm(dataDirectory, { recursive: true, force: true });
   const binaries = await findEtcdContainerBinaries(signal);
   const data = { ...target, token, version, dataDirectory };
-  const built = await build(binaries, config, data, identity, signal);
+  const built = await build(binaries, config, data, { identity, onSelected }, signal);
+  const { manifest, selection, revisionFloor = target.revisionFloor } = built;
   const revision = Number(built.revision);
-  const startRevision = target.bumpsRevision ? startRevisionOf(revision, target.revisionFloor) : revision;
+  const startRevision = target.bumpsRevision ? startRevisionOf(revision, revisionFloor) : revision;
   const clusterId = await inspectData(dataDirectory, config.isSecure, signal);
-  return { manifest: built.manifest, revision, startRevision, clusterId, dataDirectory };
+  const remarks = [describeComparison(built), ...built.remarks].filter((each) => each !== '');
+  return { manifest, revision, startRevision, clusterId, dataDirectory, selection, remarks };
 }
 
 type Binaries = Awaited<ReturnType<typeof findEtcdContainerBinaries>>;
@@ -66,14 +76,15 @@ async function build(
   binaries: Binaries,
   config: RestoreJobConfig,
   data: BuildDataOptions,
-  identity: TlsMaterial | undefined,
+  { identity, onSelected }: { readonly identity: TlsMaterial | undefined; readonly onSelected: OnSelected },
   signal: AbortSignal,
 ): Promise<BuiltData> {
+  const withoutBackup = { manifest: undefined, comparedRevision: undefined, remarks: [] };
   const { pick, snapshot: rules = { skipsHashCheck: false, bytesMax: 0 } } = config;
   switch (pick.kind) {
     case 'survivor':
       return {
-        manifest: undefined,
+        ...withoutBackup,
         revision: await prepareFromSurvivor(binaries, pick, data, identity, signal),
       };
     case 'upload': {
@@ -83,9 +94,9 @@ async function build(
       }
       const file = { title, bytes: readUpload(signal), rules };
       return {
-        manifest: undefined,
+        ...withoutBackup,
         revision: await buildFromSnapshotFile(
-          binaries.etcdutl,
+          { etcdutl: binaries.etcdutl, etcd: createPrivateEtcd(binaries.etcd) },
           file,
           data,
           join(WORK_PATH, 'fetched'),
@@ -94,7 +105,7 @@ async function build(
       };
     }
     default:
-      return prepareFromBackup(binaries, { ...config, pick }, data, signal);
+      return prepareFromBackup(binaries, { ...config, pick }, data, onSelected, signal);
   }
 }
 
@@ -102,6 +113,7 @@ async function prepareFromBackup(
   { etcd, etcdutl }: Binaries,
   config: RestoreJobConfig & { readonly pick: BackupPick },
   data: BuildDataOptions,
+  onSelected: OnSelected,
   signal: AbortSignal,
 ): Promise<BuiltData> {
   if (config.store === null) {
@@ -114,6 +126,9 @@ async function prepareFromBackup(
     hasher: hasherOf(etcdutl, data.version),
     etcd: createPrivateEtcd(etcd),
     snapshot: config.snapshot,
+    pinned: config.pinned,
+    onSelected,
+    targetFolder: config.targetFolder,
   };
   return await buildSelectedData(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
 }

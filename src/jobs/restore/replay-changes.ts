@@ -1,20 +1,15 @@
-/**
- * Replays changes on a snapshot by appending them to the WAL of an etcd, which applies them at startup. This is much
- * faster than sending client requests.
- */
-import { mkdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { restoreSnapshot, revisionIn } from '../../adapters/etcd/etcdutl.ts';
-import { hasActiveAlarm, waitUntilApplied } from '../../adapters/etcd/wait-until-applied.ts';
-import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
-import { systemClock } from '../../runtime/clock.ts';
-import type { HttpClient } from '../../runtime/http-client.ts';
-import { raftRequestsOf } from '../backup-format/changes-to-raft-entries.ts';
+/** Replays changes on a snapshot in batches, compares the result with the recorded hashes, and keeps it small. */
+
+import type { HashKv } from '../../adapters/etcd/member-api.ts';
+import { readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
+import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
+import { compactionRequestOf } from '../backup-format/changes-to-raft-entries.ts';
 import type { Change } from '../backup-format/revision-change-types.ts';
-import { type PrivateEtcd, withPrivateEtcd } from './temporary-etcd.ts';
+import { LeaseLedger } from './lease-ledger.ts';
+import type { Append, Batch, WorkingCopy } from './working-copy.ts';
+import { ReplayFailedError } from './working-copy.ts';
 
 export type Replay = {
-  readonly etcd: PrivateEtcd;
   /** The last revision to replay. */
   readonly revision: bigint;
   /** Yields every revision after `from`, at least up to `revision`. */
@@ -23,145 +18,142 @@ export type Replay = {
   readonly batchBytes?: number | undefined;
 };
 
-/** The changes cannot be replayed on this snapshot. An older snapshot might work. */
-export class BackupUnfitError extends Error {
-  readonly code = 'BACKUP_UNFIT';
-}
-
-/** The replay did not reproduce the state of the original cluster. */
-class ReplayFailedError extends Error {
-  readonly code = 'REPLAY_FAILED';
-}
+type ReplayStart = {
+  /** The name of the snapshot, for messages. */
+  readonly title: string;
+  readonly revision: bigint;
+  readonly hash: HashKv | undefined;
+  /** The quota of the cluster that gets the data. Its volume, and so the work volume, holds twice as much. */
+  readonly quotaBytes: number;
+};
 
 /** etcd loads the entire WAL at startup, which takes about four times its size in memory. */
 const BATCH_BYTES = 64 * 1_024 ** 2;
-/** These URLs have no network address, so etcd does not dial any host. */
-const OWN_URL = 'unix://m0:1';
-const ABSENT_URL = 'unix://absent:1';
-/** A killed etcd might not have written its last 100 ms of work. After a restart, etcd continues from that point. */
-const RUNS_MAX = 5;
+/** Besides its content, a request takes this much memory in etcd, and about as much space in the database. */
+const REQUEST_OVERHEAD_BYTES = 100;
 
-/** Returns a database that contains all changes up to `revision`. The caller removes `folder`. */
+/**
+ * Once the changes would make the database grow by this factor, plus an amount that is not worth the effort, each batch
+ * compacts the history, so that etcd reuses the space. The result is then defragmented, because every member gets it.
+ */
+const GROWTH_FACTOR_MAX = 1.5;
+const GROWTH_BYTES_MAX = 8 * 1_024 ** 2;
+/** A result leaves this share of the quota for the first writes, if shrinking can achieve that. */
+export const QUOTA_SHARE_MAX = 0.8;
+
+/**
+ * Brings `copy` to the revision of `replay`, and returns the last revision at which its hash matched a recorded hash.
+ * @throws ReplayFailedError, BackupDamagedError, or the error of `changesAfter`
+ */
 export async function replayChanges(
-  etcdutl: string,
-  snapshot: string,
-  { etcd, revision, changesAfter, batchBytes = BATCH_BYTES }: Replay,
-  folder: string,
+  copy: WorkingCopy,
+  start: ReplayStart,
+  replay: Replay,
   signal: AbortSignal,
-): Promise<{ readonly file: string; readonly skipsHashCheck: boolean }> {
-  await rm(folder, { recursive: true, force: true });
-  await mkdir(folder, { recursive: true });
-  const restoreData = async (file: string, skipsHashCheck: boolean, from: string): Promise<string> => {
-    const dataDirectory = join(folder, from);
-    const member = { memberName: 'm0', peerUrl: OWN_URL, absentVoterUrl: ABSENT_URL, token: 'replay' };
-    const options = { file, skipsHashCheck, dataDirectory, ...member, bumpsRevision: false };
-    await restoreSnapshot(etcdutl, options, signal);
-    return dataDirectory;
-  };
-  let data = await restoreData(snapshot, false, 'snapshot');
-  // Only etcd can report the snapshot's revision, because after a compaction the file might not contain the last
-  // revision.
-  let reached = await runUntilRevision(etcd, data, 1n, signal, async (http, metricsUrl, current) => {
-    if (current < revision) {
-      await rejectIfAlarmed(http, metricsUrl, signal);
-    }
-  });
-  if (reached > revision) {
-    throw new BackupUnfitError(
-      `the backup already contains revision ${reached}, which is after the requested revision ${revision}; request revision ${reached} or later`,
-    );
-  }
-  const changes = changesAfter(reached)[Symbol.asyncIterator]();
+): Promise<bigint | undefined> {
+  const baseBytes = await copy.bytes();
+  const bytesMax = Math.min(
+    baseBytes * GROWTH_FACTOR_MAX + GROWTH_BYTES_MAX,
+    start.quotaBytes * QUOTA_SHARE_MAX,
+  );
+  const batches = batchesOf(copy, start, replay, bytesMax - baseBytes, signal);
+  let compared: bigint | undefined;
+  let next = batches.next();
   try {
-    while (reached < revision) {
-      reached = await appendBatch(data, changes, revision, batchBytes);
-      await applyWal(etcdutl, etcd, data, reached, signal);
-      if (reached < revision) {
-        // Continue with an empty WAL, so that etcd does not reload the entries that it has applied.
-        const next = await restoreData(databaseIn(data), true, `from-${reached}`);
-        await rm(data, { recursive: true });
-        data = next;
+    for (let step = await next; step.done !== true; step = await next) {
+      // The next batch is downloaded and encoded while etcd applies this one.
+      next = batches.next();
+      next.catch(() => undefined);
+      const { batch, revision, hash } = step.value;
+      const found = await copy.apply(batch, revision, hash);
+      if (found !== undefined && hash !== undefined && found !== hash.hash) {
+        throw mismatchError(start, hash, found, compared);
       }
+      compared = found === undefined ? compared : hash?.revision;
     }
+  } finally {
+    await batches.return();
+  }
+  if ((await copy.bytes()) > bytesMax) {
+    await copy.shrink(replay.revision);
+  }
+  return compared;
+}
+
+/** A batch, the revision that it reaches, and the recorded hash to compare there. */
+type PlannedBatch = { readonly batch: Batch; readonly revision: bigint; readonly hash: HashKv | undefined };
+
+/** Yields at least one batch. `spareBytes` is the amount of changes after which the history is compacted. */
+async function* batchesOf(
+  copy: WorkingCopy,
+  start: ReplayStart,
+  { revision, changesAfter, batchBytes = Math.min(BATCH_BYTES, start.quotaBytes / 2) }: Replay,
+  spareBytes: number,
+  signal: AbortSignal,
+): AsyncGenerator<PlannedBatch, void, undefined> {
+  const ledger = start.revision < revision ? await LeaseLedger.of(copy.file, signal) : new LeaseLedger();
+  const changes = changesAfter(start.revision)[Symbol.asyncIterator]();
+  let { compactRevision } = await readDatabaseProgress(copy.file);
+  let [reached, hash, bytes] = [start.revision, start.hash, 0];
+  const compact = async (append: Append, to: bigint): Promise<void> => {
+    if (to > compactRevision) {
+      compactRevision = to;
+      await append(compactionRequestOf(to));
+    }
+  };
+  // A hash depends on the compaction revision, so the copy must be able to reach the same one.
+  const comparable = (each: HashKv | undefined) =>
+    each !== undefined && each.compactRevision >= compactRevision ? each : undefined;
+  const fill = async (append: Append): Promise<void> => {
+    await compact(append, bytes > Math.max(0, spareBytes) ? reached : -1n);
+    for (const end = bytes + batchBytes; bytes < end && reached < revision; ) {
+      const change = await nextOf(changes, revision);
+      for (const request of ledger.requestsOf(change)) {
+        await append(request);
+        bytes += request.length + REQUEST_OVERHEAD_BYTES;
+      }
+      // A later hash also covers everything before it.
+      [reached, hash] = [change.revision, comparable(change.hash) ?? hash];
+    }
+    for (const request of ledger.revocations()) {
+      await append(request);
+    }
+    hash = comparable(hash);
+    await compact(append, hash?.compactRevision ?? -1n);
+  };
+  try {
+    do {
+      const batch = await copy.prepare(fill);
+      yield { batch, revision: reached, hash };
+      hash = undefined;
+    } while (reached < revision);
   } finally {
     await changes.return?.();
   }
-  return { file: databaseIn(data), skipsHashCheck: true };
 }
 
-async function rejectIfAlarmed(http: HttpClient, metricsUrl: string, signal: AbortSignal): Promise<void> {
-  if (await hasActiveAlarm(http, metricsUrl, signal)) {
-    throw new BackupUnfitError(
-      'the backup was taken while an alarm, such as NOSPACE, made etcd reject writes, so etcd would also reject the replayed changes; choose a point in time before that backup or after the next backup',
+async function nextOf(changes: AsyncIterator<Change>, revision: bigint): Promise<Change> {
+  const { value, done } = await changes.next();
+  if (done === true) {
+    throw new ReplayFailedError(
+      `the changes stored by the continuous backup end before revision ${revision}`,
     );
   }
+  return value;
 }
 
-function databaseIn(dataDirectory: string): string {
-  return join(dataDirectory, 'member', 'snap', 'db');
-}
-
-/** Appends one batch of changes to the WAL, and returns the last revision in the batch. */
-async function appendBatch(
-  dataDirectory: string,
-  changes: AsyncIterator<Change>,
-  revision: bigint,
-  batchBytes: number,
-): Promise<bigint> {
-  const wal = await openWalAppender(dataDirectory);
-  let reached = 0n;
-  try {
-    for (let bytes = 0; bytes < batchBytes && reached < revision; ) {
-      const { value: change, done } = await changes.next();
-      if (done === true) {
-        throw new ReplayFailedError(
-          `the changes stored by the continuous backup end before revision ${revision}`,
-        );
-      }
-      for (const request of raftRequestsOf(change, change.revision)) {
-        await wal.append(request);
-        bytes += request.length;
-      }
-      reached = change.revision;
-    }
-  } finally {
-    await wal.finish();
-  }
-  return reached;
-}
-
-async function applyWal(
-  etcdutl: string,
-  etcd: PrivateEtcd,
-  dataDirectory: string,
-  revision: bigint,
-  signal: AbortSignal,
-): Promise<void> {
-  let found = 0n;
-  for (let attempt = 1; attempt <= RUNS_MAX; attempt++) {
-    await runUntilRevision(etcd, dataDirectory, revision, signal);
-    found = await revisionIn(etcdutl, databaseIn(dataDirectory), signal);
-    if (found === revision) {
-      return;
-    }
-  }
-  throw new ReplayFailedError(
-    `the restored data is unexpectedly at revision ${found} after replaying the changes up to revision ${revision}`,
+export function mismatchError(
+  start: Pick<ReplayStart, 'title' | 'revision'>,
+  { revision, hash }: HashKv,
+  found: number,
+  compared?: bigint,
+): BackupDamagedError {
+  const isReplayed = revision > start.revision;
+  const source = isReplayed ? `${start.title} and the later changes` : start.title;
+  const remedy = isReplayed
+    ? `restore revision ${compared ?? start.revision}, or a later backup`
+    : 'restore another backup';
+  return new BackupDamagedError(
+    `the keys in ${source} at revision ${revision} differ from the keys that the cluster had (hash ${found}, expected ${hash}); ${remedy}`,
   );
-}
-
-/** Runs etcd until it has reached at least `revision`, and returns the revision that it reached. */
-function runUntilRevision(
-  etcd: PrivateEtcd,
-  dataDirectory: string,
-  revision: bigint,
-  signal: AbortSignal,
-  check: (http: HttpClient, metricsUrl: string, reached: bigint) => Promise<void> = async () => {},
-): Promise<bigint> {
-  const use = async (http: HttpClient, metricsUrl: string, scope: AbortSignal): Promise<bigint> => {
-    const reached = await waitUntilApplied(http, systemClock, metricsUrl, revision, scope);
-    await check(http, metricsUrl, reached);
-    return reached;
-  };
-  return withPrivateEtcd(etcd, dataDirectory, use, signal);
 }

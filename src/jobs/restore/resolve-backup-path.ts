@@ -4,7 +4,8 @@
  */
 
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
-import { BACKUP_EXTENSIONS, readSnapshotName } from '../../backup-catalog/backup-names.ts';
+import { BACKUP_EXTENSIONS } from '../../backup-catalog/backup-names.ts';
+import { isBackupObject } from '../../backup-catalog/list-histories.ts';
 import { NoBackupError } from '../../backup-catalog/read-backup-manifest.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 
@@ -43,7 +44,7 @@ function asFolder(path: string): string {
 
 async function holdsBackups(store: BackupStore, folder: string, signal: AbortSignal): Promise<boolean> {
   for await (const { name } of store.list(folder, signal)) {
-    if (readSnapshotName(name) !== undefined) {
+    if (isBackupObject(name)) {
       return true;
     }
   }

@@ -26,6 +26,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   SNAPSHOT_FORMAT_UNKNOWN: 'spec.source.path or the uploaded file',
   SNAPSHOT_WITHOUT_HASH: 'spec.skipHashCheck',
   SNAPSHOT_TOO_LARGE: '.storage.size',
+  DATA_EXCEEDS_QUOTA: '.etcd.quotaBackendBytes and .storage.size',
   SNAPSHOT_HAS_USERS: '.security.auth',
   BACKUP_TOO_NEW: '.version',
   BACKUP_NEEDS_TLS: '.security.tls',
@@ -46,7 +47,10 @@ export function errorReportOf(
         }
       : report;
   }
-  const clusterField = replaces === null ? `spec.clusterTemplate${field}` : `spec${field} of the EtcdCluster`;
+  const clusterField =
+    replaces === null
+      ? field.replaceAll(/(?<=^| )\./g, 'spec.clusterTemplate.')
+      : `${field.replaceAll(/(?<=^| )\./g, 'spec.')} of the EtcdCluster`;
   const remedy = `Change ${field.startsWith('.') ? clusterField : field}, and restore again under a new name (create a new EtcdRestore).`;
   return { ...report, message: `${report.message} ${remedy}`, isPermanent: true };
 }

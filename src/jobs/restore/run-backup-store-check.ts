@@ -4,6 +4,7 @@ import {
   STATUS_OWNERS,
 } from '../../resources/backup/backup-job-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
 import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
 import { openJobStore } from '../job-runtime/open-job-store.ts';
@@ -18,7 +19,10 @@ export async function runStoreCheck(
   const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   await using opened = await openJobStore(config);
-  const catalog = catalogStatusOf(config, await listStore(opened.store, config, signal));
+  const catalog = catalogStatusOf(config, {
+    ...(await listStore(opened.store, config, signal)),
+    keyIds: keyIdsOf(opened.key),
+  });
   await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
   logger.info({ histories: catalog.histories.length }, 'store checked');
 }

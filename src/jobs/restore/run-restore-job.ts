@@ -11,6 +11,7 @@ import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import { historyIdOf } from '../../backup-catalog/backup-names.ts';
+import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import { API_ACCESS_PATH, TLS_PATH } from '../../resources/container-paths.ts';
 import {
   POD_ADDRESS_VARIABLE,
@@ -51,26 +52,57 @@ export async function runRestoreJob(
   const { generation: _unused, ...object } = config.restore;
   const podUID = environment[POD_UID_VARIABLE] ?? '';
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const api = createHttpObjectApi({ transport, fieldManager: 'quorate-restore' });
   const nowMs = (): number => performance.now();
-  const status = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger, nowMs });
+  const writerOf = (fieldManager: string): StatusWriter<EtcdRestoreStatus> =>
+    new StatusWriter({
+      api: createHttpObjectApi({ transport, fieldManager }),
+      type: ETCD_RESTORE,
+      object,
+      logger,
+      nowMs,
+    });
+  const status = writerOf('quorate-restore');
+  // With its own field manager, the selection outlives the reports of this Pod.
+  const onSelected = async (selection: RestoreSelection): Promise<void> =>
+    void (await writerOf('quorate-selection').writeResult({ selection }, signal));
   try {
-    await status.writeResult({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING }, signal);
+    const before = await status.writeResult(
+      { job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING },
+      signal,
+    );
+    const pinned = config.pinned ?? before?.selection;
     const identity = config.isSecure ? await readAgentTlsIdentity(`${TLS_PATH}/agent`) : undefined;
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
-    const copy = await prepareCopy(config, `${config.target.token}-${podUID}`, identity, signal);
+    const copy = await prepareCopy(
+      { ...config, ...(pinned && { pinned }) },
+      `${config.target.token}-${podUID}`,
+      identity,
+      onSelected,
+      signal,
+    );
     const served = await serveData(copy.dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
     using _server = { [Symbol.dispose]: () => void served.server.close() };
     const url = `${config.isSecure ? 'https' : 'http'}://${urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '')}:${RESTORE_PORT}`;
     const { listSha256, bytes } = served;
-    const { clusterId: clusterID, revision, startRevision } = copy;
+    const { clusterId: clusterID, revision, startRevision, selection } = copy;
     const member = config.pick.kind === 'survivor' ? { member: config.pick.member } : {};
     const history = copy.manifest === undefined ? {} : { history: historyIdOf(copy.manifest.cluster) };
     logger.info({ backup: copy.manifest?.stored.name, url, bytes }, 'data ready');
     await status.writeResult(
       {
         job: { reason: 'DataReady', message: await summaryOf(config, copy, signal) },
-        data: { url, listSha256, bytes, podUID, clusterID, revision, startRevision, ...member, ...history },
+        data: {
+          url,
+          listSha256,
+          bytes,
+          podUID,
+          clusterID,
+          revision,
+          startRevision,
+          ...member,
+          ...history,
+          ...(selection && { selection }),
+        },
       },
       signal,
     );
@@ -91,7 +123,7 @@ export async function runRestoreJob(
 
 async function summaryOf(
   { pick, replaces, restore }: RestoreJobConfig,
-  { manifest, revision }: PreparedCopy,
+  { manifest, revision, remarks }: PreparedCopy,
   signal: AbortSignal,
 ): Promise<string> {
   const source =
@@ -100,7 +132,7 @@ async function summaryOf(
       : manifest === undefined
         ? 'the snapshot file'
         : `the backup of ${manifest.takenAt} in backup history ${historyIdOf(manifest.cluster)}`;
-  const ready = `Revision ${revision} was prepared from ${source}.`;
+  const ready = [`Revision ${revision} was prepared from ${source}.`, ...remarks].join(' ');
   if (replaces === null || manifest === undefined) {
     return ready;
   }

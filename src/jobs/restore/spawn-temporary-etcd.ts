@@ -26,8 +26,6 @@ export function createSurvivorEtcd(
     // The only voter elects itself after one to two election timeouts.
     'heartbeat-interval': 10,
     'election-timeout': 100,
-    // Disable the quota, so that all data of the member fits.
-    'quota-backend-bytes': -1,
     // At shutdown, etcd logs an error for each listener that it closes.
     'log-level': 'panic',
   };
@@ -42,18 +40,22 @@ function createChildEtcd(
   return {
     run: async (dataDirectory, signal) => {
       signal.throwIfAborted();
-      const metricsUrl = `http://${HOST}:${await findFreePort()}`;
+      const [metricsUrl = '', peerUrl = ''] = (await Promise.all([findFreePort(), findFreePort()])).map(
+        (port) => `http://${HOST}:${port}`,
+      );
       const flags = {
         'listen-metrics-urls': metricsUrl,
-        // Use Unix sockets in the data directory, because no other process needs to connect.
+        'listen-peer-urls': peerUrl,
+        // Use a Unix socket in the data directory, because no other process needs to connect.
         'listen-client-urls': 'unix://client:1',
         'advertise-client-urls': 'unix://client:1',
-        'listen-peer-urls': 'unix://m0:1',
         // The WAL is applied once and is never replicated, so raft snapshots are unnecessary.
         'snapshot-count': 1_000_000_000,
+        // Disable the quota, so that all data fits.
+        'quota-backend-bytes': -1,
         ...extraFlags,
       };
-      return { metricsUrl, ...startEtcd(program, dataDirectory, flags, signal, environment) };
+      return { metricsUrl, peerUrl, ...startEtcd(program, dataDirectory, flags, signal, environment) };
     },
   };
 }

@@ -6,15 +6,16 @@ import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts'
  * as expire a lease.
  */
 export type PrivateEtcd = {
-  /** Starts etcd on `dataDirectory`. No client port is needed, because only the metrics are read. */
+  /** Starts etcd on `dataDirectory`. No client port is needed. */
   run(dataDirectory: string, signal: AbortSignal): Promise<RunningPrivateEtcd>;
 };
 
-type RunningPrivateEtcd = {
+/** The base URLs of the metrics and the peer listener, which use plain HTTP on a loopback address. */
+type PrivateEtcdUrls = { readonly metricsUrl: string; readonly peerUrl: string };
+
+type RunningPrivateEtcd = PrivateEtcdUrls & {
   /** Rejects if the process exits before `stop` is called. Never resolves. */
   readonly failed: Promise<never>;
-  /** The base URL of `--listen-metrics-urls`, which must use plain HTTP. */
-  readonly metricsUrl: string;
   /** Stops the process, and resolves when it has exited. */
   stop(): Promise<void>;
 };
@@ -23,7 +24,7 @@ type RunningPrivateEtcd = {
 export async function withPrivateEtcd<T>(
   etcd: PrivateEtcd,
   dataDirectory: string,
-  use: (http: HttpClient, metricsUrl: string, signal: AbortSignal) => Promise<T>,
+  use: (http: HttpClient, urls: PrivateEtcdUrls, signal: AbortSignal) => Promise<T>,
   signal: AbortSignal,
 ): Promise<T> {
   const running = await etcd.run(dataDirectory, signal);
@@ -31,7 +32,7 @@ export async function withPrivateEtcd<T>(
   const scope = new AbortController();
   try {
     const combined = AbortSignal.any([signal, scope.signal]);
-    return await Promise.race([use(http, running.metricsUrl, combined), running.failed]);
+    return await Promise.race([use(http, running, combined), running.failed]);
   } finally {
     scope.abort();
     await running.stop();

@@ -5,20 +5,17 @@
 
 import type { ClusterIdentity } from '../../backup-catalog/backup-history-lineage.ts';
 import { ownLineageOf } from '../../backup-catalog/backup-history-lineage.ts';
-import type {
-  History,
-  StoredSnapshot,
-  UsableSnapshot,
-} from '../../backup-catalog/backup-revision-history.ts';
-import { isUsable } from '../../backup-catalog/backup-revision-history.ts';
+import type { History, UsableSnapshot } from '../../backup-catalog/backup-revision-history.ts';
+import { isUsable, purposeOf } from '../../backup-catalog/backup-revision-history.ts';
 import type { Catalog } from '../../backup-catalog/list-stored-backups.ts';
 import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
-import type { Segment } from '../../backup-catalog/segment-names.ts';
 import type { RetentionPolicy } from './expired-backups.ts';
 import { expiredBackups } from './expired-backups.ts';
 
 /** The schedule that applies retention, or an on-demand backup, which only removes leftovers. */
 export type RetentionOwner = ClusterIdentity & { readonly schedule: string | null };
+
+export type ChangesPolicy = { readonly changesMaxAgeMs?: number | undefined };
 
 /** An upload takes six hours at most. */
 export const LEFTOVER_AGE_MS = 24 * 3_600_000;
@@ -32,7 +29,10 @@ export function expiredSnapshots(
 ): readonly UsableSnapshot[] {
   const isOwn = ({ schedule, manifest }: UsableSnapshot): boolean =>
     schedule === owner.schedule && manifest.cluster.uid === owner.uid;
-  const lineage = ownLineageOf(catalog.histories, owner);
+  // The volumes can have gone back to an earlier generation, whose backups are then the newest.
+  const lineage = ownLineageOf(catalog.histories, owner).toSorted(
+    (a, b) => Number(a.clusterId === owner.clusterId) - Number(b.clusterId === owner.clusterId),
+  );
   const ownOf = ({ snapshots }: History): readonly UsableSnapshot[] =>
     snapshots.filter(isUsable).filter(isOwn);
   const needed = new Set(
@@ -48,18 +48,62 @@ export function expiredSnapshots(
     .filter((snapshot) => !needed.has(snapshot));
 }
 
-/** Returns the segments that end before the oldest remaining snapshot of their history, whichever backup took it. */
-export function obsoleteSegments(
-  { histories }: Catalog,
+/**
+ * Returns the revision up to which the changes of a history can be deleted: that of its oldest backup, whichever
+ * EtcdBackup took it, or that of the snapshot from which the changes of the last `changesMaxAgeMs` are replayed.
+ */
+export function changesFloorOf(
+  catalog: Catalog,
+  history: History,
   owner: RetentionOwner,
-  removed: ReadonlySet<StoredSnapshot>,
-): readonly Segment[] {
-  return histories
-    .filter(({ clusterUids }) => clusterUids.includes(owner.uid))
-    .flatMap(({ snapshots, segments }) => {
-      const oldest = snapshots.find((snapshot) => !removed.has(snapshot))?.revision ?? 0;
-      return segments.filter(({ last }) => last <= oldest);
-    });
+  { changesMaxAgeMs = Infinity }: ChangesPolicy,
+  nowMs: number,
+): bigint {
+  if (owner.schedule === null || !history.clusterUids.includes(owner.uid)) {
+    return 0n;
+  }
+  const { snapshots } = history;
+  const oldest = snapshots.find((each) => purposeOf(each) !== 'Interim') ?? snapshots[0];
+  const expired = snapshots
+    .filter(isUsable)
+    .filter((each) => each.schedule === owner.schedule || isInterimOf(owner, each))
+    // A snapshot counts as old only if both clocks agree.
+    .findLast(
+      (each) => agreedNowMs(catalog, nowMs) - Math.max(each.takenAtMs, each.storedAtMs) > changesMaxAgeMs,
+    );
+  const needed = rangesOf(history).at(-1)?.base.revision ?? 0;
+  return BigInt(Math.min(needed, Math.max(oldest?.revision ?? 0, expired?.revision ?? 0)));
+}
+
+/** Recent points are the most likely to be restored, so they get the shortest replays. */
+const INTERIM_KEPT = { hourly: 12, daily: 7 };
+const NEWEST_INTERIM_KEPT = 3;
+
+function isInterimOf({ schedule }: RetentionOwner, { manifest }: UsableSnapshot): boolean {
+  return manifest.purpose === 'Interim' && manifest.takenBy?.name === (schedule ?? undefined);
+}
+
+/** Returns the interim snapshots that precede the kept changes, and those that only shorten the replay of old points. */
+export function obsoleteInterimSnapshots(
+  history: History,
+  owner: RetentionOwner,
+  floor: bigint,
+): readonly UsableSnapshot[] {
+  const interim = history.snapshots
+    .filter(isUsable)
+    .filter((each) => isInterimOf(owner, each) && each.manifest.cluster.uid === owner.uid)
+    .toReversed();
+  const ranges = rangesOf(history);
+  const thinned = new Set(
+    expiredBackups(interim, { maxBackups: undefined, maxAgeMs: undefined, keep: INTERIM_KEPT }, 0),
+  );
+  const isNeeded = (snapshot: UsableSnapshot, position: number): boolean =>
+    position < NEWEST_INTERIM_KEPT ||
+    !thinned.has(snapshot) ||
+    [floor, ...ranges.map(({ first }) => first.revision)].includes(BigInt(snapshot.revision));
+  return interim.filter(
+    (each, position) => each !== ranges.at(-1)?.base && (each.revision < floor || !isNeeded(each, position)),
+  );
 }
 
 /** Returns the data of this cluster's snapshots that never got a manifest. */

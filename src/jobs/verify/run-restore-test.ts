@@ -24,6 +24,7 @@ import { problemOf } from '../job-runtime/job-errors.ts';
 import { openJobStore } from '../job-runtime/open-job-store.ts';
 import { readBackupStatus } from '../job-runtime/read-backup-status.ts';
 import { backupFolderOf } from '../job-runtime/report-stored-backups.ts';
+import { type BuiltData, describeComparison } from '../restore/build-from-restore-point.ts';
 import { findEtcdContainerBinaries } from '../restore/find-etcd-binaries.ts';
 import { verifyBackup } from './verify-backup.ts';
 
@@ -40,7 +41,7 @@ export async function runRestoreTest(
     conditionStatus: Condition['status'],
     problem: BackupProblem,
     lastVerifiedTime: string | undefined,
-  ): Promise<void> => {
+  ): Promise<unknown> => {
     const verified = { type: 'Verified', status: conditionStatus };
     const lastTransitionTime = transitionTime(before.conditions, verified, timestampOf(Date.now()));
     const conditions = [
@@ -51,9 +52,9 @@ export async function runRestoreTest(
     return status.writerOf(config.backup, STATUS_OWNERS.drill).writeResult(fields, signal);
   };
   try {
-    const message = await testRestore(config, before, signal);
-    logger.info(message);
-    await report('True', { reason: 'Restored', message }, timestampOf(Date.now()));
+    const { status: verdict, ...result } = verdictOf(await testRestore(config, before, signal));
+    logger.info(result.message);
+    await report(verdict, result, verdict === 'True' ? timestampOf(Date.now()) : before.lastVerifiedTime);
   } catch (error) {
     if (errorCode(error) === 'BACKUP_MISSING' && before.lastSuccessfulTime === undefined) {
       await report(
@@ -75,16 +76,37 @@ async function testRestore(
   config: BackupJobConfig,
   status: EtcdBackupStatus,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<BuiltData> {
   await using opened = await openJobStore(config);
   const programs = await findEtcdContainerBinaries(signal);
   const pick = {
     ...schedulePickOf(backupFolderOf(config), config.backup.name, status),
     clusterUid: config.cluster.uid,
   };
-  const deps = { ...opened, programs, clock: systemClock };
-  const { manifest, revision } = await verifyBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
+  const deps = { ...opened, programs, clock: systemClock, quotaBytes: config.cluster.quotaBytes };
+  return await verifyBackup(deps, pick, config.cluster.version, WORK_PATH, signal);
+}
+
+/** A test that has compared nothing proves only that etcd starts. */
+export function verdictOf(built: BuiltData): BackupProblem & Pick<Condition, 'status'> {
+  const { manifest, revision, comparedRevision, remarks } = built;
   const replayed = revision - BigInt(manifest?.etcd.revision ?? revision);
   const changes = replayed === 0n ? '' : `, and ${replayed} later revisions were replayed`;
-  return `The backup of ${manifest?.takenAt} was restored into a separate etcd${changes}. That test instance served revision ${revision}.`;
+  const witness = manifest?.etcd.hash?.witness;
+  const message = [
+    `The backup of ${manifest?.takenAt} was restored into a separate etcd${changes}. That test instance served revision ${revision}.`,
+    describeComparison(built),
+    ...(witness === undefined
+      ? []
+      : [`A second member, ${witness.memberId}, had the same keys as the source of the backup.`]),
+    ...(comparedRevision === undefined
+      ? [
+          'The member reported no hash, or compacted its history while the backup started. The next backup records a new hash.',
+        ]
+      : []),
+    ...remarks,
+  ].join(' ');
+  return comparedRevision === undefined
+    ? { status: 'Unknown', reason: 'NotCompared', message }
+    : { status: 'True', reason: 'Restored', message };
 }

@@ -1,4 +1,5 @@
 /** The cutover to the restored data, and the states after it: Blocked, Seeding, Joining and RollingBack. */
+import { isSameSelection } from '../restore-progress-record.ts';
 import type { RestoreSource } from '../restored-data-location.ts';
 import { abort, unlessAborted } from './abort.ts';
 import { membersToStop } from './members-to-stop.ts';
@@ -10,9 +11,21 @@ export type ServingJob = Extract<JobFacts, { kind: 'serving' }>;
 /** Each eviction of the Job's Pod adds a copy to the record. */
 const OFFERS_MAX = 20;
 
-/** Keeps a Job running, and calls `next` once that Job serves its data. */
+/** Keeps a Job running, pins its first selection, and calls `next` once a Job serves the selected data. */
 export function withServingJob(running: Running, next: (job: ServingJob) => RestoreAction): RestoreAction {
-  const { job, request } = running;
+  const { job, request, active } = running;
+  const selection = 'selection' in job ? job.selection : undefined;
+  if (selection !== undefined && active.selection === undefined) {
+    return enter(running, active.state, { selection });
+  }
+  if (
+    job.kind === 'serving' &&
+    active.selection &&
+    !(selection && isSameSelection(selection, active.selection))
+  ) {
+    // The next Job starts with the pinned selection.
+    return { kind: 'stop-job' };
+  }
   switch (job.kind) {
     case 'absent':
       return request?.obstacle === undefined
@@ -127,8 +140,10 @@ export function planJoining(running: Running): RestoreAction {
   const clusterId = active.committed?.clusterId ?? '';
   const isServing = cluster.servedClusterIds.includes(clusterId);
   const mustEnd = request === undefined || request.isCancelled || isOverdue(running);
-  const data =
-    active.survivor === undefined ? 'the data of the backup' : `the data of ${active.survivor.name}`;
+  const { revision, parent } = active.committed ?? {};
+  const backup =
+    parent === undefined ? 'the data of the backup' : `revision ${revision} of backup history ${parent}`;
+  const data = active.survivor === undefined ? backup : `the data of ${active.survivor.name}`;
   const serves = `${cluster.name} serves ${data} as cluster ${clusterId}.`;
   const missing = cluster.incomplete === undefined ? '' : ` Still waiting: ${cluster.incomplete}.`;
   if (isServing) {

@@ -8,6 +8,7 @@ import type {
   FinishedRestore,
   PreparedData,
   RestoreRecord,
+  RestoreSelection,
   Transaction,
 } from '../restore-progress-record.ts';
 import type { RollbackRecord } from '../restore-rollback-record.ts';
@@ -85,16 +86,17 @@ export type ClusterFacts = {
   readonly appliedIndex: number;
 };
 
+/** Undefined until the Job has chosen, and if the data does not come from a backup store. */
+type Selected = { readonly selection?: RestoreSelection | undefined };
+
 /** The process that prepares and serves the data of the running restore. */
 export type JobFacts =
   | { readonly kind: 'absent' }
   /** It is for another target, or has exited without an error. It must be removed before a new one can start. */
   | { readonly kind: 'obsolete' }
-  | { readonly kind: 'working'; readonly progress: Problem }
-  | ({ readonly kind: 'serving'; readonly data: PreparedData; readonly summary: string } & Pick<
-      RestoreSource,
-      'url' | 'listSha256'
-    >)
+  | ({ readonly kind: 'working'; readonly progress: Problem } & Selected)
+  | ({ readonly kind: 'serving'; readonly data: PreparedData; readonly summary: string } & Selected &
+      Pick<RestoreSource, 'url' | 'listSha256'>)
   /** A retry cannot fix the failure. */
   | { readonly kind: 'failed'; readonly failure: Problem };
 

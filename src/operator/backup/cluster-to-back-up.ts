@@ -3,6 +3,7 @@ import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version
 import { migrationInEffect, trustedSourceUrls } from '../../model/migration/migration-record.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
+import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import { sourceVolumeOf } from '../../resources/source-credentials.ts';
@@ -47,6 +48,7 @@ export function clusterToBackUp(
         resources: cluster.spec.resources,
         image: resolved.image,
         volumeSize: String(volumeSizeOf(cluster.spec.storage)),
+        quotaBytes: quotaBytesOf(cluster.spec),
         storageClassName: storageClassOf(cluster.spec.storage),
       };
 }

@@ -8,6 +8,7 @@ import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import type { ObjectReader, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import { SAFETY_BACKUP_ANNOTATION } from '../../resources/backup/backup-job-config.ts';
 import { oneOffBackupSpec, safetyBackupName } from '../../resources/backup/one-off-backup.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -31,6 +32,8 @@ type SafetyBackupRequest = {
    * any.
    */
   readonly templateName: string | undefined;
+  /** Set if the cluster's data is about to be replaced, so that no restore selects this backup by default. */
+  readonly isBeforeRestore?: true;
   readonly nowMs: number;
 };
 
@@ -40,7 +43,7 @@ const BACKUPS_PER_PAGE = 500;
 /** Creates the backup if it does not exist, and returns its status. Returns undefined if no store is known. */
 export async function ensureSafetyBackup(
   { reader, records }: SafetyBackupDeps,
-  { namespace, cluster, operationId, templateName, nowMs }: SafetyBackupRequest,
+  { namespace, cluster, operationId, templateName, isBeforeRestore, nowMs }: SafetyBackupRequest,
   signal: AbortSignal,
 ): Promise<SafetyBackupStatus | undefined> {
   const name = safetyBackupName(cluster, operationId);
@@ -60,7 +63,11 @@ export async function ensureSafetyBackup(
   const object = {
     apiVersion,
     kind,
-    metadata: { name, namespace },
+    metadata: {
+      name,
+      namespace,
+      ...(isBeforeRestore && { annotations: { [SAFETY_BACKUP_ANNOTATION]: 'true' } }),
+    },
     spec: oneOffBackupSpec(template, cluster),
   };
   const created = await records.create(ETCD_BACKUP, object, signal);
@@ -69,9 +76,11 @@ export async function ensureSafetyBackup(
     : statusAfterFailure(created);
 }
 
+const TOO_MANY_REQUESTS = 429;
+
 /** Abandons the backup if the API server rejected the request, for example because the namespace is being deleted. */
 function statusAfterFailure(failure: Failure): SafetyBackupStatus {
-  return failure.kind === 'refused'
+  return failure.kind === 'refused' && failure.status !== TOO_MANY_REQUESTS
     ? { kind: 'given-up', why: `failed to create an EtcdBackup: ${failureText(failure)}` }
     : { kind: 'under-way' };
 }

@@ -108,8 +108,9 @@ function drillProblem(facts: ScheduleFacts, schedule: string): BackupProblem | u
   }
   const doneMs = Date.parse(status.lastVerifiedTime ?? '') || undefined;
   const zone = spec.timeZone ?? parseCronLine(spec.schedule).timeZone;
-  // A test that ran before the first backup had nothing to restore.
-  const fromMs = verified?.status === 'Unknown' ? (lastSuccessMs ?? facts.nowMs) : (doneMs ?? sinceMs);
+  // A test that ran before the first backup had nothing to restore. One that compared nothing has left no time.
+  const unknownSinceMs = verified?.reason === 'NotCompared' ? undefined : lastSuccessMs;
+  const fromMs = verified?.status === 'Unknown' ? (unknownSinceMs ?? facts.nowMs) : (doneMs ?? sinceMs);
   const dueMs = nextRunMs(schedule, zone, fromMs) ?? Infinity;
   const task = { noun: 'restore test', runs: facts.drills, dueMs, doneMs };
   return taskProblem(

@@ -50,7 +50,7 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
   } = backup;
   const id = catalog?.clusterUID === cluster?.uid ? catalog?.predecessor : undefined;
   const historyOf = (id: string | undefined) => catalog?.histories.find((history) => history.id === id);
-  const { clusterUID, ranges } = historyOf(id) ?? {};
+  const { clusterUID, latest } = historyOf(id) ?? {};
   // After a restore, the catalog is out of date until the next backup.
   const isRestored =
     id === cluster?.parent ||
@@ -58,8 +58,7 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
   if (id === undefined || id === ignoredPredecessor || isRestored) {
     return undefined;
   }
-  const last = ranges?.at(-1)?.to;
-  const end = last === undefined ? '' : `, up to revision ${last.revision} of ${last.time}`;
+  const end = latest === undefined ? '' : `, up to revision ${latest.revision} of ${latest.time}`;
   return [
     `The backup store has backups of an earlier cluster named ${spec.clusterName} (backup history ${id}${end}), and this cluster was not restored from them.`,
     `To ignore those backups, run \`kubectl -n ${namespace} annotate --overwrite etcdbackup ${name} ${IGNORE_PREDECESSOR_ANNOTATION}=${id}\`.`,

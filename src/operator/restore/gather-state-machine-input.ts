@@ -107,7 +107,7 @@ async function isSafetyBackupRunning(
   const operationId = operationIdOf('before-restore', uid);
   const backup = await ensureSafetyBackup(
     deps,
-    { namespace, cluster, operationId, templateName: undefined, nowMs },
+    { namespace, cluster, operationId, templateName: undefined, isBeforeRestore: true, nowMs },
     signal,
   );
   return backup?.kind === 'under-way';

@@ -9,6 +9,7 @@ import { quotaFitting } from '../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
 import { podNameOf } from '../../model/member-names-and-urls.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
+import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import { memberHostOf, objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { PORTS } from '../../resources/ports.ts';
@@ -85,6 +86,7 @@ export function resolveRestore({
     snapshot: snapshotRulesOf(spec, cluster.spec),
     isReplacing: spec.restoreType === 'Replace',
     resources: spec.resources,
+    pinned: active.selection,
     target: {
       version: targetVersion,
       memberName,
@@ -92,6 +94,7 @@ export function resolveRestore({
       // The token is unique to each restore, so that no two restores produce the same cluster ID.
       token: restoreUid,
       revisionFloor: active.revisionFloor,
+      quotaBytes: quotaBytesOf(cluster.spec),
       bumpsRevision: spec.bumpRevision ?? true,
     },
     cluster: {

@@ -2,6 +2,7 @@
 
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import type { RestoredData } from '../../api/types/etcd-restore.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
@@ -30,7 +31,7 @@ type JobSubject = {
 };
 
 /** A Job creates one Pod for each attempt. */
-const PODS_MAX = 20;
+const PODS_PER_PAGE = 20;
 
 /** A Pod replaces its predecessor's report within seconds of starting. */
 const FIRST_REPORT_MS_MAX = 120_000;
@@ -62,8 +63,8 @@ export async function observeRestoreJob(
       failure: { reason: report?.isError === true ? report.reason : 'JobFailed', message },
     };
   }
-  const query = { namespace, labelSelector: `job-name=${name}`, limit: PODS_MAX };
-  const pods = valueOrRetry(`the Pods of Job ${name}`, await reader.list(POD, query, signal))?.items ?? [];
+  const query = { namespace, labelSelector: `job-name=${name}`, limit: PODS_PER_PAGE };
+  const pods = valueOrRetry(`the Pods of Job ${name}`, await listAllPages(reader, POD, query, signal)) ?? [];
   const own = pods.filter((pod) => isOwnedBy(pod, job.metadata.uid));
   return isReportOverwritten(subject, own) ? { kind: 'obsolete' } : progressOf(restore, own);
 }
@@ -113,8 +114,16 @@ function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): Job
       ...(clusterId === undefined ? {} : { clusterId }),
       ...(data.history === undefined ? {} : { parent: data.history }),
     };
-    return { kind: 'serving', url, listSha256, data: prepared, summary: report?.message ?? '' };
+    // A Job of an earlier release reports no selection.
+    const selection =
+      data.selection ?? (data.history === undefined ? undefined : { history: data.history, revision });
+    return { kind: 'serving', url, listSha256, data: prepared, summary: report?.message ?? '', selection };
   }
+  const working = (reason: string, message: string): JobFacts => ({
+    kind: 'working',
+    progress: { reason, message },
+    selection: status.selection,
+  });
   const obstacle = obstacleIn(pods);
   if (obstacle !== undefined) {
     return working('PodWaits', `The Pod of the restore Job cannot run: ${obstacle}`);
@@ -125,10 +134,6 @@ function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): Job
   return data === undefined && report !== undefined
     ? working(report.reason, report.message)
     : working('PodWaits', 'Waiting for a Pod of the restore Job to start.');
-}
-
-function working(reason: string, message: string): JobFacts {
-  return { kind: 'working', progress: { reason, message } };
 }
 
 function isServing(pod: LiveObject, { podUID, url }: RestoredData): boolean {

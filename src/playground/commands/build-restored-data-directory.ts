@@ -2,7 +2,7 @@ import { cp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
-import { buildSelectedData } from '../../jobs/restore/build-from-restore-point.ts';
+import { type BuiltData, buildSelectedData } from '../../jobs/restore/build-from-restore-point.ts';
 import { buildFromSurvivor } from '../../jobs/restore/build-from-surviving-member.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from '../../jobs/restore/spawn-temporary-etcd.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../model/disk-space-budget.ts';
@@ -16,7 +16,7 @@ export type BackupPick = Parameters<typeof buildSelectedData>[1];
  * Builds a data directory for a local cluster from a backup in `store`, and returns the revision of the backup.
  * @throws the same errors as `buildSelectedData`
  */
-export async function buildLocalData(
+export function buildLocalData(
   {
     store,
     version,
@@ -31,7 +31,7 @@ export async function buildLocalData(
   pick: BackupPick,
   data: RestoreDataTarget,
   signal: AbortSignal,
-): Promise<bigint> {
+): Promise<BuiltData> {
   const deps = {
     store,
     key: undefined,
@@ -45,11 +45,8 @@ export async function buildLocalData(
         'the local cluster has no authentication, so restore the file on Kubernetes with `kubectl etcd restore --from-file`',
     },
   };
-  const options = { ...data, version, bumpsRevision: true };
-  const { revision } = await withWorkDirectory(data, (workFolder) =>
-    buildSelectedData(deps, pick, options, workFolder, signal),
-  );
-  return revision;
+  const options = { ...data, version, bumpsRevision: true, quotaBytes: QUOTA_BYTES_DEFAULT };
+  return withWorkDirectory(data, (workFolder) => buildSelectedData(deps, pick, options, workFolder, signal));
 }
 
 /** Builds a data directory for a local cluster from the data of a stopped member that ran `version`. */

@@ -78,6 +78,8 @@ function lineOf(notification: ArchiveNotification): string | undefined {
       return `Taking a snapshot, because ${notification.why}.`;
     case 'interrupted':
       return `The continuous backup was interrupted: ${notification.why}. Retrying.`;
+    case 'upkeep-failed':
+      return `Failed to take or delete a snapshot, or to update the index: ${notification.why}. Changes are still archived.`;
     default:
       return undefined;
   }

@@ -41,14 +41,14 @@ export function runRecover(options: RecoverArguments, command: Command): Promise
       process.stderr.write(`quorate recover: ${etcd.code}: ${etcd.message}\n`);
       return EXIT.failure;
     }
-    const build = async (data: RestoreDataTarget, ordinal: number): Promise<bigint> => {
+    const build = async (data: RestoreDataTarget, ordinal: number) => {
       const { survivors } = await localClusterFacts(folder, stored, 'stopped');
       const chosen = `Recovering from ${data.memberName}, which has the newest raft log.\n`;
       process.stderr.write(`${survivors.map(textOf).join('')}${chosen}`);
       const source = { dataDirectory: paths.dataOf(ordinal), maxLearners: stored.formation.maxLearners };
       const revision = await buildLocalDataFromSurvivor(etcd, version, source, data, signal);
       process.stderr.write(`Prepared the data at revision ${revision}.\n`);
-      return revision;
+      return { revision };
     };
     await restoreData(
       folder,

@@ -12,7 +12,12 @@ import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { isInstallProblem } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { checkEtcdVersion, openState } from '../local/load-or-initialize-cluster-state.ts';
-import { type RestoreDataDeps, type RestoreDataTarget, restoreData } from '../local/restore-local-cluster.ts';
+import {
+  type BuiltRevision,
+  type RestoreDataDeps,
+  type RestoreDataTarget,
+  restoreData,
+} from '../local/restore-local-cluster.ts';
 import { parseBackupLocation } from './backup-location.ts';
 import { type BackupPick, buildLocalData } from './build-restored-data-directory.ts';
 import { ensureEtcd } from './ensure-etcd.ts';
@@ -94,15 +99,18 @@ async function restore(
   }
   const store = await openStore(settings);
   try {
-    const build = async (data: RestoreDataTarget): Promise<bigint> => {
-      const revision = await buildLocalData(
+    const build = async (data: RestoreDataTarget): Promise<BuiltRevision> => {
+      const built = await buildLocalData(
         { store, version, etcd, skipsHashCheck },
         pickFor(file.name),
         data,
         signal,
       );
-      process.stderr.write(`Prepared the data at revision ${revision}.\n`);
-      return revision;
+      process.stderr.write(`Prepared the data at revision ${built.revision}.\n`);
+      for (const remark of built.remarks) {
+        process.stderr.write(`${remark}\n`);
+      }
+      return built;
     };
     await restoreData(folder, { kind: 'Replace', build, ...controls }, signal);
     return true;

@@ -57,7 +57,7 @@ export function startDemoBackup(folder: string, version: EtcdVersion, etcd: Etcd
         folder: folderOf({ namespace: null, name: await named }),
         untilRevision: Number(revision),
       } as const;
-      await buildLocalData({ store: await opened, version, etcd }, pick, target, callSignal);
+      return buildLocalData({ store: await opened, version, etcd }, pick, target, callSignal);
     },
     stop: async () => {
       stopping.abort();

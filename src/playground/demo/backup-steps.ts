@@ -148,8 +148,7 @@ export class BackupSteps {
   ): Promise<{ readonly before: NumberRanges; readonly after: NumberRanges }> {
     const { ledger } = this.#deps;
     let expected = { before: ledger.expected(), after: ledger.expected() };
-    const build = (target: RestoreDataTarget): Promise<bigint> =>
-      backup.dataAt(revision, target, signal).then(() => revision);
+    const build = (target: RestoreDataTarget) => backup.dataAt(revision, target, signal);
     await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
       const before = ledger.expected();
       ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
@@ -191,8 +190,9 @@ export class BackupSteps {
     }
     const lost = members.filter((member) => member !== leader).map(({ ordinal }) => ordinal);
     await unlessAborted(Promise.all(lost.map((ordinal) => cluster.wipeVolume(ordinal))), signal);
-    const build = (target: RestoreDataTarget, survivor: number): Promise<bigint> =>
-      recover(cluster.template.paths.dataOf(survivor), target, signal);
+    const build = async (target: RestoreDataTarget, survivor: number) => ({
+      revision: await recover(cluster.template.paths.dataOf(survivor), target, signal),
+    });
     await this.#restartWithNewData('Survivor', build, waitUntilHealthy, signal);
     this.#backup = undefined;
     this.#beforeDeletion = undefined;

@@ -33,6 +33,9 @@ import { openExisting } from './load-or-initialize-cluster-state.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 import { identityOf, isAlive } from './process-identity.ts';
 
+/** The revision of the source, and the revision floor if a backup store has raised it. */
+export type BuiltRevision = { readonly revision: bigint; readonly revisionFloor?: number };
+
 /** Where to build the data of the new generation, and for which member. */
 export type RestoreDataTarget = {
   readonly dataDirectory: string;
@@ -46,7 +49,7 @@ export type RestoreDataDeps = {
   /** `Survivor` recovers from the member with the newest raft log, and passes its ordinal to `build`. */
   readonly kind: 'Replace' | 'Survivor';
   /** Builds the data directory and returns the revision of its source, or rejects and leaves no directory. */
-  readonly build: (target: RestoreDataTarget, survivor: number) => Promise<bigint>;
+  readonly build: (target: RestoreDataTarget, survivor: number) => Promise<BuiltRevision>;
   /** Stops all members. */
   readonly stop: () => Promise<void>;
   /** Starts the members, and resolves when all of them are serving. */
@@ -176,9 +179,11 @@ class LocalRestore implements AsyncDisposable {
       ensureDirectory(work, 0o700);
       const dataDirectory = join(work, 'data');
       const member = { memberName: memberNameOf(names, ordinal), peerUrl: peerUrlOf(names, ordinal) };
-      const revision = Number(
-        await this.#deps.build({ ...member, dataDirectory, token: this.#uid, revisionFloor }, ordinal),
+      const built = await this.#deps.build(
+        { ...member, dataDirectory, token: this.#uid, revisionFloor },
+        ordinal,
       );
+      const revision = Number(built.revision);
       const clusterId = await inspectData(dataDirectory, false, this.#signal);
       const host = serviceAddressOf(file.block);
       const { server, listSha256, bytes } = await serveData(dataDirectory, {
@@ -187,7 +192,12 @@ class LocalRestore implements AsyncDisposable {
         identity: undefined,
       });
       this.#cleanup.defer(() => void server.close());
-      const data = { clusterId, revision, startRevision: startRevisionOf(revision, revisionFloor), bytes };
+      const data = {
+        clusterId,
+        revision,
+        startRevision: startRevisionOf(revision, built.revisionFloor ?? revisionFloor),
+        bytes,
+      };
       return {
         kind: 'serving',
         url: `http://${urlHostOf(host)}:${PORTS.restore}`,

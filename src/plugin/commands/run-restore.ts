@@ -17,6 +17,7 @@ import type { RestoreOrigin } from '../operations/restore-plan.ts';
 import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
 import { followRestore } from '../operations/show-restore-progress.ts';
 import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
+import { storesOf } from '../output/format-backup-list.ts';
 import { CtlError } from '../plugin-error.ts';
 import { requirePermission } from '../require-permission.ts';
 import { confirm } from './confirm.ts';
@@ -115,14 +116,23 @@ async function planOf(
   const { time, revision } = options;
   const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
   const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
-  const sourceOf = async (): Promise<RestoreOrigin> =>
-    options.fromFile === undefined
-      ? {
-          ...chooseSource(await findBackups(access, signal), name, options.backup, hint),
-          pointInTime,
-          history: options.history,
-        }
-      : { file: options.fromFile, upload: await identifyFile(options.fromFile, signal) };
+  const sourceOf = async (): Promise<RestoreOrigin> => {
+    if (options.fromFile !== undefined) {
+      return { file: options.fromFile, upload: await identifyFile(options.fromFile, signal) };
+    }
+    const backups = await findBackups(access, signal);
+    const source = chooseSource(backups, name, options.backup, hint);
+    const { spec, status } = source.backup;
+    const [listed] = storesOf(
+      backups.filter(
+        (each) =>
+          each.spec.clusterName === spec.clusterName &&
+          each.status.catalog?.location === status.catalog?.location &&
+          each.spec.local?.claimName === spec.local?.claimName,
+      ),
+    );
+    return { ...source, pointInTime, history: options.history, histories: listed?.histories };
+  };
   if (!options.new) {
     const { cluster } = await findClusterByName(access, name, signal);
     return planRestore(cluster, await sourceOf(), Date.now());

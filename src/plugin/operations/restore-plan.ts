@@ -1,5 +1,6 @@
 /** Builds an EtcdRestore, and describes its effects without reading the store. */
 
+import type { StoredHistory } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { EtcdRestore, EtcdRestoreSpec, RestoreUpload } from '../../api/types/etcd-restore.ts';
 import type { PointInTime } from '../../api/types/times.ts';
@@ -20,6 +21,8 @@ type Source = {
   readonly path?: string;
   readonly pointInTime: PointInTime | undefined;
   readonly history?: string | undefined;
+  /** The newest listing of the store of `backup`. */
+  readonly histories?: readonly StoredHistory[] | undefined;
 };
 
 export type RestoreOrigin = Source | { readonly file: string; readonly upload: RestoreUpload };
@@ -98,12 +101,24 @@ function sourceText(source: RestoreOrigin): string {
     return `the data of the file ${source.file} (${source.upload.bytes} bytes)`;
   }
   const { backup, path, pointInTime, history } = source;
+  const latest = describeLatest(source);
   if (history !== undefined) {
-    return `the data of backup history ${history}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}`;
+    return `the data of backup history ${history}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}${latest === undefined ? '' : `: ${latest}`}`;
   }
   return path === undefined
-    ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${describeStoredData(backup)}`
+    ? `the data of EtcdBackup ${backup.name}${pointText(pointInTime)}: ${latest ?? describeStoredData(backup)}`
     : `the data of ${path}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}`;
+}
+
+/** Repeats what the selection answered when a Job last listed the store. */
+function describeLatest({ backup, path, pointInTime, history, histories = [] }: Source): string | undefined {
+  const isLatest = backup.spec.schedule !== undefined && path === undefined && pointInTime === undefined;
+  const selected = histories.find(({ id, isDefault }) =>
+    history === undefined ? isDefault : id === history.toLowerCase(),
+  );
+  return isLatest && selected?.latest !== undefined
+    ? `at the last listing, that was revision ${selected.latest.revision} (${selected.latest.time}) of backup history ${selected.id}`
+    : undefined;
 }
 
 function pointText(point: PointInTime | undefined): string {

@@ -46,7 +46,11 @@ function extended(
   const last = history.ranges.at(-1);
   return id !== history.id || last === undefined || time === undefined || revision <= last.to.revision
     ? history
-    : { ...history, ranges: [...history.ranges.slice(0, -1), { ...last, to: { revision, time } }] };
+    : {
+        ...history,
+        latest: { revision, time },
+        ranges: [...history.ranges.slice(0, -1), { ...last, to: { revision, time } }],
+      };
 }
 
 export function catalogText(stores: readonly ListedStore[]): string {
@@ -64,7 +68,19 @@ function storeText({ location, time, backup, histories, clusterUID }: ListedStor
 }
 
 function historyText(history: StoredHistory, ownUid: string | undefined): string {
-  const { id, path, clusterUID, parent, snapshots, unusableSnapshots, ranges, gaps, omitted } = history;
+  const {
+    id,
+    path,
+    clusterUID,
+    parent,
+    snapshots,
+    unusableSnapshots,
+    unusableReason,
+    latest,
+    ranges,
+    gaps,
+    omitted,
+  } = history;
   const owner =
     ownUid === undefined ? '' : clusterUID === ownUid ? ' (this cluster)' : ' (another cluster of this name)';
   const facts = [
@@ -96,6 +112,12 @@ function historyText(history: StoredHistory, ownUid: string | undefined): string
   return [
     `History ${id}: ${facts.join(', ')}`,
     plainTable(['STATE', 'REVISIONS', 'FROM', 'TO', 'NOTE'], rows),
+    ...(latest === undefined
+      ? []
+      : [
+          `A restore ${history.isDefault ? 'without a revision or time' : `with --history ${id}`} gives revision ${latest.revision} (${latest.time}).`,
+        ]),
+    ...(unusableReason === undefined ? [] : [`Unusable: ${unusableReason}.`]),
     ...(omitted === undefined
       ? []
       : [

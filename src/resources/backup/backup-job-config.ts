@@ -77,6 +77,8 @@ const configSchema = v.object({
     id: optional,
     parent: optional,
     version: v.optional(text, DEFAULT_ETCD_VERSION),
+    /** Set for a restore test and an archive. */
+    quotaBytes: v.exactOptional(count),
   }),
   members: membersSchema,
   store: storeSchema,
@@ -85,16 +87,23 @@ const configSchema = v.object({
   isEncrypted: v.boolean(),
   /** The rate limit for uploading to the store and reading back from it. */
   bytesPerSecond: v.exactOptional(count),
+  /** Set for the backup of the data that a restore is about to replace. */
+  isSafetyBackup: v.exactOptional(v.literal(true)),
+  /** How long a one-time EtcdBackup exists after it has completed. */
+  ttlMs: v.exactOptional(v.number()),
   /** Set if the EtcdBackup is a schedule. Each run creates a one-time EtcdBackup and deletes expired backups. */
   schedule: v.nullable(
     v.object({
       /** Set for continuous backup: the maximum period of recent changes that a restore may lose. */
       maxLagMs: v.exactOptional(count),
+      /** Set if restore tests run, for which the archive then records hashes. */
+      isTested: v.exactOptional(v.literal(true)),
       /** The spec of the one-time EtcdBackup that each run creates. */
       runSpec: v.record(v.string(), v.unknown()),
       retention: v.object({
         maxBackups: v.exactOptional(count),
         maxAgeMs: v.exactOptional(count),
+        changesMaxAgeMs: v.exactOptional(count),
         keep: v.exactOptional(keepSchema),
       }),
     }),
@@ -125,6 +134,8 @@ export const ARCHIVE_PORT = 2385;
  * Job.
  */
 export const JOB_ANNOTATION = 'etcd.etcd.io/job';
+/** On the EtcdBackup that the operator creates before a restore in place, with the value `true`. */
+export const SAFETY_BACKUP_ANNOTATION = 'etcd.etcd.io/safety-backup';
 /** On an EtcdBackup that a schedule created: the name of the schedule. */
 export const SCHEDULE_LABEL = 'etcd.etcd.io/schedule';
 

@@ -90,7 +90,7 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
     task,
     labels: jobPodLabelsOf(cluster.name, `${name}-${task}`, task),
     serviceAccount: serviceAccountOf(resolved),
-    environment: [jsonVariable(BACKUP_CONFIG_VARIABLE, jobConfigOf(resolved))],
+    environment: [jsonVariable(BACKUP_CONFIG_VARIABLE, jobConfigOf(resolved, task))],
     // No work volume is needed, because the snapshot is streamed to the store.
     volumes: [
       ...storeVolumes(spec, spec.encryption),
@@ -107,9 +107,9 @@ export function backupPod(resolved: ResolvedBackup, task: JobTask): JobPod {
   };
 }
 
-function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupJobConfig {
+function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTask): BackupJobConfig {
   const { name, namespace, uid, generation, spec } = backup;
-  const { clusterId: id, parent } = cluster;
+  const { clusterId: id, parent, quotaBytes } = cluster;
   return {
     backup: { name, namespace, uid, generation },
     cluster: {
@@ -119,6 +119,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupJobCo
       version: formatEtcdVersion(cluster.version),
       ...(id === undefined ? {} : { id }),
       ...(parent === undefined ? {} : { parent }),
+      ...((task === 'drill' || task === 'archive') && quotaBytes !== undefined ? { quotaBytes } : {}),
     },
     members: membersOf(cluster, settings),
     // Validation guarantees that the field matching `storageType` is set.
@@ -129,6 +130,8 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup): BackupJobCo
     ...(spec.rateLimit === undefined
       ? {}
       : { bytesPerSecond: Math.floor(Number(parseQuantity(spec.rateLimit))) }),
+    ...(backup.isSafetyBackup === true ? { isSafetyBackup: true } : {}),
+    ...(spec.schedule === undefined && spec.ttl !== undefined ? { ttlMs: timeSpanMs(spec.ttl) } : {}),
     schedule: spec.schedule === undefined ? null : scheduleOf(backup),
   };
 }
@@ -155,18 +158,20 @@ function scheduleOf(backup: ResolvedBackup['backup']): NonNullable<BackupJobConf
     suspend: _suspend,
     retentionPolicy = {},
     continuous,
-    drill: _drill,
+    drill,
     ...runSpec
   } = backup.spec;
-  const { maxBackups, maxAge, keep } = retentionPolicy;
+  const { maxBackups, maxAge, changesMaxAge, keep } = retentionPolicy;
   // Earlier releases admitted a maxAge of zero, which is treated as not set.
   const maxAgeMs = maxAge === undefined ? 0 : timeSpanMs(maxAge);
   return {
     ...(continuous === undefined ? {} : { maxLagMs: maxLagMsOf(continuous) }),
+    ...(continuous === undefined || drill === undefined ? {} : { isTested: true }),
     runSpec: { ...runSpec, ...podSettingsOf(backup) },
     retention: {
       ...(maxBackups === undefined ? {} : { maxBackups }),
       ...(maxAgeMs === 0 ? {} : { maxAgeMs }),
+      ...(changesMaxAge === undefined ? {} : { changesMaxAgeMs: timeSpanMs(changesMaxAge) }),
       ...(keep === undefined ? {} : { keep }),
     },
   };

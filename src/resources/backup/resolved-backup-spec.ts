@@ -18,6 +18,7 @@ export type ResolvedBackup = {
     readonly uid: string;
     readonly generation: number;
     readonly spec: EtcdBackupSpec;
+    readonly isSafetyBackup?: boolean;
   };
   readonly cluster: {
     readonly name: string;
@@ -37,6 +38,7 @@ export type ResolvedBackup = {
     readonly image: string;
     /** The size of the member volumes, such as `10Gi`. The cluster's data fits on a work volume of the same size. */
     readonly volumeSize: string;
+    readonly quotaBytes?: number;
     readonly storageClassName: string | undefined;
     /** The Pod settings of the members. Backup Pods inherit their placement and image pull Secrets. */
     readonly podTemplate: PodTemplateSpec | undefined;

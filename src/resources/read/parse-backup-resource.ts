@@ -8,7 +8,7 @@ import { BACKUP_RULES } from '../../api/validation/backup-rules.ts';
 import { findViolatedRule, type RuleSubject } from '../../api/validation/rule-definition.ts';
 import { pickValidFields } from '../../api/validation/validate-against-crd-schema.ts';
 import { valueAt } from '../../api/validation/value-at-field-path.ts';
-import { JOB_ANNOTATION, SCHEDULE_LABEL } from '../backup/backup-job-config.ts';
+import { JOB_ANNOTATION, SAFETY_BACKUP_ANNOTATION, SCHEDULE_LABEL } from '../backup/backup-job-config.ts';
 import { validateJobPodTemplate } from '../backup/job-pod-settings.ts';
 import { jobNameOf } from '../backup/resolved-backup-spec.ts';
 
@@ -34,6 +34,7 @@ export type CachedBackup = {
   /** The name of the Job that takes the backup. */
   readonly jobName: string;
   readonly isCarriedOut: boolean;
+  readonly isSafetyBackup?: boolean;
 };
 
 export function readBackup({ metadata, spec = {}, status }: LiveObject): CachedBackup {
@@ -60,6 +61,7 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): CachedB
     schedule: metadata.labels?.[SCHEDULE_LABEL],
     jobName: job ?? jobNameOf({ backup: metadata }),
     isCarriedOut: job !== undefined,
+    ...(metadata.annotations?.[SAFETY_BACKUP_ANNOTATION] === 'true' ? { isSafetyBackup: true } : {}),
     spec: fields as unknown as EtcdBackupSpec,
     invalid:
       fault === undefined

@@ -2,6 +2,7 @@
 
 import * as v from 'valibot';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { selectionSchema } from '../../model/restore-progress-record.ts';
 import { membersSchema, secretsSchema, storeSchema } from '../backup/backup-job-config.ts';
 
 const text = v.string();
@@ -34,6 +35,10 @@ const configSchema = v.object({
     v.object({ kind: v.literal('upload'), sha256: text, bytes: count }),
     v.object({ kind: v.literal('survivor'), member: text, url: text, maxLearners: count }),
   ]),
+  /** What an earlier Job of this restore selected. It takes precedence over `pick`. */
+  pinned: v.exactOptional(selectionSchema),
+  /** The directory in the store for the backups of the restored cluster. */
+  targetFolder: v.exactOptional(text),
   /** The member that the data is built for. It is initially the only member of the cluster. */
   target: v.object({
     version: text,
@@ -42,6 +47,7 @@ const configSchema = v.object({
     token: text,
     bumpsRevision: v.boolean(),
     revisionFloor: v.optional(v.number(), 0),
+    quotaBytes: v.exactOptional(count),
   }),
   /** The limits for a snapshot of another tool. `missingAuth` is the remedy if such a snapshot has users. */
   snapshot: v.exactOptional(

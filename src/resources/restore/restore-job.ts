@@ -28,6 +28,7 @@ export type ResolvedRestore = {
   readonly store: BackupStore | undefined;
   readonly encryption: BackupEncryption | undefined;
   readonly pick: RestoreJobConfig['pick'];
+  readonly pinned?: RestoreJobConfig['pinned'] | undefined;
   readonly target: RestoreJobConfig['target'];
   readonly snapshot?: RestoreJobConfig['snapshot'];
   readonly isReplacing: boolean;
@@ -137,6 +138,8 @@ function jobOf(resolved: ResolvedRestore): Job {
     secrets: resolved.store === undefined ? [] : secretSourcesOf(resolved.store, encryption),
     isEncrypted: encryption !== undefined,
     pick,
+    ...(resolved.pinned === undefined ? {} : { pinned: resolved.pinned }),
+    targetFolder: `${restore.namespace}/${cluster.name}/`,
     target,
     ...(resolved.snapshot === undefined ? {} : { snapshot: resolved.snapshot }),
     isSecure,

@@ -1,39 +1,16 @@
 import assert from 'node:assert/strict';
-import type { TestContext } from 'node:test';
 import { describe, it } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
 import type { StoreErrorCode } from '../../../src/adapters/backup-store/store-error.ts';
 import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
-import type { History } from '../../../src/backup-catalog/backup-revision-history.ts';
-import { rangesOf } from '../../../src/backup-catalog/restorable-ranges.ts';
 import { lagMsOf } from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { readChanges } from '../../../src/jobs/continuous-backup/read-stored-changes.ts';
 import { allOf } from '../byte-fixtures.ts';
-import { aKey, BackupWorld } from '../support/backup-world.ts';
+import { aKey, type BackupWorld } from '../support/backup-world.ts';
+import { aRunningArchive, stored } from '../support/running-archive.ts';
 
 const NEVER = new AbortController().signal;
-
-async function aRunningArchive(
-  t: TestContext,
-  prepare: (world: BackupWorld) => unknown = () => {},
-): Promise<BackupWorld> {
-  const world = new BackupWorld();
-  t.after(() => world.stopArchive().catch(() => undefined));
-  await prepare(world);
-  await world.startArchive();
-  return world;
-}
-
-/** Returns each history as `ID: FIRST-LAST …`, and the number of snapshots. */
-async function stored(world: BackupWorld): Promise<readonly (string | number)[]> {
-  const histories = await world.histories();
-  const ranges = (history: History) =>
-    rangesOf(history).map(({ first, last }) => `${first.revision}-${last.revision}`);
-  return [
-    ...histories.map((each) => `${each.id}: ${ranges(each).join(' ')}`).toSorted(),
-    histories.flatMap(({ snapshots }) => snapshots).length,
-  ];
-}
 
 /** Advances the clock past the archive's backoff, and waits until the archive has reconnected. */
 async function reconnected(world: BackupWorld, from: number): Promise<void> {
@@ -166,8 +143,9 @@ describe('the archive', () => {
     assert.equal(world.state.problem, 'no quorum');
   });
 
-  it('stores the TTL of a lease in each segment, and a replay grants the lease before its first use', async (t) => {
+  it('stores the TTL of a lease in each segment that uses it', async (t) => {
     const world = await aRunningArchive(t);
+    world.etcd.leases.set(42n, 600n);
     world.etcd.put('lock', 'x', 42n);
     world.etcd.put('lock', undefined);
     world.etcd.put('lock', 'x', 42n);
@@ -180,12 +158,60 @@ describe('the archive', () => {
     );
   });
 
+  it('S1, S2: stores segments while it is behind, and asks for each TTL once, without waiting for it', async (t) => {
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { maxLagMs: 1_000 }));
+    await world.stopArchive();
+    for (let count = 0; count < 600; count++) {
+      world.etcd.leases.set(BigInt(1 + (count % 200)), 600n);
+      world.etcd.put('event', 'x', BigInt(1 + (count % 200)));
+    }
+    const { changes, ttlOf } = world.apis.changes;
+    let [pending, mostPending] = [0, 0];
+    const lookups = t.mock.method(world.apis.changes, 'ttlOf', async (...args: Parameters<typeof ttlOf>) => {
+      mostPending = Math.max(mostPending, ++pending);
+      await nextTurn();
+      pending -= 1;
+      return ttlOf(...args);
+    });
+    const delivered = Promise.withResolvers<void>();
+    // Each change takes 5 ms and is always ready, so no timer gets its turn.
+    t.mock.method(world.apis.changes, 'changes', async function* (...args: Parameters<typeof changes>) {
+      for await (const change of changes(...args)) {
+        world.nowMs += 5;
+        yield change;
+        if (change.revision === world.etcd.revision) {
+          delivered.resolve();
+        }
+      }
+    });
+    await world.startArchive();
+    await delivered.promise;
+    await world.stopArchive();
+    const sizes = world.notifications.flatMap((each) =>
+      each.kind === 'stored' ? [each.segment.last - each.segment.first] : [],
+    );
+    assert.ok(
+      sizes.every((size) => size < 200n),
+      sizes.join(),
+    );
+    assert.equal(lookups.mock.callCount(), 200);
+    assert.ok(mostPending > 1);
+  });
+
+  it('stores a change even if the TTL of its lease cannot be read', async (t) => {
+    const world = await aRunningArchive(t);
+    t.mock.method(world.apis.changes, 'ttlOf', () => Promise.reject(new Error('the member is gone')));
+    world.etcd.put('leased', 'x', 42n);
+    await world.synced();
+    assert.equal(await world.names(), 'leased');
+  });
+
   for (const code of ['STORE_BUSY', 'STORE_OBJECT_EXISTS'] as const) {
     it(`counts nothing as stored after ${code}, retries, and stops on a permanent error`, async (t) => {
       const codes: StoreErrorCode[] = [code, 'STORE_FORBIDDEN'];
       const world = await aRunningArchive(t, (before) => {
         const write: BackupStore['write'] = async (name, bytes, signal) => {
-          if (!name.includes('/changes/')) {
+          if (!name.includes('/segments/')) {
             return before.memory.write(name, bytes, signal);
           }
           await allOf(bytes);

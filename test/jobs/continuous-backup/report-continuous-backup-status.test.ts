@@ -34,7 +34,7 @@ describe('the status of an archive', () => {
       ...{
         history: 'a1',
         newestRevision: 12,
-        newestTime: '2026-03-01T12:00:01Z',
+        newestTime: '2026-03-01T12:00:01.500Z',
         segments: 1,
         lagSeconds: 0,
       },

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
 import type { StoreErrorCode } from '../../../src/adapters/backup-store/store-error.ts';
 import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
+import { rangesOf } from '../../../src/backup-catalog/restorable-ranges.ts';
 import { inChunks } from '../byte-fixtures.ts';
 import { BackupWorld, FOLDER } from '../support/backup-world.ts';
 import { ModelEtcd } from '../support/model-etcd.ts';
@@ -96,6 +97,30 @@ describe('retention', () => {
       (await world.histories())[0]?.segments.map(({ last }) => last),
       [3n, 4n],
     );
+  });
+
+  it('deletes changes by their own age, although an older backup remains', async () => {
+    const world = new BackupWorld();
+    await world.startArchive();
+    for (const schedule of [null, 'nightly', 'nightly', 'nightly']) {
+      for (let count = 0; count < 10; count++) {
+        await world.put('key', String(world.etcd.revision));
+      }
+      await world.backUp(schedule);
+      await world.pass(100);
+    }
+    await world.stopArchive();
+    await world.index();
+    const offered = async () =>
+      (await world.histories())
+        .flatMap(rangesOf)
+        .map(({ first, last }) => `${first.revision}-${last.revision}`);
+    await world.prune({});
+    assert.deepEqual(await offered(), ['1-41']);
+    await world.prune({ changesMaxAgeMs: 60_000 });
+    assert.deepEqual(await offered(), ['1-1', '11-11', '21-21', '31-41']);
+    assert.equal([...world.memory.objects.keys()].filter((name) => name.includes('/segments/')).length, 10);
+    assert.deepEqual(await world.restore({ untilRevision: 32 }), { key: '31' });
   });
 
   it('continues past a locked backup, and reports any failure instead of throwing', async () => {

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
 import type { History } from '../../../src/backup-catalog/backup-revision-history.ts';
+import { nextIndexOf, writeIndex } from '../../../src/backup-catalog/history-index.ts';
 import { readCatalog } from '../../../src/backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../../src/backup-catalog/manifest.ts';
 import { takeCatalogedBackup } from '../../../src/jobs/backup/add-backup-to-history.ts';
@@ -25,6 +26,8 @@ import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
 import type { RetentionPolicy } from '../../../src/jobs/retention/expired-backups.ts';
 import type { PruneResult } from '../../../src/jobs/retention/prune-backups.ts';
 import { pruneBackups } from '../../../src/jobs/retention/prune-backups.ts';
+import type { ChangesPolicy } from '../../../src/jobs/retention/select-objects-to-delete.ts';
+import type { RestoreSelection } from '../../../src/model/restore-progress-record.ts';
 import type { BackupPick } from '../../../src/resources/restore/restore-job-config.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
@@ -52,6 +55,7 @@ export class BackupWorld {
   /** How far the clocks of the Pods are ahead. */
   skewMs = 0;
   maxLagMs = 0;
+  volumeBytesMin: number | undefined;
   readonly memory = aMemoryStore(() => this.nowMs);
   store: BackupStore = this.memory;
   readonly apis = modelApis(() => this.etcd);
@@ -108,18 +112,41 @@ export class BackupWorld {
     schedule: string | null = 'nightly',
     key = this.key,
     isContinuous = this.isArchiving,
+    origin: Pick<BackupManifest, 'purpose' | 'takenBy'> = {},
   ): Promise<BackupManifest> {
     await this.pass(1);
     const deps = { ...this.apis, store: this.store, key, compression: 'none' as const, nowMs: this.wallMs };
-    const cluster = { ...this.#identity(), schedule, isContinuous, clientUrls: ['http://m0'] };
+    const cluster = { ...this.#identity(), ...origin, schedule, isContinuous, clientUrls: ['http://m0'] };
     const manifest = await takeCatalogedBackup({ ...deps, onMember() {}, onProgress() {} }, cluster, NEVER);
     await this.pass(1);
     return manifest;
   }
 
-  prune(policy: Partial<RetentionPolicy>, schedule: string | null = 'nightly'): Promise<PruneResult> {
+  safetyBackUp(): Promise<BackupManifest> {
+    return this.backUp(null, this.key, false, { purpose: 'Safety' });
+  }
+
+  /** Indexes all segments but the newest, which retention does only for a much larger history. */
+  async index(): Promise<void> {
+    for (const history of await this.histories()) {
+      const index = nextIndexOf(history, { floor: 0n, margin: 1 });
+      await (index && writeIndex(this.store, history, index, NEVER));
+    }
+  }
+
+  prune(
+    policy: Partial<RetentionPolicy> & ChangesPolicy,
+    schedule: string | null = 'nightly',
+  ): Promise<PruneResult> {
     const full = { maxBackups: undefined, maxAgeMs: undefined, keep: undefined, ...policy };
-    return pruneBackups(this.store, FOLDER, { ...this.cluster, schedule }, full, this.wallMs(), NEVER);
+    return pruneBackups(
+      this.store,
+      FOLDER,
+      { ...this.cluster, clusterId: this.etcd.clusterId, schedule },
+      full,
+      this.wallMs(),
+      NEVER,
+    );
   }
 
   async startArchive(): Promise<void> {
@@ -137,6 +164,7 @@ export class BackupWorld {
       store,
       key,
       maxLagMs,
+      volumeBytesMin: this.volumeBytesMin,
       onNotification,
       compression: 'none' as const,
       clientUrls: async () => ['http://m0'],
@@ -177,9 +205,9 @@ export class BackupWorld {
     return (await readCatalog(this.store, FOLDER, NEVER)).histories;
   }
 
-  plan(pick: FolderPick = {}, key = this.key): Promise<RestoreSourcePlan> {
+  plan(pick: FolderPick = {}, key = this.key, pinned?: RestoreSelection): Promise<RestoreSourcePlan> {
     return planSource(
-      { store: this.store, key },
+      { store: this.store, key, pinned },
       { kind: 'newest', folder: FOLDER, ...pick },
       this.wallMs(),
       NEVER,
@@ -203,7 +231,10 @@ export class BackupWorld {
       from,
       NEVER,
     )) {
-      keys = change.revision <= revision ? applied(keys, change.events) : keys;
+      keys = applied(keys, change.events);
+      if (change.revision === revision) {
+        break;
+      }
     }
     return keys;
   }

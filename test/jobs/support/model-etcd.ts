@@ -21,6 +21,8 @@ export class ModelEtcd {
   readonly clusterId: EtcdId;
   /** The keys at each revision that this data has had. */
   readonly states = new Map<bigint, Keys>();
+  /** The TTL of each lease. */
+  readonly leases = new Map<bigint, bigint>();
   revision: bigint;
   compactRevision = -1n;
   readonly #changes = new Map<bigint, WatchedChange>();
@@ -137,7 +139,8 @@ export function modelApis(current: () => ModelEtcd) {
   const changes: ChangesApi = {
     changes: (_url, first, signal) => current().watch(first, signal),
     revisionOf: async () => current().revision,
-    ttlOf: async () => 600n,
+    ttlOf: async (_url, id) => current().leases.get(id),
+    leasesOf: async () => [...current().leases.keys()],
   };
   return {
     changes,

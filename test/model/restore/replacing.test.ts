@@ -47,6 +47,26 @@ describe('a Replace', () => {
     assert.partialDeepStrictEqual(run.facts.stored.source, { generation: 2, url: 'http://10.0.0.10:2384' });
   });
 
+  it('B2: pins the first selection, and never offers the data of another', () => {
+    const run = new RestoreRun(aRequest('back'));
+    const selection = { history: 'a1', snapshot: 'monday', revision: 7 };
+    run.settle();
+    run.job = { kind: 'working', progress: { reason: 'Downloading', message: '' }, selection };
+    assert.equal(run.settle(), 'Preparing Downloading');
+    for (const other of [{ ...selection, revision: 8 }, { ...selection, history: 'b2' }, undefined]) {
+      run.job = { ...SERVING_JOB, selection: other };
+      assert.equal(run.settle(), 'Preparing stop-job');
+    }
+    run.job = { ...SERVING_JOB, selection };
+    assert.equal(run.settle(), 'Seeding MembersStop');
+    run.job = { ...SERVING_JOB, url: 'http://10.0.0.10:2384', selection: { ...selection, revision: 8 } };
+    assert.equal(run.settle(), 'Seeding stop-job');
+    assert.partialDeepStrictEqual(run.facts.stored, {
+      source: { url: SERVING_JOB.url },
+      restores: { active: { selection } },
+    });
+  });
+
   const aborts: Record<string, (run: RestoreRun) => string> = {
     'it is cancelled': (run) => run.cancel(),
     'its time runs out': (run) => run.after(16),

@@ -72,6 +72,7 @@ function createFixture(
         if (buildError !== undefined) {
           throw buildError;
         }
+        return { revision };
       },
       stop: async () => undefined,
     }),

@@ -24,7 +24,7 @@ test('lists the histories, ranges and gaps of a cluster, including changes that 
   };
   const status = {
     catalog,
-    archive: { history: 'b2', newestRevision: 9, newestTime: '2026-03-01T14:00:00Z' },
+    archive: { history: 'b2', newestRevision: 9, newestTime: '2026-03-01T14:00:00.250Z' },
   };
   const backup = readBackup({ metadata: { name: 'nightly', uid: 'u', resourceVersion: '1' }, status });
   assert.equal(
@@ -32,13 +32,15 @@ test('lists the histories, ranges and gaps of a cluster, including changes that 
     `s3://b/ (listed at 2026-03-01T13:00:00Z by EtcdBackup nightly)
 
 History b2: path team/demo/, cluster UID uid-2 (this cluster), 1 snapshot
-STATE       REVISIONS  FROM                  TO                    NOTE
-restorable  1-9        2026-03-01T12:00:03Z  2026-03-01T14:00:00Z
-gap         1-2        2026-03-01T12:00:03Z  2026-03-01T12:00:06Z  restorable by revision only
+STATE       REVISIONS  FROM                      TO                        NOTE
+restorable  1-9        2026-03-01T12:00:03.000Z  2026-03-01T14:00:00.250Z
+gap         1-2        2026-03-01T12:00:03.000Z  2026-03-01T12:00:06.000Z  restorable by revision only
+A restore with --history b2 gives revision 9 (2026-03-01T14:00:00.250Z).
 
 History a1: path team/demo/, cluster UID uid-1 (another cluster of this name), 1 snapshot
-STATE       REVISIONS  FROM                  TO  NOTE
-restorable  1          2026-03-01T12:00:01Z
+STATE       REVISIONS  FROM                      TO  NOTE
+restorable  1          2026-03-01T12:00:01.000Z
+A restore with --history a1 gives revision 1 (2026-03-01T12:00:01.000Z).
 `,
   );
 });

@@ -10,6 +10,7 @@ import { FORMATION, restoreRecordOf, type Stage } from './stage.ts';
 export type Invariant =
   | 'lastCopyKept'
   | 'completedMeansServed'
+  | 'selectionIsKept'
   | 'noWriteBeforeCommit'
   | 'revisionNeverDecreases'
   | 'runsAtMostOnce'
@@ -141,6 +142,13 @@ export class InvariantChecker {
   #onRecord(configMap: Json, before: Json): void {
     const { phase, clusterId } = JSON.parse(configMap.data.record);
     const { active } = restoreRecordOf(configMap) ?? {};
+    const { selection, offered = [] } = active ?? {};
+    if (selection !== undefined && offered.some(({ revision }: Json) => revision !== selection.revision)) {
+      this.#fail(
+        'selectionIsKept',
+        `revision ${selection.revision} was selected, but ${JSON.stringify(offered)} was offered`,
+      );
+    }
     if (
       active?.cutover !== undefined &&
       before !== undefined &&

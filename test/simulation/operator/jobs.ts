@@ -12,10 +12,9 @@ import { revisionAt } from './connect-agent.ts';
 import type { Json } from './object-store.ts';
 import { CLUSTER, type Copy, later, ownedBy, type Stage, sleep, traceLine } from './stage.ts';
 
-/** The content of the object store. Any other path is a damaged backup. */
+/** The content of the object store. Any other path but `tuesday` is a damaged backup. */
 const BACKUPS: Readonly<Record<string, { readonly revision: number; readonly bytes: number }>> = {
   monday: { revision: 20, bytes: 1e6 },
-  tuesday: { revision: 40, bytes: 1e6 },
   huge: { revision: 60, bytes: 1e10 },
 };
 
@@ -97,10 +96,17 @@ async function runPod(stage: Stage, job: Json, config: RestoreJobConfig): Promis
     conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: store.timestamp() }],
   });
   report({ job: { reason: 'Downloading', message: 'Downloading.' } });
+  const selection = selectionOf(config, key);
+  if (selection !== undefined) {
+    store.applyStatus(
+      { kind: 'EtcdRestore', metadata: config.restore, status: { selection } },
+      'quorate-selection',
+    );
+  }
   if (!(await runsAfter(8_000))) {
     return;
   }
-  const source = sourceOf(stage, config);
+  const source = selection === undefined ? sourceOf(stage, config) : { ...selection, bytes: 1e6 };
   if ('reason' in source) {
     report({ job: { ...source, message: 'The source cannot be read.', isError: true } });
     setStatus({ phase: 'Failed' });
@@ -133,10 +139,20 @@ async function runPod(stage: Stage, job: Json, config: RestoreJobConfig): Promis
     clusterID: dir.clusterId,
     revision,
     startRevision,
+    ...(selection && { selection }),
   };
   report({ job: { reason: 'DataReady', message: 'Ready.' }, data });
   while (await runsAfter(500)) {}
   copy.endedAtMs = world.nowMs;
+}
+
+/**
+ * The path `tuesday` is a directory whose newest backup differs for every Pod. Unlike a real Pod, this one does not
+ * read the selection from the status, so only the restore record keeps it to the first choice.
+ */
+function selectionOf({ pick, pinned }: RestoreJobConfig, podKey: number) {
+  const isDirectory = pick.kind === 'newest' || (pick.kind === 'named' && pick.name === 'tuesday');
+  return isDirectory ? (pinned ?? { history: 'a1', revision: 40 + podKey }) : undefined;
 }
 
 function sourceOf(
@@ -144,9 +160,7 @@ function sourceOf(
   { pick }: RestoreJobConfig,
 ): { revision: number; bytes: number } | { reason: string; isPermanent?: true } {
   if (pick.kind !== 'survivor') {
-    return (
-      BACKUPS[pick.kind === 'named' ? pick.name : 'tuesday'] ?? { reason: 'BackupDamaged', isPermanent: true }
-    );
+    return BACKUPS[pick.kind === 'named' ? pick.name : ''] ?? { reason: 'BackupDamaged', isPermanent: true };
   }
   const pod = stage.world.kube.pods.find(({ ordinal }) => pick.member === `${CLUSTER}-${ordinal}`);
   const { view, decision } = pod?.agent ?? {};

@@ -49,6 +49,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     focus: { ...RUNNING, hasSchedule: true, actions: ['evictJob'] },
   },
   {
+    name: 'the next Pod of a Job may restore a newer backup',
+    edit: ['model/restore-progress-record.ts', 'a.revision === b.revision', 'true'],
+    breaks: 'selectionIsKept',
+    focus: { ...RUNNING, hasSchedule: true, actions: ['evictJob'] },
+  },
+  {
     name: 'a restore that fails after the cutover is not rolled back',
     edit: ['model/restore/abort.ts', 'cutover === undefined', 'true'],
     breaks: 'everyRestoreEnds',

@@ -1914,9 +1914,9 @@ spec:
                         remove these options from etcd.extraArgs, or upgrade etcd first"
                 pointInTime:
                   description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
-                    directory. With continuous backup, exactly this point is restored. Otherwise, the newest
-                    backup at or before this point is restored. Ignored if `backupName` refers to a one-time
-                    backup.
+                    directory. With a revision, and with continuous backup, exactly this point is restored, or
+                    the restore fails. Without continuous backup, a time selects the newest backup at or
+                    before that time. Not allowed if `backupName` refers to a one-time backup.
                   type: object
                   properties:
                     time:
@@ -2149,6 +2149,22 @@ spec:
                   description: The cluster ID that this restore produced, in hexadecimal. The ID is set when the restore is
                     committed and can no longer be rolled back.
                   type: string
+                selection:
+                  description: What the first Pod of the restore Job selected. Every retry restores the same data.
+                  type: object
+                  required:
+                    - revision
+                  properties:
+                    history:
+                      description: The ID of the backup history. Not set for the snapshot of another tool.
+                      type: string
+                    snapshot:
+                      description: The name of the snapshot, relative to the `path` of the backup store.
+                      type: string
+                    revision:
+                      description: The revision to restore.
+                      type: integer
+                      format: int64
                 job:
                   description: The last report of the restore Job.
                   type: object
@@ -2253,6 +2269,22 @@ spec:
                       description: The first revision that clients see after the restore.
                       type: integer
                       format: int64
+                    selection:
+                      description: The selection that the restored data was built from.
+                      type: object
+                      required:
+                        - revision
+                      properties:
+                        history:
+                          description: The ID of the backup history. Not set for the snapshot of another tool.
+                          type: string
+                        snapshot:
+                          description: The name of the snapshot, relative to the `path` of the backup store.
+                          type: string
+                        revision:
+                          description: The revision to restore.
+                          type: integer
+                          format: int64
                 restoredCluster:
                   description: The name of the cluster that was restored.
                   type: string

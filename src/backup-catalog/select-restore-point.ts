@@ -1,0 +1,171 @@
+/**
+ * Decides which history, snapshot and revision a request means. Restores, restore tests and the listing all ask this
+ * module, and status messages and the plugin repeat the answer in the listing.
+ */
+import type { RestoreSelection } from '../model/restore-progress-record.ts';
+import { lineagesOf } from './backup-history-lineage.ts';
+import type { History, StoredSnapshot } from './backup-revision-history.ts';
+import { isUsable, keyIdOf, mayDecrypt, purposeOf } from './backup-revision-history.ts';
+import type { Route } from './find-backups-for-revision.ts';
+import { routesTo } from './find-backups-for-revision.ts';
+import type { Point } from './restorable-ranges.ts';
+import { describePoint, pointOfSegment, pointOfSnapshot } from './restorable-ranges.ts';
+import type { RestoreTarget } from './select-history-to-restore.ts';
+import { describeTarget, PointMissingError, selectHistory } from './select-history-to-restore.ts';
+
+export type PointRequest = {
+  /** Where the histories were read, for messages. */
+  readonly place: string;
+  readonly target: RestoreTarget;
+  /** The IDs of the available encryption keys. */
+  readonly keyIds: readonly string[];
+  readonly history?: string | undefined;
+  readonly clusterUid?: string | undefined;
+  /** If set, what other EtcdBackups have encrypted with other keys does not block the restore. */
+  readonly schedule?: string | undefined;
+  /** The last report of the archive. */
+  readonly archived?: { readonly history: string; readonly revision: number } | undefined;
+};
+
+export type RestorePoint = {
+  readonly history: History;
+  readonly revision: bigint;
+  readonly routes: readonly Route[];
+  /** A sentence about a newer backup that was passed over. */
+  readonly remark?: string | undefined;
+};
+
+/** Finds the revision that a continuous history had at a time, which takes reading a segment. */
+type RevisionFinder = (history: History, timeMs: number) => Promise<bigint>;
+
+/** @throws NoBackupError, HistoryAmbiguousError, PointMissingError, BackupKeyError, or the error of `revisionAt` */
+export async function selectRestorePoint(
+  histories: readonly History[],
+  request: PointRequest,
+  revisionAt: RevisionFinder,
+): Promise<RestorePoint> {
+  const { target, keyIds } = request;
+  if (target.kind === 'latest') {
+    return selectLatest(histories, request);
+  }
+  const history = selectHistory(histories, request);
+  if (target.kind === 'time' && !history.isContinuous) {
+    return newestPointOf(histories, history, request, target.timeMs);
+  }
+  const revision = target.kind === 'revision' ? target.revision : await revisionAt(history, target.timeMs);
+  return { history, revision, routes: routesTo(history, revision, keyIds) };
+}
+
+/** Selects the point of a request that names no revision or time. Throws like `selectRestorePoint`. */
+export function selectLatest(
+  histories: readonly History[],
+  request: Omit<PointRequest, 'target'>,
+): RestorePoint & { readonly point: Point } {
+  const { archived, place } = request;
+  const history = selectHistory(histories, { ...request, target: { kind: 'latest' } });
+  const selected = newestPointOf(histories, history, request, Infinity);
+  const { revision } = selected;
+  // If the store contradicts the archive's status, objects were lost or the path is wrong.
+  const isContradicted =
+    archived !== undefined &&
+    (archived.history === history.id
+      ? revision < archived.revision && !history.snapshots.some((each) => each.revision === archived.revision)
+      : request.history === undefined && !histories.some(({ id }) => id === archived.history));
+  if (isContradicted) {
+    throw new PointMissingError(
+      `the continuous backup reported that it stored revision ${archived.revision} of backup history ${archived.history}, but ${place} only reaches revision ${revision} of history ${history.id}; to accept the loss of the later changes, restore revision ${revision}`,
+    );
+  }
+  return selected;
+}
+
+/** Returns the point that an earlier attempt of the same restore selected. Throws like `selectRestorePoint`. */
+export function findPinnedPoint(
+  histories: readonly History[],
+  pinned: RestoreSelection,
+  { place, keyIds }: Pick<PointRequest, 'place' | 'keyIds'>,
+): RestorePoint {
+  const history = histories.find(
+    ({ id, folder }) => id === pinned.history && pinned.snapshot?.startsWith(`${folder}${id}/`) !== false,
+  );
+  if (history === undefined) {
+    throw new PointMissingError(
+      `this restore selected revision ${pinned.revision} of backup history ${pinned.history}, which ${place} no longer holds`,
+    );
+  }
+  const revision = BigInt(pinned.revision);
+  // Snapshots after the pinned one were taken while the restore ran. The earlier ones remain as fallbacks.
+  const position = history.snapshots.findIndex(({ objects }) => objects.includes(pinned.snapshot ?? ''));
+  const snapshots = position < 0 ? history.snapshots : history.snapshots.slice(0, position + 1);
+  return { history, revision, routes: routesTo({ ...history, snapshots }, revision, keyIds) };
+}
+
+/** Returns the highest revision that was stored up to `untilMs`, apart from the backups that are never a default. */
+function newestPointOf(
+  histories: readonly History[],
+  history: History,
+  request: Omit<PointRequest, 'target'>,
+  untilMs: number,
+): RestorePoint & { readonly point: Point } {
+  const { schedule, keyIds } = request;
+  const whySkipped = (snapshot: StoredSnapshot): string | undefined => {
+    if (isSafetyBackup(histories, history, snapshot) && snapshot.takenAtMs !== untilMs) {
+      return 'it is the safety backup of data that a restore was about to replace';
+    }
+    if (schedule === undefined || snapshot.schedule === schedule) {
+      return undefined;
+    }
+    if (!isUsable(snapshot)) {
+      return 'it is damaged or cannot be read';
+    }
+    return mayDecrypt(keyIds, keyIdOf(snapshot))
+      ? undefined
+      : `it is encrypted with key ${keyIdOf(snapshot)}`;
+  };
+  const past = history.snapshots.filter(({ takenAtMs }) => takenAtMs <= untilMs);
+  const snapshots = past.filter((each) => whySkipped(each) === undefined);
+  // The schedule's own objects count even if their key is missing, so that the error names the key.
+  const ownKeys = [...keyIds, ...snapshots.filter(isUsable).flatMap((each) => keyIdOf(each) ?? [])];
+  const segments = history.segments.filter(
+    ({ keyId }) => schedule === undefined || mayDecrypt(ownKeys, keyId),
+  );
+  const point = [...segments.map(pointOfSegment), ...snapshots.map(pointOfSnapshot)].reduce<
+    Point | undefined
+  >((best, each) => (best === undefined || each.revision >= best.revision ? each : best), undefined);
+  const skipped = past.findLast(({ revision }) => revision > (point?.revision ?? 0n));
+  const remark =
+    skipped &&
+    `backup of ${describePoint(pointOfSnapshot(skipped))} is not selected by default, because ${whySkipped(skipped)}; to use it, restore revision ${skipped.revision} of backup history ${history.id}`;
+  if (point === undefined) {
+    throw new PointMissingError(`the ${remark}`);
+  }
+  rejectTimeOfNextSnapshot(history, point, untilMs);
+  const routes = routesTo(history, point.revision, keyIds);
+  return { history, revision: point.revision, point, routes, remark: remark && `The newer ${remark}.` };
+}
+
+/** Names and statuses show whole seconds, so a time in the second of a snapshot can mean either side of it. */
+function rejectTimeOfNextSnapshot({ snapshots }: History, before: Point, timeMs: number): void {
+  const next = snapshots.find(
+    ({ takenAtMs, revision }) =>
+      revision > before.revision && takenAtMs > timeMs && takenAtMs - (takenAtMs % 1_000) <= timeMs,
+  );
+  if (next !== undefined) {
+    throw new PointMissingError(
+      `the backup of ${describePoint(pointOfSnapshot(next))} was taken less than a second after ${describeTarget({ kind: 'time', timeMs })}, and can contain later changes; restore the exact time or the revision of that backup, or of the one before it, which is ${describePoint(before)}`,
+    );
+  }
+}
+
+/**
+ * Layouts 1 and 2 do not mark safety backups. There, a safety backup is recognized as the last backup of a history that
+ * a restore in place has ended.
+ */
+function isSafetyBackup(histories: readonly History[], history: History, snapshot: StoredSnapshot): boolean {
+  const purpose = purposeOf(snapshot);
+  if (purpose !== undefined || snapshot.schedule !== undefined || snapshot !== history.snapshots.at(-1)) {
+    return purpose === 'Safety';
+  }
+  const lineage = lineagesOf(histories).find((each) => each.includes(history)) ?? [];
+  return history.snapshots.length > 1 && lineage.some(({ generation }) => generation > history.generation);
+}

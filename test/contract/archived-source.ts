@@ -1,0 +1,114 @@
+/** A real etcd and a store, with the operations of the Jobs. */
+
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
+import { databaseOf } from '../../src/adapters/etcd/read-offline-cluster-metadata.ts';
+import { folderOf } from '../../src/backup-catalog/backup-names.ts';
+import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
+import { takeCatalogedBackup } from '../../src/jobs/backup/add-backup-to-history.ts';
+import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { verifyBackup } from '../../src/jobs/verify/verify-backup.ts';
+import { systemClock } from '../../src/runtime/clock.ts';
+import { aStoreDirectory } from '../adapters/backup-store/store-directory-fixture.ts';
+import { type EtcdOptions, startEtcd } from '../support/etcd-process.ts';
+import { etcdutlOf } from '../support/installed-etcd.ts';
+import { claimLoopbackAddresses } from '../support/loopback-address.ts';
+import { versionOf } from '../support/render-input-fixture.ts';
+import { apisOf, openClients, STORED_CLUSTER, startTestArchive } from './stored-cluster-fixture.ts';
+
+const LATEST = { kind: 'newest', folder: folderOf(STORED_CLUSTER) } as const;
+
+/** Starts a member, and provides a store with the operations of the Jobs. */
+export async function aSource(t: TestContext, version: string, extraConfig: EtcdOptions['extraConfig'] = {}) {
+  const { signal } = t;
+  const addresses = await claimLoopbackAddresses();
+  const clients = openClients();
+  const started: Awaited<ReturnType<typeof startEtcd>>[] = [];
+  t.after(async () => {
+    clients.close();
+    await Promise.all(started.map((each) => each.stop('SIGKILL')));
+    await addresses[Symbol.asyncDispose]();
+  });
+  const start = async (dataDirectory: string) => {
+    const etcd = await startEtcd({
+      version,
+      address: addresses.of(started.length),
+      dataDirectory,
+      extraConfig,
+      signal,
+    });
+    started.push(etcd);
+    return etcd;
+  };
+  const dataDirectory = join(aStoreDirectory(), 'data');
+  const etcd = await start(dataDirectory);
+  const [url, apis, store] = [etcd.clientUrl, apisOf(clients), createFolderStore(aStoreDirectory())];
+  const client = clients.of(url);
+  const etcdutl = await etcdutlOf(version, signal);
+  const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
+  const target = { store, key: undefined, compression: 'zstd' } as const;
+  return {
+    ...{ etcd, client, store, apis, clients, etcdutl, dataDirectory },
+    put: async (key: string, value: Buffer | string = 'x', lease = '0') =>
+      BigInt(
+        (await client.kv.put({ key: Buffer.from(key), value: Buffer.from(value), lease })).header.revision,
+      ),
+    grant: async (TTL: number, ID = '0') => (await client.leaseClient.leaseGrant({ TTL, ID })).ID,
+    archive: async (options = {}) => {
+      const archive = startTestArchive(clients, url, { ...target, ...options }, signal);
+      await archive.follows;
+      return archive;
+    },
+    backUp: (overrides = {}) =>
+      takeCatalogedBackup(
+        { ...apis, ...target, nowMs: Date.now, onMember() {}, onProgress() {}, ...overrides },
+        {
+          ...STORED_CLUSTER,
+          uid: null,
+          generation: 1,
+          schedule: `run-${randomBytes(4).toString('hex')}`,
+          clientUrls: [url],
+        },
+        signal,
+      ),
+    history: async () =>
+      (await readCatalog(store, '', signal)).histories[0] ?? assert.fail('nothing is stored'),
+    verify: () =>
+      verifyBackup({ ...target, programs, clock: systemClock }, LATEST, version, aStoreDirectory(), signal),
+    restore: async (
+      pick = {},
+      { batchBytes, ...options }: { batchBytes?: number; quotaBytes?: number } = {},
+    ) => {
+      const folder = aStoreDirectory();
+      const peerUrl = `http://${addresses.of(started.length)}:2380`;
+      const data = { dataDirectory: join(folder, 'data'), memberName: 'm0', peerUrl, token: 'restored' };
+      const built = await buildSelectedData(
+        { ...target, etcdutl, hasher: undefined, etcd: createPrivateEtcd(programs.etcd), batchBytes },
+        { ...LATEST, ...pick },
+        { ...data, ...options, version: versionOf(version), bumpsRevision: false },
+        join(folder, 'work'),
+        signal,
+      );
+      const bytes = statSync(databaseOf(data.dataDirectory)).size;
+      return { ...built, bytes, client: clients.of((await start(data.dataDirectory)).clientUrl) };
+    },
+  };
+}
+
+type Client = Awaited<ReturnType<typeof aSource>>['client'];
+
+export async function dump(client: Client, revision = 0n) {
+  return (await client.kv.range({ key: Buffer.of(0), range_end: Buffer.of(0), revision: String(revision) }))
+    .kvs;
+}
+
+export async function leasesOf(client: Client): Promise<Record<string, string>> {
+  const { leases } = await client.listLeases({});
+  const ttlOf = async (ID: string) => [ID, (await client.leaseTimeToLive(BigInt(ID), {})).grantedTTL];
+  return Object.fromEntries(await Promise.all(leases.map(({ ID }) => ttlOf(ID))));
+}

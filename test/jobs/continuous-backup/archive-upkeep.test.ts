@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { describe, it } from 'node:test';
+import { purposeOf } from '../../../src/backup-catalog/backup-revision-history.ts';
+import { aRunningArchive, stored } from '../support/running-archive.ts';
+
+describe('the archive', () => {
+  it('S3: takes interim snapshots by volume, and thins them out without a retention policy', async (t) => {
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { volumeBytesMin: 320_000 }));
+    for (let count = 0; count < 60; count++) {
+      await world.put('key', String(count));
+    }
+    await world.stopArchive();
+    await world.prune({});
+    const [{ snapshots } = assert.fail()] = await world.histories();
+    assert.deepEqual(snapshots.map(purposeOf), [undefined, 'Interim', 'Interim', 'Interim']);
+    assert.ok(((await world.plan()).routes[0]?.segments.length ?? Infinity) <= 5);
+    assert.deepEqual(await stored(world), ['a1: 1-61', 4]);
+    assert.deepEqual(
+      (await world.prune({ maxBackups: 1 })).removed,
+      [],
+      'an interim snapshot displaces no backup',
+    );
+  });
+
+  it('abandons an interim snapshot before it makes the database exceed its quota', async (t) => {
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { volumeBytesMin: 1 }));
+    const { value: status } = await world.apis.maintenance.status();
+    t.mock.method(world.apis.snapshots, 'snapshot', async (_url: string, signal: AbortSignal) => {
+      t.mock.method(world.apis.maintenance, 'status', async () => ({
+        kind: 'answered',
+        value: { ...status, dbSizeBytes: 2e9 },
+      }));
+      await once(signal, 'abort');
+      throw signal.reason;
+    });
+    await world.put('a');
+    while (
+      !world.notifications.some(
+        (each) => each.kind === 'upkeep-failed' && /grew toward its quota/.test(each.why),
+      )
+    ) {
+      await world.pass(1);
+    }
+    assert.deepEqual(await stored(world), ['a1: 1-2', 1]);
+  });
+
+  it('keeps storing changes if an interim snapshot fails', async (t) => {
+    const world = await aRunningArchive(t, (before) => Object.assign(before, { volumeBytesMin: 1 }));
+    t.mock.method(world.apis.snapshots, 'snapshot', async () => ({ kind: 'unknown', why: 'busy' }));
+    await world.put('a');
+    await world.waitForNotification('upkeep-failed');
+    await world.put('b');
+    assert.equal(await world.names(), 'a b');
+  });
+});
