@@ -7,7 +7,7 @@ import type { S3Settings } from '../../src/adapters/backup-store/store-settings.
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
 import { startS3Server } from '../../test/contract/s3-server.ts';
 import { type Clients, openClients } from '../../test/contract/stored-cluster-fixture.ts';
-import { type EtcdProcess, startEtcd } from '../../test/support/etcd-process.ts';
+import { type EtcdOptions, type EtcdProcess, startEtcd } from '../../test/support/etcd-process.ts';
 import { installedEtcd } from '../../test/support/installed-etcd.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
@@ -22,7 +22,7 @@ const QUOTA_BYTES = 8 * 1_024 ** 3;
 
 export type DataEnvironment = {
   readonly folder: string;
-  readonly store: S3Settings;
+  readonly store: S3Settings & { readonly bucketFolder: string };
   readonly clients: Clients;
   readonly clientUrls: readonly string[];
   /** Returns a loopback address whose ports are reserved for this benchmark, for starting additional members. */
@@ -90,4 +90,15 @@ async function fill(clients: Clients, url: string, megabytes: number, signal: Ab
     }
   };
   await Promise.all(Array.from({ length: WRITES_AT_ONCE }, write));
+}
+
+/** Starts a one-member cluster at the address `ordinal`. */
+export function startSingleMember(
+  { version, address }: DataEnvironment,
+  ordinal: number,
+  dataDirectory: string,
+  extraConfig: EtcdOptions['extraConfig'] = {},
+): Promise<EtcdProcess> {
+  const options = { version: formatEtcdVersion(version), address: address(ordinal), signal: NEVER_ABORTED };
+  return startEtcd({ ...options, dataDirectory, extraConfig });
 }

@@ -7,6 +7,7 @@ import { formatSeconds } from '../harness/report.ts';
 import { samplesOf } from '../harness/sample.ts';
 import { createSeries, type RunContext, runRounds, runSeries, side } from '../harness/series.ts';
 import { allAtMost, relativeTarget, shareOfBaseline, timesBaseline } from '../harness/target.ts';
+import { measureAgeGroup, measureChurnGroup, measureLagGroup } from './continuous-groups.ts';
 import type { DataEnvironment } from './environment.ts';
 import { measureArchive } from './measure-archive.ts';
 import {
@@ -26,10 +27,13 @@ export const DATA_GROUPS = {
   latency: measureLatencyGroup,
   archive: measureArchiveGroup,
   segments: measureSegmentsGroup,
+  lag: measureLagGroup,
+  churn: measureChurnGroup,
+  age: measureAgeGroup,
 };
 
-/** The duration of each write rate measurement, and the number of change segments to restore. */
-export type Amounts = { readonly seconds: number; readonly segments: number };
+/** The duration of each write rate measurement, the number of change segments to restore, and the age of a store. */
+export type Amounts = { readonly seconds: number; readonly segments: number; readonly days: number };
 
 /** Stops a backup or restore that hangs. */
 const RUN_MS_MAX = 3_600_000;
@@ -136,7 +140,7 @@ async function measureSegmentsGroup(
   const runs = compare([all], [tenth]);
   return {
     title: `A restore that replays ${segments} change segments`,
-    notes: ['Each segment has one revision. Both restores list the whole store.'],
+    notes: ['Each segment has one revision.'],
     floorName: 'a tenth of the segments',
     figures: [
       buildFigure('restore', 's', runs, ({ ms }) => ms / 1_000, timesBaseline(10)),

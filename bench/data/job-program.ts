@@ -6,11 +6,14 @@ import type { BackupStore } from '../../src/adapters/backup-store/backup-store.t
 import { openStore } from '../../src/adapters/backup-store/open-store.ts';
 import type { StoreSettings } from '../../src/adapters/backup-store/store-settings.ts';
 import { openBackupApis } from '../../src/adapters/etcd/etcd3-connect-for-backups.ts';
-import { folderOf, snapshotNameOf } from '../../src/backup-catalog/backup-names.ts';
-import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
+import { folderOf } from '../../src/backup-catalog/backup-names.ts';
+import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
+import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
+import { takeCatalogedBackup } from '../../src/jobs/backup/add-backup-to-history.ts';
 import { archiveCluster } from '../../src/jobs/continuous-backup/start-continuous-backup.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { pruneBackups } from '../../src/jobs/retention/prune-backups.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { parseKibibytes } from '../harness/process-usage.ts';
 
@@ -23,7 +26,13 @@ export type JobConfig = { readonly store: StoreSettings } & (
       readonly isCompressedAndEncrypted: boolean;
     }
   /** Runs until SIGTERM. */
-  | { readonly work: 'archive'; readonly clientUrls: readonly string[] }
+  | {
+      readonly work: 'archive';
+      readonly clientUrls: readonly string[];
+      readonly maxLagMs?: number;
+      readonly quotaBytes?: number;
+    }
+  | { readonly work: 'prune' | 'list' }
   | { readonly work: 'upload' | 'download'; readonly file: string; readonly name: string }
   | {
       readonly work: 'restore';
@@ -33,14 +42,12 @@ export type JobConfig = { readonly store: StoreSettings } & (
       readonly peerUrl: string;
       /** The revision to restore. If undefined, the newest backup is restored without later changes. */
       readonly revision: number | undefined;
+      readonly quotaBytes?: number;
     }
 );
 
-/** Written to stdout when the archive starts to follow the cluster. */
-export const ARCHIVE_STARTED = 'follows\n';
-
 /** The default value in the spec. */
-const MAX_LAG_MS = 10_000;
+export const MAX_LAG_MS = 10_000;
 const NEVER = new AbortController().signal;
 const KEY = { bytes: Buffer.alloc(32, 'secret'), id: 'be9c4be9c4be9c40', earlier: [] };
 
@@ -50,24 +57,27 @@ async function backUp(
   isCompressedAndEncrypted: boolean,
 ): Promise<void> {
   const apis = openBackupApis();
-  await takeBackup(
+  await takeCatalogedBackup(
     {
       ...apis,
       store,
       key: isCompressedAndEncrypted ? KEY : undefined,
       compression: isCompressedAndEncrypted ? 'zstd' : 'none',
-      nameOf: snapshotNameOf,
       onProgress: () => {},
       onMember: () => {},
       nowMs: Date.now,
     },
-    { ...MEASURED_CLUSTER, uid: null, generation: 1, schedule: null, clientUrls },
+    { ...MEASURED_CLUSTER, uid: null, generation: 1, schedule: 'bench', clientUrls },
     NEVER,
   );
   apis.close();
 }
 
-async function archive(store: BackupStore, clientUrls: readonly string[]): Promise<void> {
+/** Prints a line when it starts to follow the cluster, and a line with the last revision of each stored segment. */
+async function archive(
+  store: BackupStore,
+  { clientUrls, maxLagMs = MAX_LAG_MS, quotaBytes }: Extract<JobConfig, { work: 'archive' }>,
+): Promise<void> {
   const stop = new AbortController();
   process.once('SIGTERM', () => stop.abort());
   const apis = openBackupApis();
@@ -77,9 +87,14 @@ async function archive(store: BackupStore, clientUrls: readonly string[]): Promi
       store,
       key: undefined,
       compression: 'zstd',
-      maxLagMs: MAX_LAG_MS,
+      maxLagMs,
+      quotaBytes,
       clientUrls: async () => clientUrls,
-      onNotification: ({ kind }) => void (kind === 'follows' ? process.stdout.write(ARCHIVE_STARTED) : 0),
+      onNotification: (news) => {
+        if (news.kind === 'follows' || news.kind === 'stored') {
+          process.stdout.write(`stored ${news.kind === 'stored' ? news.segment.last : news.from}\n`);
+        }
+      },
     },
     { ...MEASURED_CLUSTER, uid: null, generation: 1, schedule: 'bench' },
     stop.signal,
@@ -88,7 +103,7 @@ async function archive(store: BackupStore, clientUrls: readonly string[]): Promi
 }
 
 async function restore(store: BackupStore, config: Extract<JobConfig, { work: 'restore' }>): Promise<void> {
-  const { programs, workDirectory, revision, version, peerUrl } = config;
+  const { programs, workDirectory, revision, version, peerUrl, quotaBytes } = config;
   const { etcd, etcdutl } = programs;
   await buildSelectedData(
     { store, key: undefined, etcdutl, hasher: etcdutl, etcd: createPrivateEtcd(etcd) },
@@ -104,6 +119,7 @@ async function restore(store: BackupStore, config: Extract<JobConfig, { work: 'r
       peerUrl,
       token: 'restored',
       bumpsRevision: true,
+      quotaBytes,
     },
     `${workDirectory}/work`,
     NEVER,
@@ -116,7 +132,22 @@ export async function run(config: JobConfig): Promise<void> {
   if (config.work === 'back-up') {
     await backUp(store, config.clientUrls, config.isCompressedAndEncrypted);
   } else if (config.work === 'archive') {
-    await archive(store, config.clientUrls);
+    await archive(store, config);
+  } else if (config.work === 'prune') {
+    const policy = { maxBackups: 1_000, maxAgeMs: undefined, keep: undefined };
+    const { refused } = await pruneBackups(
+      store,
+      folderOf(MEASURED_CLUSTER),
+      { uid: null, schedule: 'bench' },
+      policy,
+      Date.now(),
+      NEVER,
+    );
+    if (refused !== undefined) {
+      throw new Error(refused);
+    }
+  } else if (config.work === 'list') {
+    summaryOf((await readCatalog(store, '', NEVER)).histories);
   } else if (config.work === 'upload') {
     await store.write(config.name, createReadStream(config.file), NEVER);
   } else if (config.work === 'download') {

@@ -22,6 +22,7 @@ const command = new Command('bench-data')
   .addOption(runsOption(3))
   .option('--seconds <n>', 'duration of each write rate measurement', parsePositiveNumber, 15)
   .option('--segments <n>', 'number of change segments to restore', wholeNumber(10, 1_000_000), 10_000)
+  .option('--days <n>', 'age of the store, with 17,280 segments a day', wholeNumber(1, 1_000), 365)
   .addOption(onlyOption(GROUPS))
   .addOption(etcdOption());
 const {

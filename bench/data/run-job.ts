@@ -1,12 +1,13 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { build } from 'esbuild';
 import { parsedProtosPlugin } from '../../scripts/slim/parsed-protos-plugin.ts';
 import { JOB_NODE_FLAGS } from '../../src/resources/backup/job-pod.ts';
-import { ARCHIVE_STARTED, type JobConfig } from './job-program.ts';
+import type { JobConfig } from './job-program.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 
@@ -48,30 +49,47 @@ export async function runJob(program: string, config: JobConfig, signal: AbortSi
   return { ms: performance.now() - startedMs, peakMB: kibibytesToMB(output) };
 }
 
-/**
- * Starts an archive job. `stop` waits until all changes that the job has seen are stored, and returns its peak memory
- * in MB.
- */
+export type RunningArchive = Disposable & {
+  /** The revision at which the archive started, and the last revision of each segment, with the time of the report. */
+  readonly reports: readonly { readonly revision: number; readonly atMs: number }[];
+  readonly untilStored: (revision: number) => Promise<void>;
+  /** Waits until all changes that the job has seen are stored, and returns its peak memory in MB. */
+  readonly stop: () => Promise<number>;
+};
+
+/** Starts an archive job, and resolves when it follows the cluster. Disposing of the result kills the job. */
 export async function startArchive(
   program: string,
   config: Extract<JobConfig, { work: 'archive' }>,
   signal: AbortSignal,
-): Promise<Disposable & { readonly stop: () => Promise<number> }> {
+): Promise<RunningArchive> {
   const child = start(program, config, signal);
   const ended = once(child, 'close');
   // An abort rejects this promise before `stop` awaits it.
   ended.catch(() => undefined);
-  const [first] = await once(child.stdout, 'data');
-  if (String(first) !== ARCHIVE_STARTED) {
-    throw new Error(`the archive job failed to start: unexpected output: ${first}`);
-  }
-  const rest = text(child.stdout);
+  const reports: RunningArchive['reports'][number][] = [];
+  let lastLine = '';
+  const lines = createInterface(child.stdout).on('line', (line) => {
+    lastLine = line;
+    if (line.startsWith('stored ')) {
+      reports.push({ revision: Number(line.split(' ')[1]), atMs: performance.now() });
+    }
+  });
+  const exited = ended.then(() => Promise.reject(new Error('the archive job has exited')));
+  exited.catch(() => undefined);
+  const untilStored = async (revision: number): Promise<void> => {
+    while ((reports.at(-1)?.revision ?? -1) < revision) {
+      await Promise.race([once(lines, 'line'), exited]);
+    }
+  };
+  await untilStored(0);
   return {
+    ...{ reports, untilStored },
     [Symbol.dispose]: () => void child.kill('SIGKILL'),
     stop: async () => {
       child.kill('SIGTERM');
       await ended;
-      return kibibytesToMB((await rest).replaceAll(ARCHIVE_STARTED, ''));
+      return kibibytesToMB(lastLine);
     },
   };
 }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Clients } from '../../test/contract/stored-cluster-fixture.ts';
 
-const VALUE = 'v'.repeat(512);
+const VALUE = Buffer.alloc(512, 'v');
 const KEYS = 10_000;
 
 /** Sends writes at a fixed rate, without waiting for earlier writes to finish. */
@@ -11,20 +11,31 @@ export type WriteLoad = AsyncDisposable & {
    * failed.
    */
   readonly take: () => readonly number[];
+  /** By revision. */
+  readonly acknowledgedAtMs: ReadonlyMap<number, number>;
 };
 
-/** Starts sending `perSecond` writes per second to the members in round-robin order. */
-export function startWrites(clients: Clients, urls: readonly string[], perSecond: number): WriteLoad {
+/** Starts sending `perSecond` writes per second to the members in round-robin order. Each key has one of `leases`. */
+export function startWrites(
+  clients: Clients,
+  urls: readonly string[],
+  perSecond: number,
+  leases: readonly string[] = ['0'],
+): WriteLoad {
   const startedMs = performance.now();
   const inFlight = new Set<Promise<void>>();
   let latencies: number[] = [];
+  const acknowledgedAtMs = new Map<number, number>();
   let isStopped = false;
   let failure: { readonly error: unknown } | undefined;
   const write = async (number: number, dueMs: number): Promise<void> => {
-    await clients
-      .of(urls[number % urls.length] ?? '')
-      .put(`load/${number % KEYS}`)
-      .value(VALUE);
+    const request = {
+      key: Buffer.from(`load/${number % KEYS}`),
+      value: VALUE,
+      lease: leases[number % leases.length] ?? '0',
+    };
+    const { header } = await clients.of(urls[number % urls.length] ?? '').kv.put(request);
+    acknowledgedAtMs.set(Number(header.revision), performance.now());
     latencies.push(performance.now() - dueMs);
   };
   const running = (async () => {
@@ -42,6 +53,7 @@ export function startWrites(clients: Clients, urls: readonly string[], perSecond
     }
   })();
   return {
+    acknowledgedAtMs,
     take: () => {
       if (failure !== undefined) {
         throw failure.error;
