@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:762afaa260db53d8da2ce6605575a4a9e9158a9d905791d0376f33914fc7d5fe
+# Sources: sha256:0f1aec9ed77951e9b1d390101d0a471f8b26bb6a5987c90fd81fcc2f2776c1c5
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

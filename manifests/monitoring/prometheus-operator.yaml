@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:762afaa260db53d8da2ce6605575a4a9e9158a9d905791d0376f33914fc7d5fe
+# Sources: sha256:0f1aec9ed77951e9b1d390101d0a471f8b26bb6a5987c90fd81fcc2f2776c1c5
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

@@ -3,7 +3,7 @@
 import type { EtcdId } from '../model/member.ts';
 import type { NamedBackup } from './backup-names.ts';
 import type { BackupManifest, BackupPurpose } from './manifest.ts';
-import type { Segment } from './segment-names.ts';
+import type { Segment, SegmentDirectory } from './segment-names.ts';
 import { UNKNOWN_KEY } from './segment-names.ts';
 
 export type StoredSnapshot = NamedBackup & {
@@ -19,8 +19,8 @@ export type UsableSnapshot = StoredSnapshot & { readonly manifest: BackupManifes
 
 /** See `history-index.ts`. */
 export type HistoryIndex = {
-  /** Segments whose names sort after this name are not in the index. */
-  readonly after: string;
+  /** In each directory, the segments whose names sort after this name are not in the index. */
+  readonly after: Readonly<Record<SegmentDirectory, string>>;
   readonly runs: readonly Segment[];
   readonly manifests: readonly BackupManifest[];
 };

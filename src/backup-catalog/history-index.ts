@@ -12,8 +12,8 @@ import type { History, HistoryIndex } from './backup-revision-history.ts';
 import { isUsable } from './backup-revision-history.ts';
 import { manifestSchema } from './manifest.ts';
 import { locateManifest, manifestNameOf } from './read-backup-manifest.ts';
-import type { Segment } from './segment-names.ts';
-import { countOf } from './segment-names.ts';
+import type { Segment, SegmentDirectory } from './segment-names.ts';
+import { countOf, segmentDirectoryOf } from './segment-names.ts';
 import { justBefore, RUN_SEGMENTS_MAX } from './segment-runs.ts';
 
 const INDEX_FORMAT = 1;
@@ -35,7 +35,7 @@ const integer = v.pipe(v.number(), v.safeInteger());
 /** Names are relative to the directory of the history. */
 const indexSchema = v.object({
   format: v.literal(INDEX_FORMAT),
-  after: v.string(),
+  after: v.object({ changes: v.string(), segments: v.string() }),
   /** Name, first revision, last revision, time, number of objects, whether late, and key ID. */
   runs: v.array(
     v.tuple([v.string(), integer, integer, integer, integer, v.boolean(), v.nullable(v.string())]),
@@ -60,7 +60,7 @@ export async function readIndex(
       const json = zstdDecompressSync(packed, { maxOutputLength: INDEX_BYTES_MAX }).toString();
       const { after, runs, manifests } = v.parse(indexSchema, JSON.parse(json));
       return {
-        after: `${directory}${after}`,
+        after: eachDirectory((kind) => `${directory}${after[kind]}`),
         runs: runs.map(([file, first, last, lastSeenAtMs, count, isLate, keyId]) => ({
           ...{ name: `${directory}${file}`, first: BigInt(first), last: BigInt(last) },
           ...{ lastSeenAtMs, isLate, keyId, ...(count > 1 ? { count } : {}) },
@@ -85,9 +85,9 @@ type IndexOptions = {
 
 /** Returns the index that `history` should have, or undefined if its current index is good enough. Pure. */
 export function nextIndexOf(history: History, { floor, margin }: IndexOptions): HistoryIndex | undefined {
-  const { after = `${history.folder}${history.id}/changes`, runs = [], manifests = [] } = history.index ?? {};
+  const { after, runs = [], manifests = [] } = history.index ?? {};
   const known = new Set(runs);
-  const open = history.segments.filter((each) => !known.has(each)).toSorted(byName);
+  const open = history.segments.filter((each) => !known.has(each));
   let left = countOf(open);
   const end = open.findIndex(({ count = 1 }) => {
     left -= count;
@@ -103,10 +103,20 @@ export function nextIndexOf(history: History, { floor, margin }: IndexOptions): 
     countOf(settled) >= Math.min(RUN_SEGMENTS_MAX, Math.max(1, margin)) ||
     runs.some(({ first }) => first <= floor) ||
     current.filter((each) => !indexed.has(manifestNameOf(each))).length >= NEW_MANIFESTS_MIN;
-  const next = settled.length === 0 ? undefined : open[end];
+  const cursorOf = (kind: SegmentDirectory): string => {
+    const namesIn = (segments: readonly Segment[]): readonly string[] =>
+      segments
+        .filter((each) => segmentDirectoryOf(each) === kind)
+        .map(({ name }) => name)
+        .toSorted();
+    const [next] = namesIn(open.slice(settled.length));
+    // The last segment of a directory is never folded, so its name is known.
+    const last = namesIn(settled).at(-1) ?? after?.[kind] ?? `${history.folder}${history.id}/${kind}/`;
+    return next === undefined ? last : justBefore(next);
+  };
   return isDue
     ? {
-        after: next === undefined ? after : justBefore(next.name),
+        after: eachDirectory(cursorOf),
         runs: [...runs, ...settled]
           .filter(({ last }) => last > floor)
           .map((run) => (run.first > floor ? run : { ...run, first: floor + 1n })),
@@ -115,8 +125,8 @@ export function nextIndexOf(history: History, { floor, margin }: IndexOptions): 
     : undefined;
 }
 
-function byName(a: Segment, b: Segment): number {
-  return a.name < b.name ? -1 : 1;
+function eachDirectory(nameOf: (kind: SegmentDirectory) => string): HistoryIndex['after'] {
+  return { changes: nameOf('changes'), segments: nameOf('segments') };
 }
 
 /** Stores `index` as the successor of the indexes of `history`, and returns the names of those that are obsolete. */
@@ -129,7 +139,7 @@ export async function writeIndex(
   const directory = `${folder}${id}/`;
   const content: v.InferInput<typeof indexSchema> = {
     format: INDEX_FORMAT,
-    after: after.slice(directory.length),
+    after: eachDirectory((kind) => after[kind].slice(directory.length)),
     runs: runs.map(({ name, first, last, lastSeenAtMs, count = 1, isLate, keyId }) => [
       name.slice(directory.length),
       Number(first),

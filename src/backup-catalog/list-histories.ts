@@ -7,14 +7,20 @@ import type { NamedBackup } from './backup-names.ts';
 import { readSnapshotName } from './backup-names.ts';
 import type { History } from './backup-revision-history.ts';
 import { isIndexName } from './history-index.ts';
-import { readSegmentName } from './segment-names.ts';
+import {
+  readSegmentName,
+  SEGMENT_DIRECTORIES,
+  type SegmentDirectory,
+  segmentDirectoryOf,
+} from './segment-names.ts';
 
 export type ListedSnapshot = NamedBackup & { readonly objects: StoredObject[] };
 
 export type Listing = Pick<History, 'id' | 'folder' | 'clusterId' | 'timeline'> & {
   readonly snapshots: Map<string, ListedSnapshot>;
   readonly indexNames: string[];
-  hasSegments: boolean;
+  /** The directories that can have segments. */
+  directories: readonly SegmentDirectory[];
 };
 
 /** With their manifests, this many snapshots take about 500 MB of memory. */
@@ -37,8 +43,10 @@ export async function listHistories(
   const listUntilSegment = async (after: string | undefined): Promise<string | undefined> => {
     for await (const object of store.list(prefix, signal, after)) {
       const listing = listingOf(listings, object.name);
-      if (listing?.hasSegments === false && readSegmentName(object.name) !== undefined) {
-        listing.hasSegments = true;
+      if (listing?.directories.length === 0 && readSegmentName(object.name) !== undefined) {
+        listing.directories = SEGMENT_DIRECTORIES.slice(
+          SEGMENT_DIRECTORIES.indexOf(segmentDirectoryOf(object)),
+        );
         return `${listing.folder}${listing.id}/snapshots`;
       }
       snapshots += listing !== undefined && addObject(listing, object) ? 1 : 0;
@@ -60,7 +68,7 @@ function listingOf(listings: Map<string, Listing>, name: string): Listing | unde
   const { folder = '', id = '', hex = '', timeline = '1' } = DIRECTORY.exec(name)?.groups ?? {};
   const clusterId = etcdIdOfHex(hex);
   if (clusterId !== undefined && !listings.has(`${folder}${id}`)) {
-    const content = { snapshots: new Map(), indexNames: [], hasSegments: false };
+    const content = { snapshots: new Map(), indexNames: [], directories: [] };
     listings.set(`${folder}${id}`, { id, folder, clusterId, timeline: Number(timeline), ...content });
   }
   return listings.get(`${folder}${id}`);

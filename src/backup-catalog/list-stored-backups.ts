@@ -12,7 +12,7 @@ import { listHistories } from './list-histories.ts';
 import type { BackupManifest } from './manifest.ts';
 import { takenAtMsOf } from './manifest.ts';
 import { BackupDamagedError, manifestNameOf, readManifest } from './read-backup-manifest.ts';
-import { segmentPrefixOf } from './segment-names.ts';
+import { type SegmentDirectory, segmentPrefixOf } from './segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX, RunFolder } from './segment-runs.ts';
 
 export type Catalog = {
@@ -53,7 +53,7 @@ export async function readCatalog(
     const index = await loadIndex(reader, listing);
     const [snapshots, folded] = await Promise.all([
       readSnapshots(reader, listing, completeSnapshotsOf(listing)),
-      foldSegments(reader, listing, index?.after),
+      Promise.all(listing.directories.map((kind) => foldSegments(reader, listing, kind, index?.after[kind]))),
     ]);
     histories.push(historyOf(listing, snapshots, index, folded));
   }
@@ -78,7 +78,8 @@ export async function readEndOfHistory(
   const reader = { store, cache: new Map(), signal };
   const listing = (await listHistories(store, prefix, signal))
     .filter(
-      (each) => each.clusterId === clusterId && (each.hasSegments || completeSnapshotsOf(each).length > 0),
+      (each) =>
+        each.clusterId === clusterId && (each.directories.length > 0 || completeSnapshotsOf(each).length > 0),
     )
     .toSorted((a, b) => a.timeline - b.timeline)
     .at(-1);
@@ -91,20 +92,26 @@ export async function readEndOfHistory(
     listing,
     completeSnapshotsOf(listing).slice(-RECENT_SNAPSHOTS),
   );
-  const start = await foldSegments(reader, listing, index?.after, UNINDEXED_SEGMENTS_MAX);
-  const [first, last] = [start.segments[0], start.segments.at(-1)];
-  if (start.isComplete || first === undefined || last === undefined) {
-    return historyOf(listing, snapshots, index, start);
-  }
-  const directory = `${listing.folder}${listing.id}/`;
-  const isFlat = last.name.startsWith(`${directory}changes/`);
-  for (let distance = (last.first - first.first) / 8n + 1n; ; distance *= 8n) {
-    const from = revision - distance > last.first ? revision - distance : last.first;
-    const end = await foldSegments(reader, listing, segmentPrefixOf(directory, from, isFlat ? 2 : 3));
-    if (end.segments.length > 0 || from === last.first) {
-      return { ...historyOf(listing, snapshots, undefined, end), isPartial: true };
+  const foldEnd = async (kind: SegmentDirectory): Promise<Folded> => {
+    const start = await foldSegments(reader, listing, kind, index?.after[kind], UNINDEXED_SEGMENTS_MAX);
+    const [first, last] = [start.segments[0]?.first ?? 0n, start.segments.at(-1)?.first ?? 0n];
+    for (let distance = (last - first) / 8n + 1n; !start.isComplete; distance *= 8n) {
+      const from = revision - distance > last ? revision - distance : last;
+      const end = await foldSegments(
+        reader,
+        listing,
+        kind,
+        segmentPrefixOf(`${listing.folder}${listing.id}/`, from, kind),
+      );
+      if (end.segments.length > 0 || from === last) {
+        return { ...end, isComplete: false };
+      }
     }
-  }
+    return start;
+  };
+  const folded = await Promise.all(listing.directories.map(foldEnd));
+  const history = historyOf(listing, snapshots, index, folded);
+  return folded.every(({ isComplete }) => isComplete) ? history : { ...history, isPartial: true };
 }
 
 /** Returns the backups that no schedule took, oldest first. @throws StoreError */
@@ -154,13 +161,14 @@ type Folded = Pick<RunFolder, 'segments' | 'storedAtMs'> & { readonly isComplete
 
 async function foldSegments(
   { store, signal }: Reader,
-  { folder, id, hasSegments }: Listing,
+  { folder, id }: Listing,
+  kind: SegmentDirectory,
   after: string | undefined,
   segmentsMax = Infinity,
 ): Promise<Folded> {
   const runs = new RunFolder();
   let count = 0;
-  for await (const segment of hasSegments ? listSegments(store, `${folder}${id}/`, after, signal) : []) {
+  for await (const segment of listSegments(store, `${folder}${id}/${kind}/`, after, signal)) {
     runs.add(segment);
     if (++count >= segmentsMax) {
       break;
@@ -230,17 +238,20 @@ async function manifestOf(
 }
 
 function historyOf(
-  { id, folder, clusterId, timeline, indexNames, hasSegments }: Listing,
+  { id, folder, clusterId, timeline, indexNames, directories }: Listing,
   snapshots: readonly StoredSnapshot[],
   index: HistoryIndex | undefined,
-  folded: Folded,
+  folded: readonly Folded[],
 ): History {
   const manifests = snapshots.filter(isUsable).map(({ manifest }) => manifest);
+  const hasSegments = directories.length > 0;
   const indexed = hasSegments ? (index?.runs ?? []) : [];
   return {
     ...{ id, folder, clusterId, timeline, snapshots, index, indexNames },
-    segments: [...indexed, ...folded.segments].toSorted((a, b) => Number(a.first - b.first)),
-    storedAtMs: snapshots.reduce((newest, { storedAtMs }) => Math.max(newest, storedAtMs), folded.storedAtMs),
+    segments: [...indexed, ...folded.flatMap(({ segments }) => segments)].toSorted((a, b) =>
+      Number(a.first - b.first),
+    ),
+    storedAtMs: [...snapshots, ...folded].reduce((newest, { storedAtMs }) => Math.max(newest, storedAtMs), 0),
     clusterUids: [...new Set(manifests.map(({ cluster }) => cluster.uid))],
     generation: manifests.at(-1)?.cluster.generation ?? 0,
     parent:

@@ -26,13 +26,26 @@ const REVISION_DIGITS = 19;
 const NAME =
   /\/(?:changes|segments\/[0-9]{12}\/[0-9]{3})\/(?<first>[0-9]{19})-(?<last>[0-9]{19})-(?<time>[0-9]{8}T[0-9]{6}\.[0-9]{3}Z)(?<late>-late)?(?:-key(?<key>[0-9a-f]{16}))?\.changes\.zst(?<enc>\.enc)?$/;
 
+/** The directories of segments in layouts 1 and 2, and in layout 3. After a rollback of quorate, both can grow. */
+export const SEGMENT_DIRECTORIES = ['changes', 'segments'] as const;
+
+export type SegmentDirectory = (typeof SEGMENT_DIRECTORIES)[number];
+
+export function segmentDirectoryOf({ name }: Pick<Segment, 'name'>): SegmentDirectory {
+  return /\/changes\/[^/]+$/.test(name) ? 'changes' : 'segments';
+}
+
 /**
  * Returns the start of the name of a segment whose first revision is `first`. No directory gets more than 10,000
  * segments of one archive, because stores on a file system read a whole directory to list any part of it.
  */
-export function segmentPrefixOf(directory: string, first: bigint, layout: 2 | 3 = 3): string {
+export function segmentPrefixOf(
+  directory: string,
+  first: bigint,
+  kind: SegmentDirectory = 'segments',
+): string {
   const digits = first.toString().padStart(REVISION_DIGITS, '0');
-  return layout === 2
+  return kind === 'changes'
     ? `${directory}changes/${digits}`
     : `${directory}segments/${digits.slice(0, 12)}/${digits.slice(12, 15)}/${digits}`;
 }

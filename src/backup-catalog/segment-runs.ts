@@ -23,19 +23,15 @@ const PRECISE_RUNS_MAX = 30_000;
 /** Thirty years of steady writes, or as many missing segments. */
 const RUNS_MAX = 200_000;
 
-/** Yields the segments in the `directory` of a history whose names sort after `after`. */
+/** Yields the segments below `prefix` whose names sort after `after`. */
 export async function* listSegments(
   store: Pick<BackupStore, 'list'>,
-  directory: string,
+  prefix: string,
   after: string | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<ListedSegment, void, undefined> {
-  const start = after ?? `${directory}changes`;
-  for await (const { name, modifiedAtMs } of store.list(directory, signal, start)) {
-    if (name.startsWith(`${directory}snapshots/`)) {
-      return;
-    }
-    const segment = name > start && name.startsWith(directory) ? readSegmentName(name) : undefined;
+  for await (const { name, modifiedAtMs } of store.list(prefix, signal, after)) {
+    const segment = name > (after ?? '') && name.startsWith(prefix) ? readSegmentName(name) : undefined;
     if (segment !== undefined) {
       yield { ...segment, storedAtMs: modifiedAtMs };
     }
@@ -56,7 +52,7 @@ export async function expandRun(
   if (run.count === undefined) {
     return [run];
   }
-  const directory = run.name.replace(/(changes|segments\/[0-9/]+)\/[^/]+$/, '');
+  const directory = run.name.replace(/([0-9]+\/[0-9]+\/)?[^/]+$/, '');
   const segments: Segment[] = [];
   for await (const segment of listSegments(store, directory, justBefore(run.name), signal)) {
     const isPart = segment.keyId === run.keyId && segment.first <= run.last;
@@ -112,8 +108,6 @@ export class RunFolder {
     const isAlike = run.isLate === next.isLate && next.lastSeenAtMs >= run.lastSeenAtMs - SKEW_MS_MAX;
     return (
       (run.count ?? 1) < RUN_SEGMENTS_MAX &&
-      // After a change of the layout, names no longer sort by revision.
-      next.first >= run.first &&
       next.first <= run.last + 1n &&
       (isAlike || this.#runs.length > PRECISE_RUNS_MAX)
     );

@@ -2,8 +2,15 @@
 
 import { lineagesOf, ownLineageOf, supersedes } from './backup-history-lineage.ts';
 import type { History } from './backup-revision-history.ts';
-import { describeHistory, endMsOf, newestRevisionOf, purposeOf } from './backup-revision-history.ts';
+import {
+  describeHistory,
+  endMsOf,
+  newestRevisionOf,
+  purposeOf,
+  startMsOf,
+} from './backup-revision-history.ts';
 import { NoBackupError } from './read-backup-manifest.ts';
+import { SKEW_MS_MAX } from './segment-runs.ts';
 
 /** Several histories match the request. The message lists them. */
 class HistoryAmbiguousError extends Error {
@@ -29,8 +36,8 @@ type Selection = {
   readonly history?: string | undefined;
   /** If set, the histories of other clusters are ignored. */
   readonly clusterUid?: string | undefined;
-  /** The history that the archive last reported. */
-  readonly archived?: { readonly history: string } | undefined;
+  /** The history that the archive last reported, and when it last saw that history's cluster. */
+  readonly archived?: { readonly history: string; readonly timeMs?: number } | undefined;
 };
 
 const LISTED_MAX = 8;
@@ -57,9 +64,14 @@ export function selectHistory(all: readonly History[], selection: Selection): Hi
       (target.kind === 'revision' && target.revision <= newestRevisionOf(history)) ||
       !started.some((other) => supersedes(lineages, other, history)),
   );
-  const living = matching.find(({ id }) => target.kind === 'latest' && id === selection.archived?.history);
+  const living = started.find(({ id }) => target.kind === 'latest' && id === selection.archived?.history);
+  const seenAtMs = (selection.archived?.timeMs ?? 0) - SKEW_MS_MAX;
   // The archive knows which history of its own cluster lives. A re-created cluster still needs the user's choice.
-  if (living !== undefined && lineages.some((lineage) => matching.every((each) => lineage.includes(each)))) {
+  const isAlive =
+    living !== undefined &&
+    lineages.some((lineage) => [living, ...matching].every((each) => lineage.includes(each))) &&
+    (matching.includes(living) || matching.every((each) => endMsOf(each) < seenAtMs));
+  if (isAlive) {
     return living;
   }
   const [only, second] = matching;
@@ -91,11 +103,11 @@ function hasOnlySafetyBackups({ snapshots, segments }: History): boolean {
 }
 
 function hasStarted(history: History, target: RestoreTarget): boolean {
-  return history.snapshots.some(({ revision, takenAtMs }) =>
-    target.kind === 'revision'
-      ? revision <= target.revision
-      : target.kind === 'latest' || takenAtMs <= target.timeMs,
-  );
+  return target.kind === 'revision'
+    ? history.snapshots.some(({ revision }) => revision <= target.revision)
+    : target.kind === 'latest' ||
+        startMsOf(history) <= target.timeMs ||
+        history.snapshots.some(({ takenAtMs }) => takenAtMs <= target.timeMs);
 }
 
 function listOf(histories: readonly History[]): string {

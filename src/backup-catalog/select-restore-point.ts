@@ -24,7 +24,9 @@ export type PointRequest = {
   /** If set, what other EtcdBackups have encrypted with other keys does not block the restore. */
   readonly schedule?: string | undefined;
   /** The last report of the archive. */
-  readonly archived?: { readonly history: string; readonly revision: number } | undefined;
+  readonly archived?:
+    | { readonly history: string; readonly revision: number; readonly timeMs?: number }
+    | undefined;
 };
 
 export type RestorePoint = {
@@ -117,6 +119,10 @@ function newestPointOf(
     }
     if (!isUsable(snapshot)) {
       return 'it is damaged or cannot be read';
+    }
+    const isUnmarked = snapshot.schedule === undefined && snapshot.manifest.purpose === undefined;
+    if (isUnmarked && request.history === undefined && !history.isContinuous) {
+      return 'an earlier release took it, and did not record whether it is a safety backup';
     }
     return mayDecrypt(keyIds, keyIdOf(snapshot))
       ? undefined

@@ -47,10 +47,12 @@ function selectionOf(
       return undefined;
     }
   };
+  const byDefault = select(undefined);
+  const isDefault = byDefault?.history === history;
   const latest = select(history.id)?.point;
   return {
     ...(latest === undefined ? {} : { latest: storedPoint(latest) }),
-    ...(select(undefined)?.history === history ? { isDefault: true } : {}),
+    ...(isDefault && byDefault.revision === latest?.revision ? { isDefault } : {}),
   };
 }
 

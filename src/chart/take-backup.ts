@@ -96,7 +96,7 @@ export async function takeChartBackup(
       service: chartNamesOf(name).peerService,
     },
     schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,
-    ...(kind === 'safety' ? { isSafetyBackup: true } : {}),
+    ...(kind === 'safety' ? { precedes: 'Restore' } : {}),
   };
   await using opened = await openJobStore(job);
   const { stored, etcd } = await backUp(job, { ...opened, onProgress: () => {} }, signal);

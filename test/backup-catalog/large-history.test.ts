@@ -124,6 +124,19 @@ describe('an index', () => {
     });
   });
 
+  it('does not hide the segments that an earlier release stores after a rollback of quorate', async () => {
+    const { world } = await aLargeHistory(3);
+    await world.prune({});
+    await world.put('old release');
+    await world.startArchive();
+    await world.stopArchive();
+    const [name, object] =
+      [...world.memory.objects].findLast(([each]) => each.includes('/segments/')) ?? assert.fail();
+    world.memory.objects.delete(name);
+    world.memory.objects.set(name.replace(/segments\/\d+\/\d+/, 'changes'), object);
+    assert.equal((await world.plan()).revision, world.etcd.revision);
+  });
+
   it('saves reading the manifests', async () => {
     const world = new BackupWorld();
     for (let count = 0; count < 40; count++) {

@@ -5,6 +5,8 @@ import type { TestContext } from 'node:test';
 import { describe, it } from 'node:test';
 import { predecessorOf } from '../../src/backup-catalog/backup-history-lineage.ts';
 import { estimateHighestRevision } from '../../src/backup-catalog/estimate-highest-revision.ts';
+import { formatManifest } from '../../src/backup-catalog/manifest.ts';
+import { manifestNameOf } from '../../src/backup-catalog/read-backup-manifest.ts';
 import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { aKey, BackupWorld, FOLDER } from '../jobs/support/backup-world.ts';
 import { ModelEtcd } from '../jobs/support/model-etcd.ts';
@@ -70,6 +72,19 @@ describe('the latest state', () => {
     });
   });
 
+  it('is not a one-time backup of an earlier release, which may be a safety backup, unless its history is named', async (t) => {
+    const world = aWorld(t);
+    await world.backUp();
+    await world.put('unknown');
+    const { purpose: _unmarked, ...manifest } = await world.backUp(null);
+    world.memory.objects.set(manifestNameOf(manifest), {
+      bytes: Buffer.from(formatManifest(manifest)),
+      modifiedAtMs: 0,
+    });
+    assert.match((await world.plan({ schedule: 'nightly' })).remark ?? '', /revision 2 .* earlier release/);
+    assert.equal(await world.names({ schedule: 'nightly', history: 'a1' }), 'unknown');
+  });
+
   it('B2: stays what an earlier attempt selected, even if that snapshot has expired', async (t) => {
     const world = aWorld(t);
     await world.put('good');
@@ -98,6 +113,15 @@ describe('the latest state', () => {
     await world.backUp();
     await world.backUp();
     [world.etcd, world.cluster] = [living, { uid: 'uid-1', generation: 1 }];
+    await world.pass(10);
+    assert.equal(
+      await world.names({ archived: { history: 'a1', revision: 2, timeMs: world.nowMs } }),
+      'base',
+    );
+    assert.equal(
+      await world.names({ archived: { history: 'a1', revision: 2, timeMs: world.nowMs - 14_000 } }),
+      '',
+    );
     const revision = await world.put('later');
     await world.backUp();
     await assert.rejects(world.plan(), { code: 'HISTORY_AMBIGUOUS' });

@@ -1,7 +1,7 @@
 /** A restore can reproduce any revision or point in time between two snapshots. */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -13,6 +13,8 @@ import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-a
 import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-watch-changes-api.ts';
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import { snapshotNameOf } from '../../src/backup-catalog/backup-names.ts';
+import { formatManifest } from '../../src/backup-catalog/manifest.ts';
+import { manifestNameOf } from '../../src/backup-catalog/read-backup-manifest.ts';
 import type { Segment } from '../../src/backup-catalog/segment-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/backup-format/encryption-keys.ts';
@@ -66,9 +68,9 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await archive.stop();
 
     const middle = hashes[Math.floor(hashes.length / 2)] ?? assert.fail('no hash');
-    // This snapshot has a much later revision than its name states, so the restore must use an older snapshot.
+    // This snapshot has a much later revision than it states, as is possible in layout 2, so the restore must use an older snapshot.
     const misnamed = Number(middle.revision - 1n);
-    await takeBackup(
+    const manifest = await takeBackup(
       {
         ...apisOf(clients, maintenance),
         store,
@@ -82,6 +84,8 @@ for (const version of TRIED_ETCD_VERSIONS) {
       { ...CLUSTER, uid: null, generation: 1, schedule: null, clientUrls: [url] },
       t.signal,
     );
+    const outdated = { ...manifest, etcd: { ...manifest.etcd, revision: misnamed } };
+    writeFileSync(join(folder, 'store', manifestNameOf(manifest)), formatManifest(outdated));
 
     const etcdutl = await etcdutlOf(version, t.signal);
     const deps = {
@@ -152,6 +156,8 @@ function record(t: TestContext, { url, clients, maintenance, store, key }: Recor
       store,
       key,
       compression: 'zstd',
+      // With recorded hashes, a restore compacts as the cluster did, and earlier hashes cannot be compared.
+      recordsHashes: false,
       maxLagMs: MAX_LAG_MS,
       clientUrls: async () => [url],
       onNotification: (notification) => {

@@ -104,7 +104,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal(BigInt((await restored.client.put('next').value('x')).header.revision), revision + 2n);
       await assert.rejects(source.restore({ untilRevision: 11 }, { quotaBytes: MEBIBYTE }), {
         code: 'DATA_EXCEEDS_QUOTA',
-        message: /quota of the cluster is 1 MiB/,
+        message: /quota of the cluster.* is 1 MiB/,
       });
     });
 
@@ -194,6 +194,19 @@ for (const version of TRIED_ETCD_VERSIONS) {
       const revision = manifests.at(-1)?.etcd.revision ?? 0;
       const restored = await source.restore({ untilRevision: revision });
       assert.deepEqual(await dump(restored.client), await dump(source.client, BigInt(revision)));
+    });
+
+    it('compares the hashes of a cluster that was compacted at its last revision', async (t) => {
+      const source = await aSource(t, version);
+      await source.put('a');
+      await source.client.kv.compact({ revision: String(await source.put('a', 'y')), physical: true });
+      const archive = await source.archive({ maxLagMs: 1_000 });
+      assert.equal((await source.verify()).comparedRevision, 3n);
+      const { header } = await source.client.delete().all();
+      await source.client.kv.compact({ revision: header.revision, physical: true });
+      await archive.stored(BigInt(header.revision));
+      await archive.stop();
+      assert.equal((await source.verify()).revision, 4n);
     });
 
     it('reads the revision that etcd reports from a database without writes', async (t) => {

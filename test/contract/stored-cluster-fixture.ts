@@ -82,8 +82,8 @@ export function startTestArchive(clients: Clients, url: string, target: ArchiveT
   const recording = archiveCluster(
     {
       ...apisOf(clients),
-      ...target,
       maxLagMs: MAX_LAG_MS,
+      ...target,
       clientUrls: async () => [url],
       onNotification: (notification) => {
         if (notification.kind === 'follows') {

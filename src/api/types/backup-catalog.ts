@@ -75,7 +75,7 @@ export interface StoredHistory {
    * refused.
    */
   readonly latest?: StoredPoint;
-  /** Whether a restore without `history` and `pointInTime` selects this backup history. */
+  /** Whether a restore without `history` and `pointInTime` selects `latest` of this backup history. */
   readonly isDefault?: boolean;
   /** The ranges of revisions that can be restored, oldest first. */
   readonly ranges: readonly RestorableRange[];

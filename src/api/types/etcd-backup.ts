@@ -142,8 +142,8 @@ export interface BackupRetentionPolicy {
   /** The maximum age of a backup, such as `30d`. Must be longer than zero. */
   readonly maxAge?: BackupTimeSpan;
   /**
-   * How far back you can restore any revision or time, such as `7d`. The older changes of continuous backup are
-   * deleted, and the older backups stay restorable. If not set, all changes since the oldest backup are kept.
+   * The maximum age of the changes that continuous backup has stored, such as `7d`. Older backups stay restorable
+   * without their changes. If not set, all changes since the oldest backup are kept.
    */
   readonly changesMaxAge?: BackupTimeSpan;
   /**

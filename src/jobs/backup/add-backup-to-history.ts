@@ -1,7 +1,9 @@
 import type { ChangesApi } from '../../adapters/etcd/watch-changes-api.ts';
 import { folderOf, snapshotNameOf } from '../../backup-catalog/backup-names.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
+import { errorCode } from '../../runtime/error-text.ts';
 import { continuityOf, readContinuedHistory } from '../continuous-backup/detect-cluster-divergence.ts';
+import { releaseInterimSnapshots } from '../retention/prune-backups.ts';
 import type { SnapshotMember } from './query-snapshot-candidates.ts';
 import type { BackedUpCluster, TakeBackupDeps } from './take-backup.ts';
 import { takeBackup } from './take-backup.ts';
@@ -18,5 +20,15 @@ export function takeCatalogedBackup(
     const history = await readContinuedHistory(deps, folderOf(cluster), source, signal);
     return (await continuityOf({ ...deps, toleratesFailure: true }, history, source, signal)).timeline;
   };
-  return takeBackup({ ...deps, nameOf: snapshotNameOf, timelineOf }, cluster, signal);
+  const take = (): Promise<BackupManifest> =>
+    takeBackup({ ...deps, nameOf: snapshotNameOf, timelineOf }, cluster, signal);
+  return take().catch(async (error: unknown) => {
+    if (
+      errorCode(error) === 'STORE_FULL' &&
+      (await releaseInterimSnapshots(deps.store, folderOf(cluster), signal))
+    ) {
+      return take();
+    }
+    throw error;
+  });
 }

@@ -48,7 +48,11 @@ export async function runBackupJob(
     const earlier = await findEarlierResult(store, config, Date.now(), signal);
     const onProgress = (member: string, bytes: number): void =>
       writer.writeProgress(() => runningStatus(start, member, bytes), signal);
-    const manifest = await backUp(config, { ...opened, onProgress }, signal);
+    const manifest = await backUp(
+      config,
+      { ...opened, onProgress, isUnnamed: earlier !== undefined },
+      signal,
+    );
     logger.info({ stored: manifest.stored.name, revision: manifest.etcd.revision }, 'backup stored');
     const result = completedStatus(start, manifest, store.place, Date.now());
     await writer.writeResult(
@@ -90,14 +94,20 @@ export async function findEarlierResult(
   const { backup, schedule, ttlMs = Infinity } = config;
   const stored = schedule === null ? await readUnscheduledBackups(store, backupFolderOf(config), signal) : [];
   const first = stored.find(
-    ({ purpose, takenBy, takenAt }) =>
-      purpose !== 'Interim' && takenBy?.name === backup.name && nowMs - Date.parse(takenAt) < ttlMs,
+    ({ purpose, takenBy, takenAt, cluster }) =>
+      purpose !== 'Interim' &&
+      takenBy?.name === backup.name &&
+      nowMs - Date.parse(takenAt) < ttlMs &&
+      // The operator reuses its names for a later cluster.
+      (config.precedes === undefined || cluster.id === config.cluster.id),
   );
   return first?.takenBy?.uid === backup.uid ? undefined : first;
 }
 
 type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
   readonly onProgress: (member: string, bytes: number) => void;
+  /** Set if the name of the EtcdBackup stays with an earlier backup. */
+  readonly isUnnamed?: boolean;
 };
 
 /** Takes one backup, and adds it to the catalog in the store. */
@@ -124,8 +134,8 @@ export async function backUp(
         ...{ ...config.cluster, namespace: backup.namespace, clientUrls: cluster.clientUrls },
         schedule: schedule === null ? null : backup.name,
         isContinuous: schedule?.maxLagMs !== undefined,
-        purpose: config.isSafetyBackup === true ? 'Safety' : 'OnDemand',
-        takenBy: { name: backup.name, uid: backup.uid },
+        purpose: config.precedes === 'Restore' ? 'Safety' : 'OnDemand',
+        ...(deps.isUnnamed ? {} : { takenBy: { name: backup.name, uid: backup.uid } }),
       },
       signal,
     );

@@ -135,10 +135,15 @@ async function readHash(
 ): Promise<BackupManifest['etcd']['hash']> {
   const hashOf = async (url: string) => {
     const scope = signalWithTimeout(signal, HASH_MS_MAX);
-    const exact = await maintenance.hashKv(url, BigInt(revision), scope);
-    // Older versions hash their compaction revision only if they are asked for the latest revision.
-    const answer = exact.kind === 'answered' ? exact : await maintenance.hashKv(url, 0n, scope);
-    return answer.kind === 'answered' && (answer === exact || answer.value.revision === BigInt(revision))
+    // etcd hashes its compaction revision correctly only if it is asked for the latest revision.
+    const status = await maintenance.status(url, scope);
+    const isIdle = status.kind === 'answered' && status.value.revision === BigInt(revision);
+    const latest = isIdle ? await maintenance.hashKv(url, 0n, scope) : undefined;
+    const answer =
+      latest?.kind === 'answered' && latest.value.revision === BigInt(revision)
+        ? latest
+        : await maintenance.hashKv(url, BigInt(revision), scope);
+    return answer.kind === 'answered'
       ? { value: answer.value.hash, revision, compactRevision: Number(answer.value.compactRevision) }
       : null;
   };

@@ -24,6 +24,8 @@ const BRIEF_LEASE_SECONDS = 60n;
 /** A client can grant an ended lease again with another TTL, so a TTL is read again after this time at the latest. */
 const TTL_CACHE_MS = 5 * 60_000;
 const LOOKUPS_AT_ONCE = 8;
+/** Without a limit, the archive would never catch up with clients that grant leases faster than it reads them. */
+const BACKLOG_WAITING_MS_MAX = 15_000;
 /** The share of `maxLag` for which a segment waits for its notes, within limits. Storing the changes matters more. */
 const WAITING_SHARE = 0.15;
 const WAITING_MS_MIN = 150;
@@ -53,6 +55,7 @@ export class SegmentAnnotator {
   readonly #lookups = new Map<bigint, PromiseWithResolvers<Ttl>>();
   #queue: bigint[] = [];
   #workers = 0;
+  #waitedMs = 0;
   /** The leases of recently written keys. The deletion of such a key can be the end of its lease. */
   readonly #keys = new Map<string, bigint>();
   /** The leases that a replay of the stored segments can have. Undefined until a segment has listed all leases. */
@@ -81,9 +84,11 @@ export class SegmentAnnotator {
         }
       }
     }
-    // A backlog arrives faster than its TTLs can be read. It is late anyway, so it waits for them.
-    if (segment.isLate && this.#queue.length > LOOKUPS_AT_ONCE) {
+    // A backlog arrives faster than its TTLs can be read. It is late anyway, so it waits for them for a while.
+    if (segment.isLate && this.#queue.length > LOOKUPS_AT_ONCE && this.#waitedMs < BACKLOG_WAITING_MS_MAX) {
+      const startedMs = this.#deps.clock.nowMs();
       await this.#lookups.get(this.#queue[0] ?? 0n)?.promise;
+      this.#waitedMs += this.#deps.clock.nowMs() - startedMs;
     }
   }
 
@@ -94,7 +99,7 @@ export class SegmentAnnotator {
     const isCurrent = !segment.isLate && !signal.aborted;
     this.#announced = isCurrent ? this.#announced : undefined;
     const notes = Promise.all(
-      isCurrent ? [this.#noteLiveLeases(segment, signal), this.#readHash(segment, signal)] : [],
+      isCurrent ? [this.#noteLiveLeases(segment, signal), this.#readHash(signal)] : [],
     );
     await withAbortScope(NEVER, (scope, stop) =>
       Promise.race([
@@ -102,8 +107,8 @@ export class SegmentAnnotator {
         clock.pause(Math.min(WAITING_MS_MAX, Math.max(WAITING_MS_MIN, maxLagMs * WAITING_SHARE)), scope),
       ]).finally(stop),
     );
-    // A hash that came too late for its own segment goes into the next.
-    if (this.#hash !== undefined) {
+    // A hash goes into the first segment that reaches its revision.
+    if (this.#hash !== undefined && this.#hash.revision <= segment.last) {
       segment.notesOf(segment.last).hash = this.#hash;
       this.#hash = undefined;
     }
@@ -204,12 +209,12 @@ export class SegmentAnnotator {
     }
   }
 
-  async #readHash({ last: revision }: OpenSegment, signal: AbortSignal): Promise<void> {
+  /** Asks for the latest revision. For a revision at which it has compacted, etcd returns a different kind of hash. */
+  async #readHash(signal: AbortSignal): Promise<void> {
     const { maintenance, recordsHashes = true } = this.#deps;
-    const answer = recordsHashes
-      ? await this.#hashing.spend(() => maintenance.hashKv(this.#clientUrl, revision, signal))
-      : undefined;
-    this.#hash = answer?.kind === 'answered' ? { ...answer.value, revision } : this.#hash;
+    const hash = () => maintenance.hashKv(this.#clientUrl, 0n, signal);
+    const answer = recordsHashes && this.#hash === undefined ? await this.#hashing.spend(hash) : undefined;
+    this.#hash = answer?.kind === 'answered' ? answer.value : this.#hash;
   }
 }
 

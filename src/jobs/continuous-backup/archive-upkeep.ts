@@ -18,6 +18,7 @@ export type UpkeepDeps = {
   readonly takeSnapshot: () => Promise<BackupManifest>;
   /** Thins out the interim snapshots, updates the index, and returns the archive's history. */
   readonly tidy: () => Promise<History | undefined>;
+  readonly areInterimSnapshotsPaused: () => boolean;
   readonly onFailure: (why: string) => void;
   readonly volumeBytesMin?: number | undefined;
 };
@@ -90,6 +91,7 @@ export class ArchiveUpkeep {
   #isSnapshotDue(): boolean {
     const { volumeBytesMin = VOLUME_BYTES_MIN } = this.#deps;
     return (
+      !this.#deps.areInterimSnapshotsPaused() &&
       this.#interimCount < INTERIM_SNAPSHOTS_MAX &&
       this.#volume >= Math.max(volumeBytesMin, this.#snapshot.bytes * DATABASE_SHARE)
     );

@@ -17,7 +17,7 @@ import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { BackoffRule } from '../../runtime/backoff.ts';
 import { backoffDelayMs } from '../../runtime/backoff.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { errorText } from '../../runtime/error-text.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { ArchiveUpkeep, type UpkeepDeps } from './archive-upkeep.ts';
 import type { ComparedMember, ContinuityDeps } from './detect-cluster-divergence.ts';
 import { continuityOf, readContinuedHistory } from './detect-cluster-divergence.ts';
@@ -28,7 +28,9 @@ import { followChanges, RevisionMissingError } from './watch-etcd-changes.ts';
 
 export type RecordDeps = Omit<FollowDeps, 'store' | 'onConfirmed' | 'clock'> &
   ContinuityDeps &
-  Pick<UpkeepDeps, 'volumeBytesMin'> & {
+  Pick<UpkeepDeps, 'volumeBytesMin' | 'areInterimSnapshotsPaused'> & {
+    /** Deletes and pauses the interim snapshots of a full store. Returns whether a retry can succeed. */
+    readonly makeSpace: (signal: AbortSignal) => Promise<boolean>;
     readonly clock: Clock;
     readonly random: () => number;
     /** Returns the member to watch. */
@@ -128,7 +130,11 @@ function followWithUpkeep(
       onNotification({ kind: 'listed', histories, atMs });
       return histories.find(({ id }) => id === history.id);
     };
-    const takeSnapshot = () => deps.takeSnapshot(member, history.timeline, 'interim', scope);
+    const takeSnapshot = () =>
+      deps.takeSnapshot(member, history.timeline, 'interim', scope).catch(async (error: unknown) => {
+        await madeSpace(deps, error, scope);
+        throw error;
+      });
     const upkeep = new ArchiveUpkeep(
       { ...deps, keyId: deps.key?.id ?? null, tidy, takeSnapshot, onFailure },
       history,
@@ -190,6 +196,10 @@ function snapshotReasonOf(continued: History | undefined, timeline: number): str
 /** Other Pods also add and remove objects, so these errors can be transient. */
 const RACE_CODES: readonly string[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
 
+async function madeSpace(deps: RecordDeps, error: unknown, signal: AbortSignal): Promise<boolean> {
+  return errorCode(error) === 'STORE_FULL' && (await deps.makeSpace(signal));
+}
+
 function isPermanentStoreError(error: unknown): boolean {
   return error instanceof StoreError && !error.isTransient && !RACE_CODES.includes(error.code);
 }
@@ -216,7 +226,7 @@ async function storeSegment(
       onNotification({ kind: 'stored', segment });
       return segment;
     } catch (error) {
-      if (signal.aborted || isPermanentStoreError(error)) {
+      if (signal.aborted || (isPermanentStoreError(error) && !(await madeSpace(deps, error, signal)))) {
         throw error;
       }
       // Nothing is lost as long as etcd retains the revisions. After a compaction, a new snapshot starts a new chain.

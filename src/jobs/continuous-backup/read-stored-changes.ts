@@ -69,7 +69,7 @@ async function* objectsOf(
     }
     if (reached < run.last) {
       throw new ChangesUnreadableError(
-        `the changes after revision ${reached} are missing from ${store.place}, although they were once stored; restore to revision ${reached} or earlier`,
+        `the changes after revision ${reached} are missing from ${store.place}, although the index lists them; restore to revision ${reached} or earlier, or delete the directory catalog/ of the backup history to list what remains`,
       );
     }
   }

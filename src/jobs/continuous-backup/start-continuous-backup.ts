@@ -9,7 +9,7 @@ import type { SnapshotMember } from '../backup/query-snapshot-candidates.ts';
 import { findMember } from '../backup/query-snapshot-candidates.ts';
 import type { BackedUpCluster, TakeBackupDeps } from '../backup/take-backup.ts';
 import { takeBackup } from '../backup/take-backup.ts';
-import { pruneBackups } from '../retention/prune-backups.ts';
+import { pruneBackups, releaseInterimSnapshots } from '../retention/prune-backups.ts';
 import type { ArchiveNotification, RecordDeps } from './continuous-backup-loop.ts';
 import { recordChanges } from './continuous-backup-loop.ts';
 
@@ -27,6 +27,9 @@ type RecordClusterDeps = Pick<
     readonly onNotification: (news: ArchiveNotification) => void;
   };
 
+/** A store that was full gets no interim snapshots for this long. */
+const FULL_STORE_PAUSE_MS = 24 * 3_600_000;
+
 /** Archives the cluster until `signal` fires. @throws StoreError if the error is permanent */
 export function archiveCluster(
   deps: RecordClusterDeps,
@@ -40,12 +43,19 @@ export function archiveCluster(
 ): Promise<void> {
   const { clientUrls } = deps;
   const schedule = cluster.schedule ?? '';
+  let pausedUntilMs = -Infinity;
   const noCallbacks = { onMember: () => {}, onProgress: () => {} };
   return recordChanges(
     {
       ...deps,
       ...time,
       findMember: async (scope) => findMember(deps, await clientUrls(scope), scope),
+      areInterimSnapshotsPaused: () => time.clock.nowMs() < pausedUntilMs,
+      makeSpace: async (scope) => {
+        const wasPaused = time.clock.nowMs() < pausedUntilMs;
+        pausedUntilMs = time.clock.nowMs() + FULL_STORE_PAUSE_MS;
+        return (await releaseInterimSnapshots(deps.store, folderOf(cluster), scope)) || !wasPaused;
+      },
       prune: async ({ clusterId }, scope) => {
         const owner = { uid: cluster.uid, clusterId, schedule };
         const policy = { maxBackups: undefined, maxAgeMs: undefined, keep: undefined };

@@ -34,6 +34,8 @@ export type BuildDataOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' |
   readonly version: EtcdVersion;
   /** The quota of the cluster that gets the data. */
   readonly quotaBytes?: number | undefined;
+  /** Set if `quotaBytes` only limits the disk usage of the build. */
+  readonly toleratesExcess?: boolean;
 };
 
 export type BuiltDatabase = {
@@ -110,7 +112,7 @@ type Database = Pick<SnapshotRestore, 'file' | 'skipsHashCheck'> & {
 export async function buildFromDatabase(
   deps: Omit<BuildDataDeps, 'store' | 'key'>,
   source: Database,
-  { version: _version, quotaBytes = Infinity, ...data }: BuildDataOptions,
+  { version: _version, quotaBytes = Infinity, toleratesExcess = false, ...data }: BuildDataOptions,
   folder: string,
   signal: AbortSignal,
   replay: Replay = { revision: source.revision, changesAfter: async function* () {} },
@@ -130,10 +132,10 @@ export async function buildFromDatabase(
     comparedRevision = await compareHash(deps.hasher, source, signal);
   }
   const { size } = await stat(databaseOf(restored));
-  if (size >= quotaBytes) {
+  if (size >= quotaBytes && !toleratesExcess) {
     const [needed, quota] = [Math.ceil(size / 2 ** 20), Math.floor(quotaBytes / 2 ** 20)];
     throw new QuotaExceededError(
-      `revision ${revision} takes ${needed} MiB even without its history, but the quota of the cluster is ${quota} MiB, so etcd would reject every write; the cluster needs a quota of at least ${Math.ceil(needed / QUOTA_SHARE_MAX)}Mi, and volumes of 2.3 times that quota plus 436Mi`,
+      `revision ${revision} takes ${needed} MiB even without its history, but the quota of the cluster, as far as its volumes allow, is ${quota} MiB; the cluster needs a quota of at least ${Math.ceil(needed / QUOTA_SHARE_MAX)}Mi, and volumes of 2.3 times that quota plus 436Mi`,
     );
   }
   await rename(restored, data.dataDirectory);

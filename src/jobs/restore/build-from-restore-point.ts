@@ -6,6 +6,7 @@ import {
   MANIFEST_EXTENSION,
   readSnapshotName,
 } from '../../backup-catalog/backup-names.ts';
+import { isUsable } from '../../backup-catalog/backup-revision-history.ts';
 import { estimateHighestRevision } from '../../backup-catalog/estimate-highest-revision.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { NoBackupError, readManifest } from '../../backup-catalog/read-backup-manifest.ts';
@@ -39,6 +40,8 @@ export type BuiltData = BuiltDatabase & {
   readonly selection?: RestoreSelection;
   /** The revision floor that was applied, if the store has raised it. */
   readonly revisionFloor?: number;
+  /** Set if two members had different keys at the last backup that compared them. */
+  readonly dispute?: string | undefined;
   /** Sentences about backups that were passed over. */
   readonly remarks: readonly string[];
 };
@@ -88,6 +91,10 @@ export async function buildSelectedData(
         manifest,
         selection,
         revisionFloor,
+        dispute: disputeOf(
+          history.snapshots.filter(isUsable).map((each) => each.manifest),
+          revision,
+        ),
         remarks: [...(remark ? [remark] : []), ...fallback],
       };
     } catch (error) {
@@ -98,6 +105,14 @@ export async function buildSelectedData(
     }
   }
   throw errors[0];
+}
+
+function disputeOf(manifests: readonly BackupManifest[], revision: bigint): string | undefined {
+  const { etcd, stored } =
+    manifests.findLast(({ etcd }) => etcd.hash?.witness !== undefined && etcd.revision <= revision) ?? {};
+  return etcd?.hash?.witness?.agrees === false
+    ? `${stored?.name} was taken from member ${etcd.memberId}, whose keys at revision ${etcd.hash.revision} differed from those of member ${etcd.hash.witness.memberId}; one of the two has corrupted data, so compare the members with \`etcdctl endpoint hashkv --cluster\`, and take a new backup after the repair`
+    : undefined;
 }
 
 /** The record of a cluster's revisions is lost with the cluster, so the store is asked as well. */
@@ -170,7 +185,14 @@ async function buildNamed(
     revision: manifest.etcd.revision,
   });
   const built = await buildData(deps, manifest, { ...options, revisionFloor }, workFolder, signal);
-  return { ...built, manifest, selection, revisionFloor, remarks: [] };
+  return {
+    ...built,
+    manifest,
+    selection,
+    revisionFloor,
+    dispute: disputeOf([manifest], built.revision),
+    remarks: [],
+  };
 }
 
 /** Other tools overwrite their files, so a name can mean other data in a later attempt. */

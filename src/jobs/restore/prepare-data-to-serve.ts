@@ -65,7 +65,11 @@ export async function prepareCopy(
   const revision = Number(built.revision);
   const startRevision = target.bumpsRevision ? startRevisionOf(revision, revisionFloor) : revision;
   const clusterId = await inspectData(dataDirectory, config.isSecure, signal);
-  const remarks = [describeComparison(built), ...built.remarks].filter((each) => each !== '');
+  const remarks = [
+    describeComparison(built),
+    built.dispute === undefined ? '' : `Warning: ${built.dispute}.`,
+    ...built.remarks,
+  ].filter((each) => each !== '');
   return { manifest, revision, startRevision, clusterId, dataDirectory, selection, remarks };
 }
 

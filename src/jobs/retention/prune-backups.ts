@@ -13,12 +13,14 @@ import type {
 import { nextIndexOf, writeIndex } from '../../backup-catalog/history-index.ts';
 import type { Catalog, ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
+import { SEGMENT_DIRECTORIES } from '../../backup-catalog/segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX } from '../../backup-catalog/segment-runs.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import type { RetentionPolicy } from './expired-backups.ts';
 import type { ChangesPolicy, RetentionOwner } from './select-objects-to-delete.ts';
 import {
   changesFloorOf,
+  dispensableInterimSnapshots,
   expiredSnapshots,
   leftoversOf,
   obsoleteInterimSnapshots,
@@ -67,6 +69,19 @@ export async function pruneBackups(
   }
   await attempt(pruner.removeLeftovers(leftoversOf(catalog, owner, nowMs)));
   return pruner.result;
+}
+
+/** Deletes the interim snapshots of any archive that no restore point depends on. Returns whether there were any. */
+export async function releaseInterimSnapshots(
+  store: BackupStore,
+  folder: string,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const pruner = new Pruner(store, signal);
+  for (const history of (await readCatalog(store, folder, signal)).histories) {
+    await pruner.removeSnapshots(dispensableInterimSnapshots(history));
+  }
+  return pruner.result.removed.length > 0;
 }
 
 class Pruner {
@@ -128,7 +143,9 @@ class Pruner {
       () => true,
       () => false,
     );
-    await this.#removeSegments(history, floor);
+    for (const kind of floor > 0n && history.isContinuous ? SEGMENT_DIRECTORIES : []) {
+      await this.#removeSegments(`${history.folder}${history.id}/${kind}/`, floor);
+    }
     if (!isIndexed) {
       await update().catch((error: unknown) => {
         // Another Pod has just written the next index.
@@ -140,7 +157,7 @@ class Pruner {
   }
 
   /** Finds the segments in the store instead of the catalog, which does not show what an earlier run has left. */
-  async #removeSegments({ folder, id, isContinuous }: History, floor: bigint): Promise<void> {
+  async #removeSegments(prefix: string, floor: bigint): Promise<void> {
     let names: string[] = [];
     const flush = async (): Promise<boolean> => {
       const startedMs = performance.now();
@@ -150,9 +167,7 @@ class Pruner {
       // If a whole batch is locked, the newer segments are locked too.
       return results.includes(true) && this.#deletingMs < DELETING_MS_MAX;
     };
-    const segments =
-      floor > 0n && isContinuous ? listSegments(this.#store, `${folder}${id}/`, undefined, this.#signal) : [];
-    for await (const { name, first, last } of segments) {
+    for await (const { name, first, last } of listSegments(this.#store, prefix, undefined, this.#signal)) {
       if (first > floor || (last <= floor && names.push(name) >= PARALLEL_DELETES && !(await flush()))) {
         break;
       }

@@ -76,33 +76,42 @@ export function changesFloorOf(
 }
 
 /** Recent points are the most likely to be restored, so they get the shortest replays. */
-const INTERIM_KEPT = { hourly: 12, daily: 7 };
-const NEWEST_INTERIM_KEPT = 3;
+const INTERIM_POLICY = { maxBackups: undefined, maxAgeMs: undefined, keep: { hourly: 4 } };
+const NEWEST_INTERIM_KEPT = 2;
 
 function isInterimOf({ schedule }: RetentionOwner, { manifest }: UsableSnapshot): boolean {
   return manifest.purpose === 'Interim' && manifest.takenBy?.name === (schedule ?? undefined);
 }
 
-/** Returns the interim snapshots that precede the kept changes, and those that only shorten the replay of old points. */
+/** Returns the interim snapshots that only shorten a replay, because an earlier snapshot leads to them. */
+export function dispensableInterimSnapshots(history: History): readonly UsableSnapshot[] {
+  const ranges = rangesOf(history);
+  return history.snapshots
+    .filter(isUsable)
+    .filter(
+      ({ manifest, revision }) =>
+        manifest.purpose === 'Interim' && ranges.every(({ first }) => first.revision !== BigInt(revision)),
+    );
+}
+
+/** Returns the interim snapshots that precede the kept changes, and the dispensable ones that are not recent. */
 export function obsoleteInterimSnapshots(
   history: History,
   owner: RetentionOwner,
   floor: bigint,
 ): readonly UsableSnapshot[] {
-  const interim = history.snapshots
+  const own = history.snapshots
     .filter(isUsable)
     .filter((each) => isInterimOf(owner, each) && each.manifest.cluster.uid === owner.uid)
     .toReversed();
-  const ranges = rangesOf(history);
-  const thinned = new Set(
-    expiredBackups(interim, { maxBackups: undefined, maxAgeMs: undefined, keep: INTERIM_KEPT }, 0),
-  );
-  const isNeeded = (snapshot: UsableSnapshot, position: number): boolean =>
-    position < NEWEST_INTERIM_KEPT ||
-    !thinned.has(snapshot) ||
-    [floor, ...ranges.map(({ first }) => first.revision)].includes(BigInt(snapshot.revision));
-  return interim.filter(
-    (each, position) => each !== ranges.at(-1)?.base && (each.revision < floor || !isNeeded(each, position)),
+  const isReplaced = owner.clusterId !== undefined && owner.clusterId !== history.clusterId;
+  const old = isReplaced
+    ? own
+    : expiredBackups(own, INTERIM_POLICY, 0).filter((each) => own.indexOf(each) >= NEWEST_INTERIM_KEPT);
+  const dispensable = dispensableInterimSnapshots(history);
+  return own.filter(
+    (each) =>
+      each.revision < floor || (each.revision > floor && old.includes(each) && dispensable.includes(each)),
   );
 }
 

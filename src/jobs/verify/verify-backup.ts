@@ -54,6 +54,8 @@ export async function verifyBackup(
     token: 'drill',
     bumpsRevision: false,
     quotaBytes,
+    // A cluster that has outgrown its volumes keeps its earlier quota.
+    toleratesExcess: true,
   };
   const { etcdutl } = programs;
   const deps = {
@@ -65,11 +67,8 @@ export async function verifyBackup(
     etcd: createPrivateEtcd(programs.etcd),
   };
   const built = await buildSelectedData(deps, pick, options, join(workFolder, 'fetched'), signal);
-  const { etcd: source, stored } = built.manifest ?? {};
-  if (source?.hash?.witness?.agrees === false) {
-    throw new RestoreTestFailedError(
-      `${stored?.name} was taken from member ${source.memberId}, whose keys at revision ${source.hash.revision} differed from those of member ${source.hash.witness.memberId}; one of the two has corrupted data, so compare the members with \`etcdctl endpoint hashkv --cluster\`, and take a new backup after the repair`,
-    );
+  if (built.dispute !== undefined) {
+    throw new RestoreTestFailedError(built.dispute);
   }
   const flags = {
     'listen-client-urls': clientUrl,

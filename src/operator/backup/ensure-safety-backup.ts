@@ -66,7 +66,7 @@ export async function ensureSafetyBackup(
     metadata: {
       name,
       namespace,
-      ...(isBeforeRestore && { annotations: { [SAFETY_BACKUP_ANNOTATION]: 'true' } }),
+      annotations: { [SAFETY_BACKUP_ANNOTATION]: isBeforeRestore ? 'Restore' : 'Other' },
     },
     spec: oneOffBackupSpec(template, cluster),
   };

@@ -18,6 +18,7 @@ import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import { specForVersion } from '../../resources/spec-for-version.ts';
+import { freshStatus } from '../cluster/members/member-health.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
 import type { ChosenBackup } from './choose-backup.ts';
@@ -94,7 +95,7 @@ export function resolveRestore({
       // The token is unique to each restore, so that no two restores produce the same cluster ID.
       token: restoreUid,
       revisionFloor: active.revisionFloor,
-      quotaBytes: quotaBytesOf(cluster.spec),
+      quotaBytes: Math.max(quotaBytesOf(cluster.spec), retainedQuotaOf(observed)),
       bumpsRevision: spec.bumpRevision ?? true,
     },
     cluster: {
@@ -108,6 +109,13 @@ export function resolveRestore({
     },
     settings,
   };
+}
+
+/** A database that has outgrown its volume keeps a higher quota than the spec allows now, and so does its restore. */
+function retainedQuotaOf(observed: ClusterObservation): number {
+  const fitting = quotaFitting(parseQuantity(volumeSizeOf(observed.cluster.spec.storage)) ?? 0);
+  const quotas = observed.pods.map((pod) => freshStatus(observed, pod)?.etcd?.quotaBytes ?? 0);
+  return Math.max(0, ...quotas.filter((quota) => quota > fitting));
 }
 
 function snapshotRulesOf(

@@ -114,7 +114,9 @@ function sourceText(source: RestoreOrigin): string {
 function describeLatest({ backup, path, pointInTime, history, histories = [] }: Source): string | undefined {
   const isLatest = backup.spec.schedule !== undefined && path === undefined && pointInTime === undefined;
   const selected = histories.find(({ id, isDefault }) =>
-    history === undefined ? isDefault : id === history.toLowerCase(),
+    history === undefined
+      ? isDefault && id === (backup.status.archive?.history ?? id)
+      : id === history.toLowerCase(),
   );
   return isLatest && selected?.latest !== undefined
     ? `at the last listing, that was revision ${selected.latest.revision} (${selected.latest.time}) of backup history ${selected.id}`

@@ -87,8 +87,8 @@ const configSchema = v.object({
   isEncrypted: v.boolean(),
   /** The rate limit for uploading to the store and reading back from it. */
   bytesPerSecond: v.exactOptional(count),
-  /** Set for the backup of the data that a restore is about to replace. */
-  isSafetyBackup: v.exactOptional(v.literal(true)),
+  /** Set for a backup that quorate takes before an operation: `Restore`, or `Other`. */
+  precedes: optional,
   /** How long a one-time EtcdBackup exists after it has completed. */
   ttlMs: v.exactOptional(v.number()),
   /** Set if the EtcdBackup is a schedule. Each run creates a one-time EtcdBackup and deletes expired backups. */
@@ -134,8 +134,8 @@ export const ARCHIVE_PORT = 2385;
  * Job.
  */
 export const JOB_ANNOTATION = 'etcd.etcd.io/job';
-/** On the EtcdBackup that the operator creates before a restore in place, with the value `true`. */
-export const SAFETY_BACKUP_ANNOTATION = 'etcd.etcd.io/safety-backup';
+/** On an EtcdBackup that the operator creates before an operation; see `precedes`. */
+export const SAFETY_BACKUP_ANNOTATION = 'etcd.etcd.io/backup-before';
 /** On an EtcdBackup that a schedule created: the name of the schedule. */
 export const SCHEDULE_LABEL = 'etcd.etcd.io/schedule';
 

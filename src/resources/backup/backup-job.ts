@@ -130,7 +130,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTas
     ...(spec.rateLimit === undefined
       ? {}
       : { bytesPerSecond: Math.floor(Number(parseQuantity(spec.rateLimit))) }),
-    ...(backup.isSafetyBackup === true ? { isSafetyBackup: true } : {}),
+    ...(backup.precedes === undefined ? {} : { precedes: backup.precedes }),
     ...(spec.schedule === undefined && spec.ttl !== undefined ? { ttlMs: timeSpanMs(spec.ttl) } : {}),
     schedule: spec.schedule === undefined ? null : scheduleOf(backup),
   };

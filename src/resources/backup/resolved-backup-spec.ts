@@ -18,7 +18,7 @@ export type ResolvedBackup = {
     readonly uid: string;
     readonly generation: number;
     readonly spec: EtcdBackupSpec;
-    readonly isSafetyBackup?: boolean;
+    readonly precedes?: string;
   };
   readonly cluster: {
     readonly name: string;

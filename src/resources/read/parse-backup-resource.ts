@@ -34,7 +34,8 @@ export type CachedBackup = {
   /** The name of the Job that takes the backup. */
   readonly jobName: string;
   readonly isCarriedOut: boolean;
-  readonly isSafetyBackup?: boolean;
+  /** The operation before which the operator created this backup. */
+  readonly precedes?: string;
 };
 
 export function readBackup({ metadata, spec = {}, status }: LiveObject): CachedBackup {
@@ -46,6 +47,7 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): CachedB
           { metadata, spec } as RuleSubject<EtcdBackupSpec>,
         )
       : undefined;
+  const precedes = metadata.annotations?.[SAFETY_BACKUP_ANNOTATION];
   const job = metadata.annotations?.[JOB_ANNOTATION];
   return {
     name: metadata.name,
@@ -61,7 +63,7 @@ export function readBackup({ metadata, spec = {}, status }: LiveObject): CachedB
     schedule: metadata.labels?.[SCHEDULE_LABEL],
     jobName: job ?? jobNameOf({ backup: metadata }),
     isCarriedOut: job !== undefined,
-    ...(metadata.annotations?.[SAFETY_BACKUP_ANNOTATION] === 'true' ? { isSafetyBackup: true } : {}),
+    ...(precedes === undefined ? {} : { precedes }),
     spec: fields as unknown as EtcdBackupSpec,
     invalid:
       fault === undefined

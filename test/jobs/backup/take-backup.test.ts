@@ -68,6 +68,10 @@ it('a re-created one-time EtcdBackup keeps its first result until its ttl has pa
   assert.equal(await find('before', 'first'), undefined, 'a retry of the same object');
   assert.equal(await find('other', 'third'), undefined);
   assert.equal(await find('before', 'third', { ttlMs: 500 }), undefined);
+  assert.equal(
+    await find('before', 'third', { precedes: 'Other', cluster: { name: 'demo', id: 'b2' } }),
+    undefined,
+  );
   const start = { startTime: '', observedGeneration: 1 };
   const status = repeatedStatus(start, first, '/', completedStatus(start, second, '/', 0));
   assert.partialDeepStrictEqual(status, {

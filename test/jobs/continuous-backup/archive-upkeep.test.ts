@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { describe, it } from 'node:test';
+import type { BackupStore } from '../../../src/adapters/backup-store/backup-store.ts';
+import { StoreError } from '../../../src/adapters/backup-store/store-error.ts';
 import { purposeOf } from '../../../src/backup-catalog/backup-revision-history.ts';
 import { aRunningArchive, stored } from '../support/running-archive.ts';
 
@@ -13,9 +15,9 @@ describe('the archive', () => {
     await world.stopArchive();
     await world.prune({});
     const [{ snapshots } = assert.fail()] = await world.histories();
-    assert.deepEqual(snapshots.map(purposeOf), [undefined, 'Interim', 'Interim', 'Interim']);
+    assert.deepEqual(snapshots.map(purposeOf), [undefined, 'Interim', 'Interim']);
     assert.ok(((await world.plan()).routes[0]?.segments.length ?? Infinity) <= 5);
-    assert.deepEqual(await stored(world), ['a1: 1-61', 4]);
+    assert.deepEqual(await stored(world), ['a1: 1-61', 3]);
     assert.deepEqual(
       (await world.prune({ maxBackups: 1 })).removed,
       [],
@@ -43,6 +45,31 @@ describe('the archive', () => {
       await world.pass(1);
     }
     assert.deepEqual(await stored(world), ['a1: 1-2', 1]);
+  });
+
+  it('gives up its interim snapshots for a backup, and takes no more, if the store is full', async (t) => {
+    const world = await aRunningArchive(t, (before) => {
+      const write: BackupStore['write'] = (name, bytes, signal) =>
+        name.endsWith('.db') &&
+        [...before.memory.objects.keys()].filter((each) => each.endsWith('.db')).length >= 3
+          ? Promise.reject(new StoreError('STORE_FULL', 'full'))
+          : before.memory.write(name, bytes, signal);
+      Object.assign(before, { volumeBytesMin: 1, store: { ...before.memory, write } });
+    });
+    const purposes = async () => (await world.histories())[0]?.snapshots.map(purposeOf);
+    const writeUntil = async (isDone: () => Promise<boolean>): Promise<void> => {
+      while (!(await isDone())) {
+        await world.put('key', String(world.nowMs));
+      }
+    };
+    await writeUntil(async () => (await purposes())?.length === 3);
+    await world.backUp();
+    assert.deepEqual(await purposes(), [undefined, undefined]);
+    await writeUntil(async () => world.notifications.some(({ kind }) => kind === 'upkeep-failed'));
+    await world.pass(60);
+    await world.put('last');
+    assert.deepEqual(await purposes(), [undefined, undefined]);
+    assert.deepEqual(await world.restore(), world.etcd.keys);
   });
 
   it('keeps storing changes if an interim snapshot fails', async (t) => {

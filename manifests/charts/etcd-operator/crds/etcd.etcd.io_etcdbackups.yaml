@@ -203,9 +203,9 @@ spec:
                           message: "retentionPolicy.maxAge must be a duration of integers with the units s, m, h, d or w, such as 30s,
                             1h30m or 90d: use 365d for a year, and 30d for a month"
                     changesMaxAge:
-                      description: How far back you can restore any revision or time, such as `7d`. The older changes of continuous
-                        backup are deleted, and the older backups stay restorable. If not set, all changes
-                        since the oldest backup are kept.
+                      description: The maximum age of the changes that continuous backup has stored, such as `7d`. Older backups
+                        stay restorable without their changes. If not set, all changes since the oldest backup
+                        are kept.
                       type: string
                       maxLength: 16
                       x-kubernetes-validations:
@@ -1006,7 +1006,7 @@ spec:
                                 type: string
                                 format: date-time
                           isDefault:
-                            description: Whether a restore without `history` and `pointInTime` selects this backup history.
+                            description: Whether a restore without `history` and `pointInTime` selects `latest` of this backup history.
                             type: boolean
                           ranges:
                             description: The ranges of revisions that can be restored, oldest first.
