@@ -87,6 +87,35 @@ async function apiAs(t: TestContext, fieldManager: string) {
   return createHttpObjectApi({ transport, fieldManager });
 }
 
+function runController(
+  t: TestContext,
+  api: Awaited<ReturnType<typeof apiAs>>,
+  schedules: KnownSchedules,
+): void {
+  const stop = new AbortController();
+  const running = createBackupController({
+    ...{
+      childOf: () => undefined,
+      events: { record: () => {} },
+      logger: createLogger('silent', {}),
+      onQueueNotification: () => {},
+    },
+    reader: api,
+    writer: api,
+    settings: someSettings(),
+    namespaces: undefined,
+    clusterOf: () => aResolvedBackup().cluster,
+    clock: systemClock,
+    random: seededRandom,
+    schedules,
+    onNotification: () => {},
+  }).run(stop.signal);
+  t.after(async () => {
+    stop.abort();
+    await running;
+  });
+}
+
 describe('a schedule with continuous backup', () => {
   it('has a Deployment while continuous is set, and a status to which the operator, Job and archive each write their part', async (t) => {
     const { client } = server;
@@ -101,28 +130,7 @@ describe('a schedule with continuous backup', () => {
         measured.resolve(known);
       }
     });
-    const stop = new AbortController();
-    const running = createBackupController({
-      ...{
-        childOf: () => undefined,
-        events: { record: () => {} },
-        logger: createLogger('silent', {}),
-        onQueueNotification: () => {},
-      },
-      reader: api,
-      writer: api,
-      settings: someSettings(),
-      namespaces: undefined,
-      clusterOf: () => aResolvedBackup().cluster,
-      clock: systemClock,
-      random: seededRandom,
-      schedules,
-      onNotification: () => {},
-    }).run(stop.signal);
-    t.after(async () => {
-      stop.abort();
-      await running;
-    });
+    runController(t, api, schedules);
     const isArchive = (object: unknown): boolean => valueAt(object, 'metadata.name') === 'nightly-archive';
     const deployment = await client.until(DEPLOYMENTS, isArchive, t.signal);
     assert.equal(valueAt(deployment, 'spec.replicas'), 1);
@@ -182,6 +190,35 @@ describe('a schedule with continuous backup', () => {
       ['True', undefined],
     );
   });
+});
+
+it('forgets a schedule that is deleted while it is being reconciled', { timeout: 60_000 }, async (t) => {
+  const doomed = { ...SCHEDULE, metadata: { name: 'doomed', namespace: 'default' } };
+  await create(server.client, doomed);
+  const api = await apiAs(t, 'quorate');
+  const [deleted, forgotten] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let wasRecorded = false;
+  const schedules = new KnownSchedules((cluster) => {
+    const isKnown = schedules.of(cluster).some(({ name }) => name === 'doomed');
+    wasRecorded ||= isKnown;
+    if (wasRecorded && !isKnown) {
+      forgotten.resolve();
+    }
+  });
+  const forget = schedules.forget.bind(schedules);
+  t.mock.method(schedules, 'forget', (cluster: string, name: string) => {
+    forget(cluster, name);
+    deleted.resolve();
+  });
+  const apply: typeof api.apply = async (type, object, ...rest) => {
+    if (object.metadata.name.startsWith('doomed')) {
+      await server.client.send('DELETE', pathOf(doomed));
+      await deleted.promise;
+    }
+    return api.apply(type, object, ...rest);
+  };
+  runController(t, { ...api, apply }, schedules);
+  await forgotten.promise;
 });
 
 async function listed(api: ObjectReader, t: TestContext): Promise<ObjectPage> {

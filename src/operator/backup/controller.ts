@@ -96,7 +96,14 @@ export function createBackupController(options: BackupControllerOptions): Backup
       ...{ backups: backups.of(cluster), jobs: jobs.of(cluster), pods: pods.of(cluster) },
       deploymentOf: (name) => deployments.get(`${backup.namespace}/${name}`),
     };
-    return reconcile(backup, workloads, signal);
+    try {
+      return await reconcile(backup, workloads, signal);
+    } finally {
+      // If the backup was deleted meanwhile, this reconcile has recorded its state again.
+      if (backups.get(key)?.uid !== backup.uid) {
+        forget(backup);
+      }
+    }
   };
   const common = { workers: WORKERS, clock, random, onNotification: options.onQueueNotification };
   const queue = createWorkQueue({ ...common, work });
