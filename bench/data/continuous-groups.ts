@@ -67,12 +67,12 @@ export async function measureChurnGroup(
 ): Promise<FigureGroup> {
   context.log('writing ten times the quota');
   const { archivePeakMB, snapshotMB, ...restores } = await churn(environment, context.signal);
-  const { floor, latest, longest } = await runSeries(context, {
+  const { floor, latest, earlier } = await runSeries(context, {
     name: 'restore after churn',
     sides: {
       floor: side('snapshot alone', RUN_MS_MAX, restores.snapshot),
       latest: side('latest', RUN_MS_MAX, restores.latest),
-      longest: side('longest replay', RUN_MS_MAX, restores.longest),
+      earlier: side('before the snapshot', RUN_MS_MAX, restores.earlier),
     },
     format,
   });
@@ -91,15 +91,15 @@ export async function measureChurnGroup(
         timesBaseline(3),
       ),
       buildFigure(
-        'restore with the longest replay',
+        'restore of the revision before the snapshot',
         's',
-        { product: longest, floor },
+        { product: earlier, floor },
         seconds,
         timesBaseline(3),
       ),
       buildFigure('newest snapshot', 'MB', once(snapshotMB), Number),
-      buildFigure('work volume', 'MB', { product: longest, floor }, ({ diskMB }) => diskMB, DISK_TARGET),
-      buildFigure('restore, peak memory', 'MB', { product: longest, floor }, memory),
+      buildFigure('work volume', 'MB', { product: earlier, floor }, ({ diskMB }) => diskMB, DISK_TARGET),
+      buildFigure('restore, peak memory', 'MB', { product: earlier, floor }, memory),
       buildFigure('archive, peak memory', 'MB', once(archivePeakMB), Number, MEMORY_TARGET),
     ],
   };

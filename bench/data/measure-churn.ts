@@ -21,7 +21,7 @@ export type ChurnRestore = JobUsage & { readonly diskMB: number };
 
 /**
  * Rewrites a database of about 100 MB until the changes add up to ten times its quota. Returns functions that restore
- * the newest snapshot alone, the latest revision, and the revision before that snapshot, which has the longest replay.
+ * the newest snapshot alone, the latest revision, and the revision before that snapshot.
  */
 export async function churn(environment: DataEnvironment, signal: AbortSignal) {
   const { folder, clients, program } = environment;
@@ -65,7 +65,7 @@ export async function churn(environment: DataEnvironment, signal: AbortSignal) {
     snapshotMB: (snapshots.filter(isUsable).at(-1)?.manifest.snapshot.bytes ?? 0) / 1e6,
     snapshot: restoreOf(newest),
     latest: restoreOf(revision),
-    longest: restoreOf(newest - 1),
+    earlier: restoreOf(newest - 1),
   };
 }
 
