@@ -96,14 +96,9 @@ export function createBackupController(options: BackupControllerOptions): Backup
       ...{ backups: backups.of(cluster), jobs: jobs.of(cluster), pods: pods.of(cluster) },
       deploymentOf: (name) => deployments.get(`${backup.namespace}/${name}`),
     };
-    try {
-      return await reconcile(backup, workloads, signal);
-    } finally {
-      // If the backup was deleted meanwhile, this reconcile has recorded its state again.
-      if (backups.get(key)?.uid !== backup.uid) {
-        forget(backup);
-      }
-    }
+    // If the backup is deleted meanwhile, this reconcile records its state again.
+    const forgetIfGone = (): void => (backups.get(key)?.uid === backup.uid ? undefined : forget(backup));
+    return reconcile(backup, workloads, signal).finally(forgetIfGone);
   };
   const common = { workers: WORKERS, clock, random, onNotification: options.onQueueNotification };
   const queue = createWorkQueue({ ...common, work });
