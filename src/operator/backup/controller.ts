@@ -40,6 +40,7 @@ type BackupController = {
 };
 
 const WORKERS = 2;
+const MANAGED_SELECTOR = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_LABEL}`;
 
 export function createBackupController(options: BackupControllerOptions): BackupController {
   const { reader, namespaces, clock, random, onNotification } = options;
@@ -70,7 +71,6 @@ export function createBackupController(options: BackupControllerOptions): Backup
       }
     }
   };
-  const managedSelector = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_LABEL}`;
   const backups = watch(ETCD_BACKUP, readBackup, undefined, (change, backup) => {
     if ('old' in change && change.old.value.uid !== ('now' in change ? change.now.value.uid : undefined)) {
       forget(change.old.value);
@@ -78,8 +78,8 @@ export function createBackupController(options: BackupControllerOptions): Backup
     queue.add(change.key);
     enqueue(clusterKeyOf(backup));
   });
-  const jobs = watch(JOB, readJob, managedSelector, (_, job) => enqueue(clusterKeyOf(job)));
-  const deployments = watch(DEPLOYMENT, readDeployment, managedSelector, (_, each) =>
+  const jobs = watch(JOB, readJob, MANAGED_SELECTOR, (_, job) => enqueue(clusterKeyOf(job)));
+  const deployments = watch(DEPLOYMENT, readDeployment, MANAGED_SELECTOR, (_, each) =>
     enqueue(clusterKeyOf(each)),
   );
   const pods = watch(POD, readJobPod, TARGET_CLUSTER_LABEL, ({ key }, pod) => {
