@@ -19,21 +19,21 @@ export function summaryOf(
   viewer: Viewer = {},
 ): readonly StoredHistory[] {
   const folders = Map.groupBy(histories, ({ folder }) => folder);
+  const selectors = new Map([...folders].map(([folder, each]) => [folder, selectorOf(each, viewer)]));
   return lineagesOf(histories)
     .toSorted((a, b) => Math.max(...b.map(endMsOf)) - Math.max(...a.map(endMsOf)))
     .flatMap((lineage) => lineage.toReversed())
     .map((history) => ({
       ...summarize(history, entriesMax),
-      ...selectionOf(folders.get(history.folder) ?? [], history, viewer),
+      ...selectors.get(history.folder)?.(history),
     }));
 }
 
-/** Asks the selection what a restore of the latest state gives, with and without the ID of this history. */
-function selectionOf(
+/** Asks the selection what a restore of the latest state gives, with and without the ID of a history. */
+function selectorOf(
   histories: readonly History[],
-  history: History,
   viewer: Viewer,
-): Pick<StoredHistory, 'latest' | 'isDefault'> {
+): (history: History) => Pick<StoredHistory, 'latest' | 'isDefault'> {
   const keyIds = viewer.keyIds ?? [
     ...new Set(
       histories.flatMap(({ snapshots }) => snapshots.filter(isUsable).flatMap((each) => keyIdOf(each) ?? [])),
@@ -48,11 +48,13 @@ function selectionOf(
     }
   };
   const byDefault = select(undefined);
-  const isDefault = byDefault?.history === history;
-  const latest = select(history.id)?.point;
-  return {
-    ...(latest === undefined ? {} : { latest: storedPoint(latest) }),
-    ...(isDefault && byDefault.revision === latest?.revision ? { isDefault } : {}),
+  return (history) => {
+    const isDefault = byDefault?.history === history;
+    const latest = select(history.id)?.point;
+    return {
+      ...(latest === undefined ? {} : { latest: storedPoint(latest) }),
+      ...(isDefault && byDefault.revision === latest?.revision ? { isDefault } : {}),
+    };
   };
 }
 
