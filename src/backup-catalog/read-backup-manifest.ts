@@ -1,6 +1,6 @@
 import { text as textOf } from 'node:stream/consumers';
 import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
-import { BACKUP_EXTENSIONS, directoryOf, MANIFEST_EXTENSION } from './backup-names.ts';
+import { BACKUP_EXTENSIONS, directoryOf, MANIFEST_EXTENSION, readSnapshotName } from './backup-names.ts';
 import { BackupTooNewError } from './backup-too-new.ts';
 import type { BackupManifest } from './manifest.ts';
 import { parseManifest } from './manifest.ts';
@@ -27,12 +27,18 @@ export async function readManifest(
     throw errorOf(location, manifest);
   }
   const located = locateManifest(manifest, name);
-  if (manifestNameOf(located) !== name) {
+  if (manifestNameOf(located) !== name || isInAnotherHistory(manifest, name)) {
     throw new BackupDamagedError(
       `${location} is the manifest (metadata file) of another backup; restore ${manifest.stored.name} instead`,
     );
   }
   return located;
+}
+
+/** Two clusters can have snapshots with the same file name. Only the directory then tells them apart. */
+function isInAnotherHistory({ stored }: BackupManifest, name: string): boolean {
+  const [written, found] = [stored.name, name].map((each) => readSnapshotName(each)?.stem.split('/').at(-3));
+  return written !== undefined && found !== undefined && written !== found;
 }
 
 /** Points a manifest at the snapshot next to `name`. A backup can be copied, or be read from another directory level. */
