@@ -13,7 +13,7 @@ type StuckObjects = {
  * On a node that already has the images, a Pod starts within this time. Until then, neither the Pod nor its PVC is
  * stuck.
  */
-const POD_STARTS_MS = 5_000;
+export const POD_STARTS_MS = 5_000;
 
 /**
  * Returns the stuck objects whose Events should be read. Some problems appear only in Events: a quota that rejects a

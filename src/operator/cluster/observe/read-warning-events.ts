@@ -6,13 +6,13 @@ import type { ObjectReader } from '../../../adapters/kube/object-client-interfac
 import type { PodProblem } from '../../../resources/read/observed-cluster.ts';
 import { readEvent } from '../../../resources/read/read-event.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { StuckObject } from './find-stuck-kubernetes-objects.ts';
+import { POD_STARTS_MS, type StuckObject } from './find-stuck-kubernetes-objects.ts';
 
 /** Events are polled at an interval of half the time that the object has been stuck, within these limits. */
 const POLL_MS_MIN = 2_000;
 const POLL_MS_MAX = 30_000;
-/** Kubernetes may record the Event shortly before the operator sees that the object is stuck. */
-const WARNED_BEFORE_MS_MAX = 5_000;
+/** A new object is not stuck yet, but can already have a warning. The rest covers a reconcile and rounded timestamps. */
+const WARNED_BEFORE_MS_MAX = POD_STARTS_MS + 5_000;
 /** One page is usually enough for an object, because Kubernetes merges identical Events into one. */
 const EVENTS_PER_PAGE = 100;
 

@@ -112,6 +112,13 @@ describe('the warning about a stuck object', () => {
     assert.equal(reasonOf(), undefined);
   });
 
+  it('includes an Event from the first second of an object, which counts as stuck only after it had time to start', async () => {
+    const { lookUp, reasonOf } = setUp([{ reason: 'ProvisioningFailed', ageMs: 5_900 }]);
+    await lookUp([]);
+    await lookUp();
+    assert.equal(reasonOf(), 'ProvisioningFailed');
+  });
+
   it('uses old Events if this process never saw the cluster healthy, because controllers retry with backoff', async () => {
     const { lookUp, reasonOf } = setUp([{ reason: 'FailedCreate', ageMs: 900_000 }]);
     await lookUp();
