@@ -74,7 +74,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
         const cluster = await aTlsCluster(t, version);
         const leaf = await cluster.putLeaf({}, signer, Date.now(), intermediates);
         await cluster.putTrust(trusted);
-        await cluster.start(0, { kind: 'seed', token: 'chains', maxLearners }, { until: 'live' });
+        await cluster.start(0, { kind: 'seed', token: 'chains', maxLearners });
         const { certificate, key } = await cluster.client({ usages: ['server', 'client'] }, signer);
         const identity = { certificate: certificate + intermediates, key, ca: trusted };
         assert.deepEqual(await answersOf(t, cluster, identity), isAccepted ? ACCEPTED : REJECTED);

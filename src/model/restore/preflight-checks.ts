@@ -61,11 +61,12 @@ export function checkAgents({ kind }: RestoreRequest, cluster: ClusterFacts): Ob
 }
 
 /** The old data stays on each volume, so the restored data must fit in addition to it. */
-export function checkSpace({ members }: ClusterFacts, bytes: number): Objection | undefined {
-  // An operator that has just started has no reports yet. The Pods of lost nodes stop being ready within a minute.
-  const unreported = members.filter(({ runs }) => runs === 'unknown');
-  if (unreported.length > 0 && members.every(({ spareBytes }) => spareBytes === undefined)) {
-    const message = `Waiting for the agents of ${namesOf(unreported)} to report their free disk space.`;
+export function checkSpace({ name, members, quorum }: ClusterFacts, bytes: number): Objection | undefined {
+  // There are no reports yet if the operator or the members have just started. The Pods of lost nodes stop being ready
+  // within a minute.
+  const mayReport = quorum === 'unclear' || members.some(({ runs }) => runs === 'unknown');
+  if (mayReport && members.every(({ spareBytes }) => spareBytes === undefined)) {
+    const message = `Waiting for the agents of ${name} to report their free disk space.`;
     return { reason: 'AgentsNotReady', message };
   }
   const short = members.filter(({ spareBytes }) => spareBytes !== undefined && spareBytes < bytes);

@@ -47,8 +47,9 @@ export async function localClusterFacts(
     // The demo stops its members by scaling to 0, so the desired size alone can be too small.
     size: Math.max(desiredSizeOf(api), 1, ...volumes.map(({ ordinal }) => ordinal + 1)),
     isEphemeral: false,
+    // The volumes are directories without a size limit.
     members: volumes.map(({ name, clusterId }) => ({
-      ...{ name, uid: name, canStopEtcd: false, canRestore: true, spareBytes: undefined },
+      ...{ name, uid: name, canStopEtcd: false, canRestore: true, spareBytes: Infinity },
       runs: members === 'old' ? { clusterId, generation } : 'nothing',
     })),
     quorum: 'unclear',

@@ -29,6 +29,10 @@ describe('the simulated operator and agents', { concurrency: 2 }, () => {
     assert.deepEqual(violationsIn(await runBatch({ firstSeed: 1063, runs: 1 })), []);
   });
 
+  it('check the free disk space of members that have just resumed from hibernation', async () => {
+    assert.deepEqual(violationsIn(await runBatch({ firstSeed: 1107, runs: 1 })), []);
+  });
+
   it('repeat a run exactly', async () => {
     const batch = { firstSeed: 7, runs: 1 };
     assert.deepEqual(await runBatch(batch), await runBatch(batch));
