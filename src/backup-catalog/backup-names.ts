@@ -24,7 +24,7 @@ export const MANIFEST_EXTENSION = '.json';
 
 /** Matches the name of a manifest or a snapshot, with any compression and encryption. */
 const NAME =
-  /^(?<stem>(?:.*\/)?[0-9a-f]{1,16}(?:\.[0-9]+)?\/snapshots\/(?<revision>[0-9]{19})-(?<time>[0-9]{8}T[0-9]{6}Z)(?:-(?<schedule>[a-z0-9.-]+?))?)(?:\.json|\.db(?:\.zst)?(?:\.enc)?)$/;
+  /^(?<stem>(?<folder>(?:.*\/)?)(?<id>[0-9a-f]{1,16}(?:\.[0-9]+)?)\/snapshots\/(?<revision>[0-9]{19})-(?<time>[0-9]{8}T[0-9]{6}Z)(?:-(?<schedule>[a-z0-9.-]+?))?)(?:\.json|\.db(?:\.zst)?(?:\.enc)?)$/;
 
 /** Matches the file extensions that a snapshot and its manifest add to their common stem. */
 export const BACKUP_EXTENSIONS = /(\.json|\.db(\.zst)?(\.enc)?)$/;
@@ -63,6 +63,12 @@ export function readSnapshotName(name: string): NamedBackup | undefined {
   }
   const iso = time.replace(/^(....)(..)(..)T(..)(..)(..)Z$/, '$1-$2-$3T$4:$5:$6Z');
   return { stem, revision: Number(revision), takenAtMs: Date.parse(iso), schedule };
+}
+
+/** Returns the history whose directory holds a snapshot, or undefined unless `snapshotNameOf` produced the name. */
+export function locateSnapshot(name: string): { readonly folder: string; readonly id: string } | undefined {
+  const { folder = '', id } = NAME.exec(name)?.groups ?? {};
+  return id === undefined ? undefined : { folder, id };
 }
 
 /** Returns the directory part of an object's name, with its trailing slash. */

@@ -1,6 +1,6 @@
 import { text as textOf } from 'node:stream/consumers';
 import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
-import { BACKUP_EXTENSIONS, directoryOf, MANIFEST_EXTENSION, readSnapshotName } from './backup-names.ts';
+import { BACKUP_EXTENSIONS, directoryOf, locateSnapshot, MANIFEST_EXTENSION } from './backup-names.ts';
 import { BackupTooNewError } from './backup-too-new.ts';
 import type { BackupManifest } from './manifest.ts';
 import { parseManifest } from './manifest.ts';
@@ -37,7 +37,7 @@ export async function readManifest(
 
 /** Two clusters can have snapshots with the same file name. Only the directory then tells them apart. */
 function isInAnotherHistory({ stored }: BackupManifest, name: string): boolean {
-  const [written, found] = [stored.name, name].map((each) => readSnapshotName(each)?.stem.split('/').at(-3));
+  const [written, found] = [stored.name, name].map((each) => locateSnapshot(each)?.id);
   return written !== undefined && found !== undefined && written !== found;
 }
 

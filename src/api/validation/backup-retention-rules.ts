@@ -13,6 +13,15 @@ type RetentionCheck = {
   readonly message: string;
 };
 
+const ZERO_DURATION = /^(0+[smhdw])+$/;
+
+function aboveZero(field: 'maxAge' | 'changesMaxAge'): Pick<RetentionCheck, 'celOf' | 'isValid'> {
+  return {
+    celOf: (path) => `!has(${path}.${field}) || !${path}.${field}.matches('${ZERO_DURATION.source}')`,
+    isValid: (policy) => !ZERO_DURATION.test(policy[field] ?? ''),
+  };
+}
+
 const CHECKS: readonly RetentionCheck[] = [
   {
     name: 'keep-has-a-count',
@@ -24,8 +33,7 @@ const CHECKS: readonly RetentionCheck[] = [
   },
   {
     name: 'max-age-above-zero',
-    celOf: (path) => `!has(${path}.maxAge) || !${path}.maxAge.matches('^(0+[smhdw])+$')`,
-    isValid: ({ maxAge = '' }) => !/^(0+[smhdw])+$/.test(maxAge),
+    ...aboveZero('maxAge'),
     message:
       'retentionPolicy.maxAge must be longer than zero, or every backup would expire at once: set a duration such as 30d, or remove maxAge for no age limit',
   },
@@ -34,17 +42,24 @@ const CHECKS: readonly RetentionCheck[] = [
 const passes = ({ isValid }: RetentionCheck, { spec }: RuleSubject<EtcdBackupSpec>): boolean =>
   isValid(spec.retentionPolicy ?? {});
 
-/** A stored EtcdBackup can already have such a setting. The Job ignores the setting, and backups continue. */
-export const RETENTION_RULES = CHECKS.map(
-  (check): Rule<EtcdBackupSpec> => ({
-    name: check.name,
-    field: 'spec.retentionPolicy',
-    onCreateOnly: true,
-    cel: check.celOf('self'),
-    isSatisfied: (object) => passes(check, object),
-    message: check.message,
+const ruleOf = (check: RetentionCheck): Rule<EtcdBackupSpec> => ({
+  name: check.name,
+  field: 'spec.retentionPolicy',
+  cel: check.celOf('self'),
+  isSatisfied: (object) => passes(check, object),
+  message: check.message,
+});
+
+export const RETENTION_RULES: readonly Rule<EtcdBackupSpec>[] = [
+  ruleOf({
+    name: 'changes-max-age-above-zero',
+    ...aboveZero('changesMaxAge'),
+    message:
+      'retentionPolicy.changesMaxAge must be longer than zero, or every change would expire at once: set a duration such as 7d, or remove changesMaxAge',
   }),
-);
+  // A stored EtcdBackup can already have such a setting. The Job ignores the setting, and backups continue.
+  ...CHECKS.map((check) => ({ ...ruleOf(check), onCreateOnly: true as const })),
+];
 
 /** Rejects an update that introduces such a setting. */
 export const RETENTION_TRANSITIONS = CHECKS.map((check): Transition<EtcdBackupSpec> => {

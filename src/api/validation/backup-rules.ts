@@ -95,14 +95,6 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
     isSatisfied: ({ spec }) => spec.retentionPolicy === undefined || spec.schedule !== undefined,
     message: 'retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule',
   },
-  {
-    name: 'changes-max-age-above-zero',
-    field: 'spec.retentionPolicy',
-    cel: "!has(self.changesMaxAge) || !self.changesMaxAge.matches('^(0+[smhdw])+$')",
-    isSatisfied: ({ spec }) => !/^(0+[smhdw])+$/.test(spec.retentionPolicy?.changesMaxAge ?? ''),
-    message:
-      'retentionPolicy.changesMaxAge must be longer than zero, or every change would expire at once: set a duration such as 7d, or remove changesMaxAge',
-  },
   ...RETENTION_RULES,
 ];
 

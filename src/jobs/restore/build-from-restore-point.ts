@@ -3,6 +3,7 @@
 import {
   BACKUP_EXTENSIONS,
   historyIdOf,
+  locateSnapshot,
   MANIFEST_EXTENSION,
   readSnapshotName,
 } from '../../backup-catalog/backup-names.ts';
@@ -122,8 +123,7 @@ async function revisionFloorOf(
   { bumpsRevision, revisionFloor = 0 }: BuildDataOptions,
   signal: AbortSignal,
 ): Promise<number> {
-  const sourceFolder = readSnapshotName(snapshot) && snapshot.replace(/[^/]+\/snapshots\/[^/]+$/, '');
-  const folders = [sourceFolder, targetFolder].filter((each) => each !== undefined);
+  const folders = [locateSnapshot(snapshot)?.folder, targetFolder].filter((each) => each !== undefined);
   return bumpsRevision
     ? Math.max(revisionFloor, await estimateHighestRevision(store, folders, Date.now(), signal))
     : revisionFloor;
