@@ -1,12 +1,12 @@
 /** One interface for the clusters that are measured: quorate with or without TLS, and a plain StatefulSet. */
 
 import { failureText, type Outcome } from '../../src/adapters/kube/api-call-outcome.ts';
+import { dataIn } from '../../src/adapters/kube/kube-object.ts';
 import type { ObjectReader, ObjectWriter } from '../../src/adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../src/api/custom-resource-kinds.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../src/model/etcd-version.ts';
-import { dataIn } from '../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { CLAIM, SECRET, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { pause } from '../../src/runtime/abort-signals.ts';
 import type { NamespaceView } from '../../test/e2e/support/namespace-view.ts';

@@ -1,7 +1,7 @@
 /** What each Job of the chart needs: its settings, and clients for Kubernetes and the members. */
 
 import type { Outcome } from '../adapters/kube/api-call-outcome.ts';
-import { failureText } from '../adapters/kube/api-call-outcome.ts';
+import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import { createHttpObjectApi } from '../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
@@ -9,7 +9,6 @@ import type { ObjectWriter, RecordClient } from '../adapters/kube/object-client-
 import { podCredentials } from '../adapters/kube/pod-credentials.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
-import { valueOrRetry } from '../operator/restore/controller-dependencies.ts';
 import { API_ACCESS_PATH } from '../resources/container-paths.ts';
 import { pause } from '../runtime/abort-signals.ts';
 import type { Logger } from '../runtime/logger.ts';

@@ -1,10 +1,10 @@
 /** Observes a release in the operator's terms, so that the operator's rules about health and quorum apply to it. */
 
+import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { parseAgentStatus } from '../model/agent-status.ts';
 import type { ConfigMapData } from '../model/restore/config-map-state.ts';
-import { valueOrRetry } from '../operator/restore/controller-dependencies.ts';
 import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf, DATA_VOLUME, everyPodNameOf } from '../resources/object-names.ts';

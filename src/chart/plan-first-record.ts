@@ -1,9 +1,8 @@
 /** Decides what a missing formation record must say, from what the agents have found on their volumes. Pure. */
 
+import { freshStatus } from '../cluster/members/member-health.ts';
 import type { FormationRecord } from '../model/cluster-formation-record.ts';
-import { podNameOf } from '../model/member-names-and-urls.ts';
-import { ordinalsOf } from '../operator/cluster/members/find-unhealthy-members.ts';
-import { freshStatus } from '../operator/cluster/members/member-health.ts';
+import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 
 /**

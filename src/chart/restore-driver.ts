@@ -1,15 +1,15 @@
 /** Runs the restore state machine for a release, whose only possible request is the value `restore`. */
 
+import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
+import { clusterFactsOf } from '../cluster/cluster-state-for-restore.ts';
+import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
 import { admit } from '../model/restore/accept-or-reject-request.ts';
 import type { ConfigMapData } from '../model/restore/config-map-state.ts';
 import { applyStateChange, readStoredState } from '../model/restore/config-map-state.ts';
 import { membersToStop } from '../model/restore/members-to-stop.ts';
 import { planRestores } from '../model/restore/restore-state-machine.ts';
 import type { RestoreFacts, RestoreRequest, StateChange } from '../model/restore/state-machine-types.ts';
-import { formatHealthGaps, healthGapsOf } from '../operator/cluster/members/find-unhealthy-members.ts';
-import { clusterFactsOf } from '../operator/restore/cluster-state-for-restore.ts';
-import { valueOrRetry } from '../operator/restore/controller-dependencies.ts';
 import { errorText } from '../runtime/error-text.ts';
 import type { ChartConfig } from './config.ts';
 import { ChartError } from './config.ts';

@@ -5,7 +5,7 @@ import type { BackupStore } from '../api/types/backup-store.ts';
 import { backUp, cleanUp } from '../jobs/backup/run-backup-job.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
 import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
-import { parentOf } from '../operator/backup/cluster-to-back-up.ts';
+import { parentOf } from '../model/restore-progress-record.ts';
 import { membersOf } from '../resources/backup/backup-job.ts';
 import type { BackupJobConfig, StoreConfig } from '../resources/backup/backup-job-config.ts';
 import type { SecretSource } from '../resources/backup/credential-mount-paths.ts';

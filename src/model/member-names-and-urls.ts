@@ -119,3 +119,8 @@ export function ordinalOfMember(
 ): number | undefined {
   return ordinalListed(names, member) ?? ordinalOfPodName(names.cluster, member.name);
 }
+
+/** Returns the ordinals from 0 to `size - 1`. */
+export function ordinalsOf(size: number): readonly number[] {
+  return Array.from({ length: size }, (_, ordinal) => ordinal);
+}

@@ -134,3 +134,11 @@ export function isOutagePlanned(active: Transaction | undefined): boolean {
 export function isSameSelection(a: RestoreSelection, b: RestoreSelection): boolean {
   return a.history === b.history && a.revision === b.revision;
 }
+
+/** Returns the history that the data with this cluster ID was restored from. */
+export function parentOf(restores: RestoreRecord | undefined, clusterId: string): string | undefined {
+  const { active, history = [] } = restores ?? {};
+  return [...(active?.offered ?? []), ...history.map(({ data }) => data)].find(
+    (data) => data?.clusterId === clusterId,
+  )?.parent;
+}

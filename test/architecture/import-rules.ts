@@ -1,7 +1,7 @@
 /** The rules that `import-rules.test.ts` checks. All paths are relative to `src`, unless they start with `src/`. */
 
 const BASE = ['model', 'runtime'];
-const KUBERNETES = [...BASE, 'api', 'resources', 'adapters/kube', 'adapters/controller-runtime'];
+const KUBERNETES = [...BASE, 'api', 'resources', 'cluster', 'adapters/kube', 'adapters/controller-runtime'];
 const CLI = ['runtime/cli', 'runtime/terminal'];
 const adapters = (...names: readonly string[]): string[] => names.map((name) => `adapters/${name}`);
 const operator = (...names: readonly string[]): string[] => names.map((name) => `operator/${name}`);
@@ -9,7 +9,7 @@ const playground = (...names: readonly string[]): string[] => names.map((name) =
 
 /**
  * The components that each component may import. A file belongs to the component with the longest matching path. Two
- * programs import others: the playground runs them on a laptop, and the Jobs of the etcd chart reuse their rules.
+ * programs import others: the playground runs them on a laptop, and the etcd chart reuses the backup and restore Jobs.
  */
 export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   model: [],
@@ -18,6 +18,8 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   'runtime/terminal': [],
   api: ['model'],
   resources: ['model', 'api', 'adapters/kube'],
+  // The rules about a cluster that the operator and the etcd chart share.
+  cluster: [...BASE, 'api', 'resources', ...adapters('etcd', 'kube', 'pki')],
   'backup-catalog': [...BASE, 'api', 'adapters/backup-store'],
 
   'adapters/controller-runtime': ['runtime', 'adapters/kube'],
@@ -41,33 +43,19 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   'operator/connection': [...KUBERNETES, ...operator('objects', 'tls', 'auth')],
   'operator/webhook': [...KUBERNETES, 'adapters/pki'],
   'operator/cluster/observe': [...KUBERNETES, 'operator/objects'],
-  'operator/cluster/members': [...KUBERNETES, 'operator/cluster/observe'],
-  'operator/cluster/plan': [...KUBERNETES, ...operator('cluster/members', 'auth', 'tls')],
+  'operator/cluster/plan': [...KUBERNETES, ...operator('auth', 'tls')],
   'operator/cluster/reconcile': [
     ...KUBERNETES,
-    ...operator('cluster/observe', 'cluster/members', 'cluster/plan', 'objects', 'tls', 'auth', 'backup'),
+    ...operator('cluster/observe', 'cluster/plan', 'objects', 'tls', 'auth', 'backup'),
     'operator/connection',
   ],
-  'operator/cluster/status': [
-    ...KUBERNETES,
-    ...operator('cluster/observe', 'cluster/members', 'cluster/plan', 'tls'),
-  ],
+  'operator/cluster/status': [...KUBERNETES, ...operator('cluster/observe', 'cluster/plan', 'tls')],
   'operator/cluster': [
     ...KUBERNETES,
-    ...operator(
-      'cluster/observe',
-      'cluster/members',
-      'cluster/plan',
-      'cluster/reconcile',
-      'cluster/status',
-      'tls',
-    ),
+    ...operator('cluster/observe', 'cluster/plan', 'cluster/reconcile', 'cluster/status', 'tls'),
   ],
   'operator/backup': [...KUBERNETES, ...operator('cluster/observe', 'objects')],
-  'operator/restore': [
-    ...KUBERNETES,
-    ...operator('cluster/observe', 'cluster/members', 'cluster/plan', 'objects', 'backup'),
-  ],
+  'operator/restore': [...KUBERNETES, ...operator('cluster/observe', 'cluster/plan', 'objects', 'backup')],
   operator: [
     ...[...KUBERNETES, 'runtime/cli', ...adapters('dns', 'etcd', 'pki')],
     ...operator('cluster', 'cluster/observe', 'cluster/reconcile'),
@@ -82,10 +70,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     ...adapters('dns', 'etcd', 'kube', 'pki', 'backup-store', 'transfer'),
   ],
 
-  chart: [
-    ...[...KUBERNETES, 'backup-catalog', 'jobs', ...adapters('etcd', 'pki', 'transfer')],
-    ...operator('auth', 'backup', 'cluster/members', 'restore', 'tls'),
-  ],
+  chart: [...KUBERNETES, 'backup-catalog', 'jobs', ...adapters('etcd', 'pki', 'transfer')],
 
   plugin: [...KUBERNETES, ...CLI, 'backup-catalog', 'adapters/backup-store'],
 

@@ -5,12 +5,12 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
+import { dataIn } from '../../src/adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../src/adapters/pki/certificate-types.ts';
 import { readCertificate } from '../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import { podNameOf } from '../../src/model/member-names-and-urls.ts';
-import { dataIn } from '../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { SECRET, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { valueAt } from '../support/real-api-server-client.ts';
 import { type ClusterHandle, conditionOf, createCluster, untilObject } from './cluster-handle.ts';

@@ -95,3 +95,14 @@ const statusSchema = v.object({
 function secondsToMs(seconds: number | undefined): number | undefined {
   return seconds === undefined || seconds <= 0 ? undefined : seconds * 1_000;
 }
+
+/** Returns the value of a call, or undefined if the object is gone or has changed. @throws Error for other failures */
+export function valueOrRetry<T>(what: string, outcome: Outcome<T>): T | undefined {
+  if (outcome.kind === 'done') {
+    return outcome.value;
+  }
+  if (outcome.kind === 'not-found' || outcome.kind === 'conflict') {
+    return undefined;
+  }
+  throw new Error(`${what}: ${failureText(outcome)}`);
+}

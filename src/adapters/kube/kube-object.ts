@@ -71,3 +71,14 @@ const liveObjectSchema = v.looseObject({
 export function isLiveObject(value: unknown): value is LiveObject {
   return v.is(liveObjectSchema, value);
 }
+
+/** Returns the decoded data of a Secret, by key. */
+export function dataIn(secret: LiveObject): ReadonlyMap<string, string> {
+  const { data } = secret;
+  const entries = typeof data === 'object' && data !== null ? Object.entries(data) : [];
+  return new Map(
+    entries.flatMap(([key, value]) =>
+      typeof value === 'string' ? [[key, Buffer.from(value, 'base64').toString('utf8')]] : [],
+    ),
+  );
+}

@@ -1,18 +1,14 @@
 /** Reconciles etcd's authentication, users and roles with the spec of each cluster. */
 import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import { AuthCache } from '../../cluster/auth/auth-cache.ts';
+import type { PasswordProblem, Passwords } from '../../cluster/auth/passwords.ts';
+import { type AuthSyncOptions, type AuthSyncOutcome, syncAuth } from '../../cluster/auth/sync-auth.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { SecretsError, type SecretsFailure } from '../objects/cluster-secrets.ts';
-import { AuthCache } from './auth-cache.ts';
-import {
-  type PasswordProblem,
-  type PasswordRequest,
-  type Passwords,
-  readPasswords,
-} from './read-passwords.ts';
-import { type AuthSyncOptions, type AuthSyncOutcome, syncAuth } from './sync-auth.ts';
+import { type PasswordRequest, readPasswords } from './read-passwords.ts';
 
 /** A member that the operator can send authentication requests to. */
 export type AuthMember = {

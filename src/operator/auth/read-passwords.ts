@@ -1,25 +1,16 @@
 /** Reads the passwords of a cluster's users from Secrets, each of which is fetched by name. */
 
-import { isUtf8 } from 'node:buffer';
-import { randomBytes } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { AuthSpec } from '../../api/types/security-spec.ts';
+import type { PasswordProblem, Passwords } from '../../cluster/auth/passwords.ts';
+import { newPassword, PASSWORD_KEY, passwordIn } from '../../cluster/auth/passwords.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
-import type { Problem } from '../../model/problem-reason-and-message.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import { opaqueSecret } from '../../resources/connection-secret.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import { ClusterSecrets, SecretsError, secretsFailureOf } from '../objects/cluster-secrets.ts';
-
-/** Why a user's password cannot be used. The message is a clause. */
-export type PasswordProblem = Problem<'SecretMissing' | 'PasswordUnusable'> & { readonly user: string };
-
-export type Passwords = {
-  readonly byUser: ReadonlyMap<string, string>;
-  readonly problems: readonly PasswordProblem[];
-};
 
 export type PasswordRequest = {
   readonly namespace: string;
@@ -29,13 +20,7 @@ export type PasswordRequest = {
   readonly metadataOf: (name: string) => AppliedMetadata;
 };
 
-/** The same keys as in Secrets of type kubernetes.io/basic-auth. */
-const PASSWORD_KEY = 'password';
 const USER_KEY = 'username';
-/** The limit of bcrypt, which etcd uses to hash passwords (3.5–3.7). */
-const PASSWORD_BYTES_MAX = 72;
-/** 24 bytes encode to 32 characters. */
-const RANDOM_BYTES = 24;
 /** Limits the load on the API server, because a cluster can have 65 users. */
 const CONCURRENT_READS_MAX = 8;
 
@@ -80,11 +65,6 @@ export async function readPasswords(
   return { byUser, problems };
 }
 
-/** Generates a random password. */
-export function newPassword(): string {
-  return randomBytes(RANDOM_BYTES).toString('base64url');
-}
-
 /** Returns the password in the operator-managed Secret for root, and generates one if there is none. */
 async function ensureRootPassword(
   secrets: RecordClient,
@@ -124,33 +104,4 @@ async function readAll(
     );
   }
   return found;
-}
-
-/** Returns the password exactly as it is stored, including any trailing newline. */
-function passwordIn(
-  secret: LiveObject | undefined,
-  what: string,
-  key = PASSWORD_KEY,
-): string | Omit<PasswordProblem, 'user'> {
-  if (secret === undefined) {
-    return { reason: 'SecretMissing', message: `${what} does not exist` };
-  }
-  const { data } = secret;
-  const value: unknown = typeof data === 'object' && data !== null ? Reflect.get(data, key) : undefined;
-  if (typeof value !== 'string') {
-    return { reason: 'SecretMissing', message: `${what} has no key "${key}"` };
-  }
-  const bytes = Buffer.from(value, 'base64');
-  const why = whyUnusable(bytes);
-  return why === undefined ? bytes.toString() : { reason: 'PasswordUnusable', message: `${what} ${why}` };
-}
-
-function whyUnusable(bytes: Buffer): string | undefined {
-  if (bytes.length === 0) {
-    return 'has an empty password';
-  }
-  if (bytes.length > PASSWORD_BYTES_MAX) {
-    return `has a password of ${bytes.length} bytes, but etcd allows at most ${PASSWORD_BYTES_MAX}`;
-  }
-  return isUtf8(bytes) ? undefined : 'has a password that is not valid UTF-8';
 }

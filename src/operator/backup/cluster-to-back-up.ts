@@ -1,7 +1,7 @@
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { migrationInEffect, trustedSourceUrls } from '../../model/migration/migration-record.ts';
-import type { RestoreRecord } from '../../model/restore-progress-record.ts';
+import { parentOf } from '../../model/restore-progress-record.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
@@ -51,12 +51,4 @@ export function clusterToBackUp(
         quotaBytes: quotaBytesOf(cluster.spec),
         storageClassName: storageClassOf(cluster.spec.storage),
       };
-}
-
-/** Returns the history that the data with this cluster ID was restored from. */
-export function parentOf(restores: RestoreRecord | undefined, clusterId: string): string | undefined {
-  const { active, history = [] } = restores ?? {};
-  return [...(active?.offered ?? []), ...history.map(({ data }) => data)].find(
-    (data) => data?.clusterId === clusterId,
-  )?.parent;
 }

@@ -2,12 +2,12 @@
 
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ConditionReason } from '../../api/condition-reasons.ts';
+import { quorumStartupDeadlineMs } from '../../cluster/members/detect-quorum-loss.ts';
+import { readinessDoubtedUntilMs } from '../../cluster/members/member-health.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { quorumStartupDeadlineMs } from './members/detect-quorum-loss.ts';
-import { readinessDoubtedUntilMs } from './members/member-health.ts';
 import type { AgentWatch } from './observe/agent-status-poller.ts';
 import type { ClusterUidTracker } from './observe/cluster-uid-tracker.ts';
 import { findStuckObjects } from './observe/find-stuck-kubernetes-objects.ts';

@@ -1,18 +1,18 @@
 /** Writes the connection Secrets of one cluster, from its certificate Secrets and password Secrets. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { ConnectionSecretSpec } from '../../api/types/connection-secret-spec.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import type { CertificateUser } from '../../cluster/desired-leaves.ts';
+import { certificateUsersOf } from '../../cluster/desired-leaves.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { Connection } from '../../resources/connection-secret.ts';
 import { connectionSecret } from '../../resources/connection-secret.ts';
 import { userConnectionSecretOf, userTlsSecretOf } from '../../resources/object-names.ts';
 import { readPasswords } from '../auth/read-passwords.ts';
 import { ClusterSecrets } from '../objects/cluster-secrets.ts';
-import type { CertificateUser } from '../tls/desired-leaves.ts';
-import { certificateUsersOf } from '../tls/desired-leaves.ts';
-import { dataIn } from '../tls/parse-and-build-tls-secrets.ts';
 
 export type ConnectionSecretsRequest = Omit<Connection, 'scheme' | 'username' | 'password' | 'tlsFiles'> & {
   readonly uid: string;

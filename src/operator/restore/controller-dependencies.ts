@@ -1,4 +1,3 @@
-import { failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
 import type {
   ObjectReader,
   ObjectWriter,
@@ -19,14 +18,3 @@ export type RestoreDeps = {
   /** Asks the agent in a Pod to read the formation record now. */
   readonly signalAgent: (cluster: string, podUid: string, signal: AbortSignal) => Promise<void>;
 };
-
-/** Returns the value of a call, or undefined if the object is gone or has changed. @throws Error for other failures */
-export function valueOrRetry<T>(what: string, outcome: Outcome<T>): T | undefined {
-  if (outcome.kind === 'done') {
-    return outcome.value;
-  }
-  if (outcome.kind === 'not-found' || outcome.kind === 'conflict') {
-    return undefined;
-  }
-  throw new Error(`${what}: ${failureText(outcome)}`);
-}

@@ -1,7 +1,9 @@
 /** Gathers what the state machine needs to know about a cluster's restores. */
 
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import { clusterFactsOf } from '../../cluster/cluster-state-for-restore.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { RestoreFacts, StoredState } from '../../model/restore/state-machine-types.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
@@ -12,8 +14,7 @@ import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { type ChosenBackup, chooseBackup } from './choose-backup.ts';
-import { clusterFactsOf } from './cluster-state-for-restore.ts';
-import { type RestoreDeps, valueOrRetry } from './controller-dependencies.ts';
+import type { RestoreDeps } from './controller-dependencies.ts';
 import { resolveRestore } from './resolve-restore-job-inputs.ts';
 import { observeRestoreJob } from './restore-jobs.ts';
 import { nameConflictOf, requestOf } from './restore-request.ts';

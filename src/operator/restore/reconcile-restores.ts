@@ -1,7 +1,9 @@
 /** One reconcile of a cluster's restores: gathers the facts, takes the state machine's next action, and reports. */
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
+import { clusterFactsOf } from '../../cluster/cluster-state-for-restore.ts';
 import {
   applyStateChange,
   type ConfigMapData,
@@ -16,8 +18,7 @@ import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
 import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { isOwnedByOtherCluster, ownerUidOf } from '../objects/ownership.ts';
-import { clusterFactsOf } from './cluster-state-for-restore.ts';
-import { type RestoreDeps, valueOrRetry } from './controller-dependencies.ts';
+import type { RestoreDeps } from './controller-dependencies.ts';
 import { type Gathered, gatherFacts } from './gather-state-machine-input.ts';
 import { reconcileWithoutRecord } from './reconcile-without-cluster.ts';
 import { startJob, stopJob } from './restore-jobs.ts';

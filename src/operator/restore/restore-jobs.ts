@@ -1,6 +1,6 @@
 /** Starts, observes and removes the Job of a restore. */
 
-import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import { failureText, valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
@@ -21,7 +21,7 @@ import {
 } from '../../resources/restore/restore-job.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backup/observe-job.ts';
-import { type RestoreDeps, valueOrRetry } from './controller-dependencies.ts';
+import type { RestoreDeps } from './controller-dependencies.ts';
 
 type JobSubject = {
   readonly restore: CachedRestore;

@@ -1,9 +1,11 @@
 /** Writes the finalizer and the status of EtcdRestores, and cleans up after finished ones. */
+
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../api/annotations.ts';
 import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
-import { type RestoreDeps, valueOrRetry } from './controller-dependencies.ts';
+import type { RestoreDeps } from './controller-dependencies.ts';
 import { stopJob } from './restore-jobs.ts';
 import { type DesiredRestoreStatus, isReported, statusOf } from './restore-status.ts';
 

@@ -1,12 +1,12 @@
 /** Builds cert-manager Certificates (cert-manager.io/v1, since 1.0) and the Secrets that cert-manager fills. */
 
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ProvidedSide } from '../../adapters/pki/validate-user-certificates.ts';
 import type { IssuerReference } from '../../api/types/security-spec.ts';
+import { type DesiredLeaf, LIFE_PER_PERIOD } from '../../cluster/desired-leaves.ts';
 import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object-types.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import { isManagedForCluster } from '../objects/ownership.ts';
-import { type DesiredLeaf, LIFE_PER_PERIOD } from './desired-leaves.ts';
-import type { ProvidedSide } from './validate-user-certificates.ts';
 
 export const CERTIFICATE = {
   apiVersion: 'cert-manager.io/v1',

@@ -2,6 +2,8 @@
 
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
+import type { ProvidedPems, ProvidedSide } from '../../adapters/pki/validate-user-certificates.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { alternateSecretName } from '../../resources/object-names.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
@@ -16,9 +18,7 @@ import {
 } from './cert-manager-objects.ts';
 import type { CertificateSourceRequest, SourceReaderDeps } from './certificate-reader-inputs.ts';
 import type { CertificateSource } from './certificate-source.ts';
-import { dataIn } from './parse-and-build-tls-secrets.ts';
 import { secretMissing, type Unusable, unusableBecause } from './unusable-certificate-messages.ts';
-import type { ProvidedPems, ProvidedSide } from './validate-user-certificates.ts';
 
 type IssuerSource = Extract<CertificateSource, { kind: 'issuer' }>;
 

@@ -1,7 +1,7 @@
 import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import type { DesiredLeaf } from '../../cluster/desired-leaves.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
-import type { DesiredLeaf } from './desired-leaves.ts';
 
 /** The cluster for which certificates are read. */
 export type CertificateSourceRequest = {

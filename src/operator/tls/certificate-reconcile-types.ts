@@ -1,12 +1,12 @@
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import type { TlsSpec } from '../../api/types/security-spec.ts';
+import type { CertificateUser } from '../../cluster/desired-leaves.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { Side } from '../../model/mounted-certificate-state.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import type { RotationStep } from './ca-rotation-steps.ts';
 import type { ClusterCa } from './cluster-ca.ts';
-import type { CertificateUser } from './desired-leaves.ts';
 import type { Expiry } from './expiry.ts';
 import type { Unusable } from './unusable-certificate-messages.ts';
 

@@ -6,6 +6,7 @@ import type { RecordClient } from '../../adapters/kube/object-client-interface.t
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { renewalMs } from '../../adapters/pki/validity.ts';
+import { pairOf } from '../../cluster/tls-secrets.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
@@ -13,7 +14,7 @@ import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { ClusterSecrets, SecretsError } from '../objects/cluster-secrets.ts';
 import type { Issuer } from './certificate-issuer-interface.ts';
 import { type ClusterCa, signerOf, trustBundleOf } from './cluster-ca.ts';
-import { pairOf, readCa } from './parse-and-build-tls-secrets.ts';
+import { readCa } from './parse-and-build-tls-secrets.ts';
 
 type OperatorIdentitiesDeps = {
   readonly secrets: RecordClient;

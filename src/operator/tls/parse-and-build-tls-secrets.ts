@@ -1,12 +1,13 @@
 /** Parses and builds the contents of a cluster's certificate Secrets. */
 
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import type { StoredLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { certificatesIn, isKeyOf, isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import { pairIn, secretOf } from '../../cluster/tls-secrets.ts';
 import type { LeafName, Side } from '../../model/mounted-certificate-state.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
-import { opaqueSecret } from '../../resources/connection-secret.ts';
 import { type ClusterCa, ownBundleOf, signerOf, trustBundleOf } from './cluster-ca.ts';
 
 const SINCE_ANNOTATION = 'etcd.etcd.io/authority-since';
@@ -111,15 +112,6 @@ export function caSecretOf(metadata: AppliedMetadata, ca: ClusterCa): KubeObject
   );
 }
 
-/** Builds a Secret of type kubernetes.io/tls with a certificate, its key and its trusted CAs. */
-export function leafSecret(metadata: AppliedMetadata, leaf: KeyPair, trust: string): KubeObject {
-  return secretOf(metadata, 'kubernetes.io/tls', {
-    'tls.crt': leaf.certificate,
-    'tls.key': leaf.key,
-    'ca.crt': trust,
-  });
-}
-
 /** Reads a stored certificate, and the facts that are needed to plan its renewal. */
 export function readLeaf(
   secret: LiveObject,
@@ -146,34 +138,4 @@ export function readLeaf(
 function timeIn(text: string | undefined): number {
   const ms = Date.parse(text ?? '');
   return Number.isNaN(ms) ? 0 : ms;
-}
-
-/** Returns the certificate and its key, or undefined if either is missing or they do not match. */
-export function pairOf(secret: LiveObject | undefined): KeyPair | undefined {
-  const pair = secret === undefined ? undefined : pairIn(dataIn(secret), 'tls');
-  return pair !== undefined && isKeyOf(pair.certificate, pair.key) ? pair : undefined;
-}
-
-/** Returns the decoded data of a Secret, by key. */
-export function dataIn(secret: LiveObject): ReadonlyMap<string, string> {
-  const { data } = secret;
-  const entries = typeof data === 'object' && data !== null ? Object.entries(data) : [];
-  return new Map(
-    entries.flatMap(([key, value]) =>
-      typeof value === 'string' ? [[key, Buffer.from(value, 'base64').toString('utf8')]] : [],
-    ),
-  );
-}
-
-function pairIn(data: ReadonlyMap<string, string>, name: 'tls' | 'next'): KeyPair | undefined {
-  const certificate = certificatesIn(data.get(`${name}.crt`) ?? '').join('');
-  return certificate === '' ? undefined : { certificate, key: data.get(`${name}.key`) ?? '' };
-}
-
-function secretOf(
-  metadata: AppliedMetadata,
-  type: string,
-  texts: Readonly<Record<string, string>>,
-): KubeObject {
-  return { ...opaqueSecret(metadata, texts), type };
 }

@@ -1,16 +1,17 @@
 /** A snapshot of all certificate Secrets of a cluster. */
 import { createHash } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { PROVIDED_SIDES } from '../../adapters/pki/validate-user-certificates.ts';
+import type { DesiredLeaf } from '../../cluster/desired-leaves.ts';
+import { pairOf } from '../../cluster/tls-secrets.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { LeafName, Side } from '../../model/mounted-certificate-state.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import type { MembersReport } from './ca-rotation-steps.ts';
 import { type ClusterCa, caFacts, trustBundleOf } from './cluster-ca.ts';
-import type { DesiredLeaf } from './desired-leaves.ts';
-import { pairOf, readCa, recoverCaFromLeaves } from './parse-and-build-tls-secrets.ts';
+import { readCa, recoverCaFromLeaves } from './parse-and-build-tls-secrets.ts';
 import type { StoredSides } from './switch-to-or-from-user-certificates.ts';
-import { PROVIDED_SIDES } from './validate-user-certificates.ts';
 
 export type StoredSecrets = {
   /** The CA Secret. */

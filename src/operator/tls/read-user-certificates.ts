@@ -1,22 +1,22 @@
 /** Reads user-provided certificates and CAs, and checks that members can use them. */
 
+import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
-import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
-import { readSecret } from '../objects/cluster-secrets.ts';
-import { isManagedForCluster } from '../objects/ownership.ts';
-import { readIssued } from './cert-manager-reader.ts';
-import type { CertificateSourceRequest, SourceReaderDeps } from './certificate-reader-inputs.ts';
-import type { CertificateSource } from './certificate-source.ts';
-import { dataIn } from './parse-and-build-tls-secrets.ts';
-import { certificateUnusable, secretMissing, type Unusable } from './unusable-certificate-messages.ts';
 import {
   type ProvidedCertificates,
   type ProvidedPems,
   type ProvidedSide,
   USER_SECRET_REMEDIES,
   validateProvidedCertificate,
-} from './validate-user-certificates.ts';
+} from '../../adapters/pki/validate-user-certificates.ts';
+import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
+import { readSecret } from '../objects/cluster-secrets.ts';
+import { isManagedForCluster } from '../objects/ownership.ts';
+import { readIssued } from './cert-manager-reader.ts';
+import type { CertificateSourceRequest, SourceReaderDeps } from './certificate-reader-inputs.ts';
+import type { CertificateSource } from './certificate-source.ts';
+import { certificateUnusable, secretMissing, type Unusable } from './unusable-certificate-messages.ts';
 
 export type CertificateSourceResult =
   /** Nothing is provided, so the operator issues everything. */

@@ -1,19 +1,21 @@
 /** Reconciles the leaf certificates of one cluster, both operator-issued and user-provided. */
 
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { CertificateFacts, KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
 import { type LeafStep, planLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
 import type { TlsSpec } from '../../api/types/security-spec.ts';
+import { type DesiredLeaf, rotationPeriodOf } from '../../cluster/desired-leaves.ts';
+import { leafSecret, pairOf } from '../../cluster/tls-secrets.ts';
 import type { LeafName } from '../../model/mounted-certificate-state.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import type { RotationStep } from './ca-rotation-steps.ts';
 import type { Issuer } from './certificate-issuer-interface.ts';
 import { type ClusterCa, caFacts, signerOf, trustBundleOf } from './cluster-ca.ts';
-import { type DesiredLeaf, rotationPeriodOf } from './desired-leaves.ts';
 import type { Expiry } from './expiry.ts';
-import { dataIn, leafSecret, pairOf, readLeaf } from './parse-and-build-tls-secrets.ts';
+import { readLeaf } from './parse-and-build-tls-secrets.ts';
 import type { StoredSecrets } from './read-secrets.ts';
 import { chooseLeaf, type TrustOptions } from './switch-to-or-from-user-certificates.ts';
 

@@ -5,6 +5,8 @@
 
 import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
+import { type DesiredLeaf, desiredLeavesOf } from '../../cluster/desired-leaves.ts';
+import { pairOf } from '../../cluster/tls-secrets.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { ownerUidOf } from '../objects/ownership.ts';
@@ -14,9 +16,8 @@ import type { Issuer } from './certificate-issuer-interface.ts';
 import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-reconcile-types.ts';
 import { type CertificateSource, sourceOf } from './certificate-source.ts';
 import { type ClusterCa, caFacts } from './cluster-ca.ts';
-import { type DesiredLeaf, desiredLeavesOf } from './desired-leaves.ts';
 import type { Expiry } from './expiry.ts';
-import { caSecretOf, pairOf } from './parse-and-build-tls-secrets.ts';
+import { caSecretOf } from './parse-and-build-tls-secrets.ts';
 import {
   hasAllSides,
   readStoredSecrets,

@@ -9,14 +9,14 @@ import {
   isSignedBy,
   readCertificate,
 } from '../../adapters/pki/read-certificate.ts';
-import type { MembersReport, RotationStep } from './ca-rotation-steps.ts';
-import { type ClusterCa, ownBundleOf, type ProvidedTrust } from './cluster-ca.ts';
-import { planTrust } from './plan-user-ca-switch.ts';
 import {
   PROVIDED_SIDES,
   type ProvidedCertificates,
   type ProvidedSide,
-} from './validate-user-certificates.ts';
+} from '../../adapters/pki/validate-user-certificates.ts';
+import type { MembersReport, RotationStep } from './ca-rotation-steps.ts';
+import { type ClusterCa, ownBundleOf, type ProvidedTrust } from './cluster-ca.ts';
+import { planTrust } from './plan-user-ca-switch.ts';
 
 /** The certificates in the members' Secrets. An entry is undefined if there is no usable certificate. */
 export type StoredSides = Readonly<Record<ProvidedSide, KeyPair | undefined>>;

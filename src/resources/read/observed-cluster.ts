@@ -176,3 +176,6 @@ export type ObservedSchedule = {
   /** The last completed backup of the schedule, while its EtcdBackup object exists. */
   readonly lastRun?: { readonly sizeBytes: number; readonly durationMs: number };
 };
+
+/** A running agent responds to the first request within this time. Until then, a missing response is not a failure. */
+export const FIRST_ANSWER_MS_MAX = 5_000;

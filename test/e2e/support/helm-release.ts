@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { ETCD_CHART } from '../../../scripts/generate-etcd-chart.ts';
 import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../../scripts/tools/go-tools.ts';
-import { ordinalsOf } from '../../../src/operator/cluster/members/find-unhealthy-members.ts';
+import { ordinalsOf } from '../../../src/model/member-names-and-urls.ts';
 import { createKubectl } from './kubectl.ts';
 import { applyS3Credentials, startS3Store } from './s3-store.ts';
 import { seconds } from './seconds.ts';

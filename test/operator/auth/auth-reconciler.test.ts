@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
 import { ROOT } from '../../../src/model/etcd-auth.ts';
-import { dataIn } from '../../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
 import {
   aCluster,

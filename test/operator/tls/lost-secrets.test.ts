@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
+import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/ca-rotation-steps.ts';
-import { dataIn } from '../../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { MISSING_SECRET_GRACE_MS } from '../../../src/operator/tls/plan-operator-ca-rotation.ts';
 import { aTlsCluster } from './tls-cluster-fixture.ts';
 

@@ -5,11 +5,11 @@ import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import { planLeaf } from '../../../src/adapters/pki/plan-certificate-renewal.ts';
 import { readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
+import { desiredLeavesOf } from '../../../src/cluster/desired-leaves.ts';
+import { leafSecret } from '../../../src/cluster/tls-secrets.ts';
 import { type ClusterCa, factsOf, trustBundleOf } from '../../../src/operator/tls/cluster-ca.ts';
-import { desiredLeavesOf } from '../../../src/operator/tls/desired-leaves.ts';
 import {
   caSecretOf,
-  leafSecret,
   readCa,
   readLeaf,
   withoutKeyOf,

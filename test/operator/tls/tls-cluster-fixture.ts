@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
+import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
 import type { ObjectWriter } from '../../../src/adapters/kube/object-client-interface.ts';
 import { chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
@@ -13,7 +14,6 @@ import {
   type CertificateOutcome,
   CertificateReconciler,
 } from '../../../src/operator/tls/certificate-reconciler.ts';
-import { dataIn } from '../../../src/operator/tls/parse-and-build-tls-secrets.ts';
 import { ownerReferenceOf } from '../../../src/resources/object-metadata.ts';
 import { objectNamesOf } from '../../../src/resources/object-names.ts';
 import { fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';

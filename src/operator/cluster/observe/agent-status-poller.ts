@@ -2,6 +2,7 @@
 
 import { parseAgentStatus } from '../../../model/agent-status.ts';
 import type { AgentReport } from '../../../resources/read/observed-cluster.ts';
+import { FIRST_ANSWER_MS_MAX } from '../../../resources/read/observed-cluster.ts';
 import { pause } from '../../../runtime/abort-signals.ts';
 import { type BackoffRule, backoffDelayMs } from '../../../runtime/backoff.ts';
 import type { Clock } from '../../../runtime/clock.ts';
@@ -48,8 +49,6 @@ const ANSWER_MS_MAX = 3_000;
  */
 const BACKOFF: BackoffRule = { baseMs: 100, capMs: 5_000 };
 
-/** A running agent responds to the first request within this time. Until then, a missing response is not a failure. */
-export const FIRST_ANSWER_MS_MAX = 5_000;
 /**
  * The minimum interval between polls that return no change. An agent with too many open requests responds immediately.
  */

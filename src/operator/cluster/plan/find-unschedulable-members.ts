@@ -3,13 +3,13 @@
  * While a quorum serves without these members, the rest of the cluster has all of their data.
  */
 
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { hasQuorum } from '../../../cluster/members/has-quorum.ts';
 import type {
   ObservedClaim,
   ObservedCluster,
   ObservedPod,
 } from '../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
-import { hasQuorum } from '../members/has-quorum.ts';
 
 export type StrandedMember = { readonly pod: ObservedPod; readonly claim: ObservedClaim };
 

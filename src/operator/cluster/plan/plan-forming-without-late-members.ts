@@ -3,11 +3,11 @@
  * example because its Pod cannot be scheduled, the operator can confirm it instead: a volume that was created for this
  * cluster holds no earlier data.
  */
+
+import { freshStatus } from '../../../cluster/members/member-health.ts';
 import type { UnformedRecord } from '../../../model/cluster-formation-record.ts';
-import { podNameOf } from '../../../model/member-names-and-urls.ts';
+import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { ordinalsOf } from '../members/find-unhealthy-members.ts';
-import { freshStatus } from '../members/member-health.ts';
 
 type NewVolumesPlan =
   | { readonly kind: 'none' }

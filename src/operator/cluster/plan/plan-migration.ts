@@ -2,15 +2,22 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
+import { podReport } from '../../../cluster/members/describe-pod-state.ts';
+import { whyPodsAreMissing } from '../../../cluster/members/explain-missing-pods.ts';
+import { serviceOf } from '../../../cluster/members/find-unhealthy-members.ts';
+import type { ListedMember } from '../../../cluster/members/last-known-member-list.ts';
+import { membershipOf } from '../../../cluster/members/last-known-member-list.ts';
+import { freshStatus, isHealthyVoter, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../model/etcd-version.ts';
-import { podNameOf } from '../../../model/member-names-and-urls.ts';
+import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { MigrationTarget } from '../../../model/migration/check-source.ts';
 import { checkSource } from '../../../model/migration/check-source.ts';
-import type { MigrationRecord, SourceMember } from '../../../model/migration/migration-record.ts';
-import { migrationInEffect } from '../../../model/migration/migration-record.ts';
+import type { SourceMember } from '../../../model/migration/migration-record.ts';
 import type {
   MigrationFacts,
   MigrationStep,
@@ -21,20 +28,8 @@ import { nextMigrationStep } from '../../../model/migration/migration-state-mach
 import { withoutSourceMark } from '../../../model/migration/source-members.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { podReport } from '../members/describe-pod-state.ts';
-import { whyPodsAreMissing } from '../members/explain-missing-pods.ts';
-import { ordinalsOf, serviceOf } from '../members/find-unhealthy-members.ts';
-import type { ListedMember } from '../members/last-known-member-list.ts';
-import { membershipOf } from '../members/last-known-member-list.ts';
-import { freshStatus, isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
-import { desiredSizeOf } from './plan-replica-count.ts';
 import { tlsGoalOf } from './plan-tls.ts';
 import { FAULT_TOLERANT_VOTERS_MIN } from './replace-pods-while-degraded.ts';
-
-/** Returns the migration that governs the cluster, if there is one. */
-export function migrationOfCluster({ record }: Pick<ObservedCluster, 'record'>): MigrationRecord | undefined {
-  return record.kind === 'present' ? migrationInEffect(record) : undefined;
-}
 
 /** Returns whether the Pods must be prepared for a migration, including one whose record is about to be created. */
 export function isMigrating(observed: ObservedCluster): boolean {

@@ -2,6 +2,7 @@
 
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../../api/annotations.ts';
 import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
+import { freshStatus } from '../../../cluster/members/member-health.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import type {
   BlockedRecord,
@@ -9,10 +10,8 @@ import type {
   UnformedRecord,
 } from '../../../model/cluster-formation-record.ts';
 import { type EtcdId, etcdIdOfHex } from '../../../model/member.ts';
-import { podNameOf } from '../../../model/member-names-and-urls.ts';
+import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { ordinalsOf } from '../members/find-unhealthy-members.ts';
-import { freshStatus } from '../members/member-health.ts';
 
 export type OldDataPlan =
   /** Formation is not blocked by old data. */

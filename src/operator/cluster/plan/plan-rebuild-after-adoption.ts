@@ -1,8 +1,8 @@
 /** Adopted members whose peer URLs lead elsewhere cannot reach each other, so the cluster is rebuilt from their data. */
 
+import { freshStatus } from '../../../cluster/members/member-health.ts';
 import { quorumOf } from '../../../model/member.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { freshStatus } from '../members/member-health.ts';
 
 /**
  * Returns whether the adopted data can be rebuilt without losing a write. Every committed entry is in the WAL of at

@@ -1,14 +1,14 @@
-import type { Reason } from '../../../model/agent-decision-reasons.ts';
-import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
-import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import {
   formatHealthGaps,
   type HealthGap,
   healthGapsOf,
   serviceOf,
-} from '../members/find-unhealthy-members.ts';
-import { isListedVoter } from '../members/last-known-member-list.ts';
-import { freshStatus, isMember, lastStatus, leaderIdOf } from '../members/member-health.ts';
+} from '../../../cluster/members/find-unhealthy-members.ts';
+import { isListedVoter } from '../../../cluster/members/last-known-member-list.ts';
+import { freshStatus, isMember, lastStatus, leaderIdOf } from '../../../cluster/members/member-health.ts';
+import type { Reason } from '../../../model/agent-decision-reasons.ts';
+import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
+import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import {
   FAULT_TOLERANT_VOTERS_MIN,
   findEarlyReplacement,

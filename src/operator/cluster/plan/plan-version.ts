@@ -1,3 +1,12 @@
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import {
+  formatHealthGaps,
+  type HealthGap,
+  healthGapsOf,
+} from '../../../cluster/members/find-unhealthy-members.ts';
+import { membershipOf } from '../../../cluster/members/last-known-member-list.ts';
+import { lastStatus } from '../../../cluster/members/member-health.ts';
 import { versionStep } from '../../../model/allowed-version-changes.ts';
 import {
   DEFAULT_ETCD_VERSION,
@@ -8,11 +17,6 @@ import {
 } from '../../../model/etcd-version.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
-import { formatHealthGaps, type HealthGap, healthGapsOf } from '../members/find-unhealthy-members.ts';
-import { membershipOf } from '../members/last-known-member-list.ts';
-import { lastStatus } from '../members/member-health.ts';
-import { desiredSizeOf } from './plan-replica-count.ts';
 import { findOldWalEntries } from './wal-entries-blocking-upgrade.ts';
 
 /** The etcd version for the Pod template, and the reason if it differs from the spec. */

@@ -6,6 +6,14 @@
 import { parseQuantity } from '../../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../../api/types/etcd-cluster.ts';
 import { replacesVolumes, storageClassOf, volumeSizeOf } from '../../../api/validation/storage-rules.ts';
+import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import {
+  formatHealthGaps,
+  healthGapsOf,
+  isSettled,
+} from '../../../cluster/members/find-unhealthy-members.ts';
+import { freshStatus, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
 import { quotaFitting, VOLUME_BYTES_MIN } from '../../../model/disk-space-budget.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type {
@@ -13,12 +21,8 @@ import type {
   ObservedCluster,
   ObservedPod,
 } from '../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
-import { formatHealthGaps, healthGapsOf, isSettled } from '../members/find-unhealthy-members.ts';
-import { freshStatus, isMember, leaderIdOf } from '../members/member-health.ts';
 import { isMigrating } from './plan-migration.ts';
-import { desiredSizeOf } from './plan-replica-count.ts';
-import { FAULT_TOLERANT_VOTERS_MIN, isEphemeral } from './replace-pods-while-degraded.ts';
+import { FAULT_TOLERANT_VOTERS_MIN } from './replace-pods-while-degraded.ts';
 
 type VolumeReplacement =
   | { readonly kind: 'none' }

@@ -4,12 +4,17 @@
  * receives it.
  */
 
+import { isEphemeral } from '../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
+import { hasStalePeerUrl, healthGapsOf } from '../../../cluster/members/find-unhealthy-members.ts';
+import {
+  isListedVoter,
+  mayHaveVoted,
+  membershipOf,
+} from '../../../cluster/members/last-known-member-list.ts';
+import { freshStatus, reportsServing } from '../../../cluster/members/member-health.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
-import { isStuck } from '../members/describe-pod-state.ts';
-import { hasStalePeerUrl, healthGapsOf } from '../members/find-unhealthy-members.ts';
-import { isListedVoter, mayHaveVoted, membershipOf } from '../members/last-known-member-list.ts';
-import { freshStatus, reportsServing } from '../members/member-health.ts';
 
 /** With fewer voters, the cluster cannot accept writes while one of them restarts. */
 export const FAULT_TOLERANT_VOTERS_MIN = 3;
@@ -86,10 +91,6 @@ function recoveryDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number
 function isIdle(observed: ObservedCluster, pod: ObservedPod): boolean {
   const state = freshStatus(observed, pod)?.etcd.state;
   return !pod.ready && (!pod.etcdRuns || state === 'at-gate' || state === 'gate-unusable');
-}
-
-export function isEphemeral({ cluster }: ObservedCluster): boolean {
-  return cluster.spec.storage?.medium === 'Ephemeral';
 }
 
 /**

@@ -4,11 +4,12 @@
  * the StatefulSet retains them, and the operator deletes them when it is safe.
  */
 
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { healthGapsOf } from '../../../cluster/members/find-unhealthy-members.ts';
+import { membershipOf } from '../../../cluster/members/last-known-member-list.ts';
+import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
-import { healthGapsOf, ordinalsOf } from '../members/find-unhealthy-members.ts';
-import { membershipOf } from '../members/last-known-member-list.ts';
-import { desiredSizeOf } from './plan-replica-count.ts';
 
 /**
  * Returns the ordinals to mark for deletion on a StatefulSet that is scaled to `replicas`: those removed now and those

@@ -3,12 +3,13 @@
  * upgraded to 3.6 while others still ran 3.5 may have received such entries after its start, so it must be restarted
  * once more.
  */
+
+import { membershipOf } from '../../../cluster/members/last-known-member-list.ts';
+import { freshStatus } from '../../../cluster/members/member-health.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
 import { CONVERTS_MINOR, UNREADABLE_SINCE_MINOR } from '../../../model/wal-v2-entry-scan-result.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { membershipOf } from '../members/last-known-member-list.ts';
-import { freshStatus } from '../members/member-health.ts';
 
 type OldWalEntries = {
   /** Pods whose agent reports such entries in the WAL. */

@@ -1,11 +1,11 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { CLUSTER_RULES } from '../../../api/validation/cluster-rules.ts';
 import { findViolatedRule } from '../../../api/validation/rule-definition.ts';
+import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../model/etcd-version.ts';
 import { isCommitted } from '../../../model/migration/migration-record.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { migrationOfCluster } from './plan-migration.ts';
 
 /**
  * Returns why no changes are applied to the cluster, or undefined if the plan can be applied. Members keep running.

@@ -1,6 +1,7 @@
 /** Writes the next state of a live migration. The agents make the membership changes that each state calls for. */
 
 import type { RecordClient } from '../../../adapters/kube/object-client-interface.ts';
+import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { formatFormationRecord } from '../../../model/cluster-formation-record.ts';
 import { isCommitted, MIGRATION_KEY } from '../../../model/migration/migration-record.ts';
 import type { MigrationWait } from '../../../model/migration/migration-state-machine.ts';
@@ -11,7 +12,7 @@ import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { migrationOfCluster, planMigration } from '../plan/plan-migration.ts';
+import { planMigration } from '../plan/plan-migration.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
 import type { Step } from './run-reconcile-steps.ts';
 import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';

@@ -1,5 +1,5 @@
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
 import type { ReconcileStep } from './reconcile-step-context.ts';
 import { CONTINUE } from './run-reconcile-steps.ts';
 

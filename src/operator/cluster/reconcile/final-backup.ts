@@ -5,6 +5,8 @@
 import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
 import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../../api/custom-resource-kinds.ts';
+import { isEphemeral } from '../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { readBackup } from '../../../resources/read/parse-backup-resource.ts';
@@ -18,10 +20,8 @@ import {
   SAFETY_BACKUP_MS_MAX,
   safetyBackupStatusOf,
 } from '../../backup/safety-backup-status.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
-import { isEphemeral } from '../plan/replace-pods-while-degraded.ts';
 import type { Step } from './run-reconcile-steps.ts';
 import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 

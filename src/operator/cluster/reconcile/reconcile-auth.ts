@@ -1,5 +1,9 @@
 /** Reconciles etcd authentication with the spec: selects the members to connect to, and reports the result. */
 
+import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
+import { clusterIdOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
+import { isHealthyVoter, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
 import type { AuthChange } from '../../../model/etcd-auth.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
@@ -13,11 +17,7 @@ import type {
   AuthReconcileRequest,
   AuthReconciler,
 } from '../../auth/auth-reconciler.ts';
-import { clusterIdOf } from '../members/cluster-formation-state.ts';
-import { isSettled } from '../members/find-unhealthy-members.ts';
-import { isHealthyVoter, isMember, leaderIdOf } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../plan/desired-auth-state.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import type { AuthResult } from '../plan/reconcile-result.ts';
 import { certificateProblem } from './describe-tls-secret-failure.ts';

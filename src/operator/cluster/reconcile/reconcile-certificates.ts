@@ -1,7 +1,13 @@
 /** Reconciles the certificates of a cluster, and plans the next step of a switch to or from TLS. */
 
+import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
+import { certificateUsersOf } from '../../../cluster/desired-leaves.ts';
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { isBeforeFirstStart } from '../../../cluster/members/cluster-formation-state.ts';
+import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
+import { freshStatus } from '../../../cluster/members/member-health.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
-import { podNameOf } from '../../../model/member-names-and-urls.ts';
+import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -12,14 +18,8 @@ import type {
   ReconciledCertificates,
 } from '../../tls/certificate-reconcile-types.ts';
 import type { CertificateReconciler } from '../../tls/certificate-reconciler.ts';
-import { certificateUsersOf } from '../../tls/desired-leaves.ts';
 import type { OperatorIdentities } from '../../tls/operator-client-certificates.ts';
-import { isBeforeFirstStart } from '../members/cluster-formation-state.ts';
-import { isSettled, ordinalsOf } from '../members/find-unhealthy-members.ts';
-import { freshStatus } from '../members/member-health.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { mayAuthBeOn } from '../plan/desired-auth-state.ts';
-import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
 import type { TlsResult } from '../plan/reconcile-result.ts';
 import { certificateProblem, type SecretsAccess } from './describe-tls-secret-failure.ts';

@@ -1,11 +1,11 @@
 /** Replaces the volumes that do not match the spec, if `storage.updateStrategy` is `Replace`. */
 import { parseQuantity } from '../../../api/quantity.ts';
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { CLAIM, keyOfSet, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf } from '../../../resources/object-names.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
-import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import { tlsGoalOf } from '../plan/plan-tls.ts';
 import { isVersionRolling } from '../plan/plan-version.ts';
 import { needsNewVolume, planVolumeReplacement, whyDataDoesNotFit } from '../plan/plan-volume-replacement.ts';

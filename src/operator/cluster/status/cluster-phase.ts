@@ -1,12 +1,15 @@
 import type { ClusterPhase } from '../../../api/types/cluster-status.ts';
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import {
+  formationOf,
+  generationOf,
+  migrationOfCluster,
+} from '../../../cluster/members/cluster-formation-state.ts';
+import { membershipOf, previousMemberStatuses } from '../../../cluster/members/last-known-member-list.ts';
+import { servesClients } from '../../../cluster/members/member-health.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { formationOf, generationOf } from '../members/cluster-formation-state.ts';
-import { membershipOf, previousMemberStatuses } from '../members/last-known-member-list.ts';
-import { servesClients } from '../members/member-health.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
-import { migrationOfCluster } from '../plan/plan-migration.ts';
-import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
 import { isSameVersion, isVersionRolling } from '../plan/plan-version.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';

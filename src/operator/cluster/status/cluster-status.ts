@@ -3,6 +3,10 @@
  */
 
 import type { EtcdClusterStatus } from '../../../api/types/cluster-status.ts';
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { clusterIdOf, generationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { firstReport } from '../../../cluster/members/describe-pod-state.ts';
+import { freshStatus } from '../../../cluster/members/member-health.ts';
 import { formatEtcdVersion } from '../../../model/etcd-version.ts';
 import { serviceHostOf } from '../../../model/member-names-and-urls.ts';
 import { isAgentWarningReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
@@ -10,10 +14,6 @@ import { objectNamesOf } from '../../../resources/object-names.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
-import { clusterIdOf, generationOf } from '../members/cluster-formation-state.ts';
-import { firstReport } from '../members/describe-pod-state.ts';
-import { freshStatus } from '../members/member-health.ts';
-import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterPhase } from './cluster-phase.ts';
 import { servingPods } from './conditions/evaluate-all-conditions.ts';

@@ -1,12 +1,11 @@
 /** Computes the per-cluster values for metrics, so that alerts can name the problem. */
 import type { EtcdClusterStatus, MemberStatus } from '../../../api/types/cluster-status.ts';
+import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
+import { freshStatus, isAgentUnresponsive } from '../../../cluster/members/member-health.ts';
 import { quorumOf } from '../../../model/member.ts';
-import { podNameOf } from '../../../model/member-names-and-urls.ts';
+import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isStuck } from '../members/describe-pod-state.ts';
-import { ordinalsOf } from '../members/find-unhealthy-members.ts';
-import { freshStatus, isAgentUnresponsive } from '../members/member-health.ts';
-import { desiredSizeOf } from '../plan/plan-replica-count.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
 import { featuresOf, knownBugsOf } from './conditions/known-bugs.ts';

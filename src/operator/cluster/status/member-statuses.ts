@@ -1,14 +1,11 @@
 /** Computes `status.members` from the agents' reports and the member list. */
 
 import type { MemberStatus } from '../../../api/types/cluster-status.ts';
-import type { AgentStatus } from '../../../model/agent-status.ts';
-import { hasSourceMark } from '../../../model/migration/source-members.ts';
-import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import {
   type ListedMember,
   membershipOf,
   previousMemberStatuses,
-} from '../members/last-known-member-list.ts';
+} from '../../../cluster/members/last-known-member-list.ts';
 import {
   freshStatus,
   isAgentUnresponsive,
@@ -17,7 +14,10 @@ import {
   leaderIdOf,
   raftNumber,
   servesClients,
-} from '../members/member-health.ts';
+} from '../../../cluster/members/member-health.ts';
+import type { AgentStatus } from '../../../model/agent-status.ts';
+import { hasSourceMark } from '../../../model/migration/source-members.ts';
+import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { shortened } from './conditions/format-status-conditions.ts';
 
 /**

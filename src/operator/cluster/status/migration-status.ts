@@ -2,6 +2,8 @@
 
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { MigrationStatus } from '../../../api/types/migration.ts';
+import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
+import { healthGapsOf } from '../../../cluster/members/find-unhealthy-members.ts';
 import type { MigrationRecord, MigrationState } from '../../../model/migration/migration-record.ts';
 import { isCommitted } from '../../../model/migration/migration-record.ts';
 import type { MigrationReason, MigrationWait } from '../../../model/migration/migration-state-machine.ts';
@@ -9,9 +11,7 @@ import { nextToStop } from '../../../model/migration/migration-state-machine.ts'
 import { hasSourceMark } from '../../../model/migration/source-members.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../members/cluster-formation-state.ts';
-import { healthGapsOf } from '../members/find-unhealthy-members.ts';
-import { listedSourceOf, migrationOfCluster, planMigration } from '../plan/plan-migration.ts';
+import { listedSourceOf, planMigration } from '../plan/plan-migration.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import type { Finding } from './conditions/format-status-conditions.ts';
 

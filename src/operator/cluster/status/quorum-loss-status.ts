@@ -1,15 +1,14 @@
 /** `status.quorumLoss`: which members are lost, which survive, and how to request a recovery. */
 import type { LostMember, QuorumLossStatus } from '../../../api/types/cluster-status.ts';
+import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
+import { generationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
+import { freshStatus, whyUnhealthy } from '../../../cluster/members/member-health.ts';
+import { survivorsOf } from '../../../cluster/members/quorum-loss-survivors.ts';
 import { type Survivor, survivorSummary } from '../../../model/surviving-member.ts';
 import { type MissingVoters, missingVoters } from '../../../model/voters-without-pods.ts';
 import { hasFinished, recoveryNameOf, restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { generationOf } from '../members/cluster-formation-state.ts';
-import { mayVote, membershipOf } from '../members/last-known-member-list.ts';
-import { freshStatus, whyUnhealthy } from '../members/member-health.ts';
-import { survivorsOf } from '../members/quorum-loss-survivors.ts';
-import { desiredSizeOf } from '../plan/plan-replica-count.ts';
-import { isEphemeral } from '../plan/replace-pods-while-degraded.ts';
 
 /** Describes a cluster that is known to have lost quorum. */
 export function quorumLossOf(observed: ObservedCluster): QuorumLossStatus {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isHealthyVoter } from '../../../../src/operator/cluster/members/member-health.ts';
+import { isHealthyVoter } from '../../../../src/cluster/members/member-health.ts';
 import { planSize } from '../../../../src/operator/cluster/plan/plan-replica-count.ts';
 import fc from '../../../support/fast-check.ts';
 import { assertFacts } from '../message-facts.ts';

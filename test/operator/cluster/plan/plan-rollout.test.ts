@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { healthGapsOf } from '../../../../src/operator/cluster/members/find-unhealthy-members.ts';
-import { isHealthyVoter } from '../../../../src/operator/cluster/members/member-health.ts';
+import { healthGapsOf } from '../../../../src/cluster/members/find-unhealthy-members.ts';
+import { isHealthyVoter } from '../../../../src/cluster/members/member-health.ts';
 import {
   isRollingOut,
   planRollout,

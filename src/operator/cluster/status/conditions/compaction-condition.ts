@@ -1,10 +1,10 @@
 /** The condition CompactionNeeded, which is present only while it is true. */
 
 import type { EtcdClusterSpec } from '../../../../api/types/etcd-cluster.ts';
+import { lastStatus } from '../../../../cluster/members/member-health.ts';
 import { patchCommand } from '../../../../resources/diagnosis/patch-command.ts';
 import { COMPACTION_PATCH } from '../../../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
-import { lastStatus } from '../../members/member-health.ts';
 import type { Finding } from './format-status-conditions.ts';
 
 export function compactionFindings(observed: ObservedCluster): readonly Finding[] {

@@ -1,23 +1,23 @@
 import { asExternalReason } from '../../../../api/condition-reasons.ts';
-import { hasSourceMark } from '../../../../model/migration/source-members.ts';
-import {
-  isDataMismatchReason,
-  needsManualIntervention,
-} from '../../../../resources/diagnosis/classify-agent-reasons.ts';
-import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../../members/cluster-formation-state.ts';
-import { podReport } from '../../members/describe-pod-state.ts';
-import { whyPodsAreMissing } from '../../members/explain-missing-pods.ts';
-import { mayVote, membershipOf } from '../../members/last-known-member-list.ts';
+import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../../cluster/members/cluster-formation-state.ts';
+import { podReport } from '../../../../cluster/members/describe-pod-state.ts';
+import { whyPodsAreMissing } from '../../../../cluster/members/explain-missing-pods.ts';
+import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
 import {
   freshStatus,
   isAgentUnresponsive,
   reportsServing,
   servesClients,
   whyUnhealthy,
-} from '../../members/member-health.ts';
+} from '../../../../cluster/members/member-health.ts';
+import { hasSourceMark } from '../../../../model/migration/source-members.ts';
+import {
+  isDataMismatchReason,
+  needsManualIntervention,
+} from '../../../../resources/diagnosis/classify-agent-reasons.ts';
+import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { isMigrating } from '../../plan/plan-migration.ts';
-import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import { recordRemedy } from './failed-phase-cause.ts';
 import type { Finding } from './format-status-conditions.ts';
 

@@ -1,12 +1,17 @@
 /** Derives all conditions of a cluster from the observation, the plan and the results of the reconcile. */
 
+import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
+import { firstReport } from '../../../../cluster/members/describe-pod-state.ts';
+import { whyPodsAreMissing } from '../../../../cluster/members/explain-missing-pods.ts';
+import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
+import {
+  freshStatus,
+  isMember,
+  leaderIdOf,
+  servesClients,
+} from '../../../../cluster/members/member-health.ts';
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
-import { firstReport } from '../../members/describe-pod-state.ts';
-import { whyPodsAreMissing } from '../../members/explain-missing-pods.ts';
-import { mayVote, membershipOf } from '../../members/last-known-member-list.ts';
-import { freshStatus, isMember, leaderIdOf, servesClients } from '../../members/member-health.ts';
-import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import { isSameVersion } from '../../plan/plan-version.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';

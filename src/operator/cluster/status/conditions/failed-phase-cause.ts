@@ -1,16 +1,20 @@
 /** Finds the cause of the phase `Failed`: a problem that blocks the cluster until manual intervention. */
 
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
+import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
+import { formationOf, migrationOfCluster } from '../../../../cluster/members/cluster-formation-state.ts';
+import { mayHaveVoted, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
+import {
+  freshStatus,
+  isAnyMemberServing,
+  mayServe,
+  waitsWithoutData,
+} from '../../../../cluster/members/member-health.ts';
 import { quorumOf } from '../../../../model/member.ts';
 import type { Problem } from '../../../../model/problem-reason-and-message.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
-import { formationOf } from '../../members/cluster-formation-state.ts';
-import { mayHaveVoted, membershipOf } from '../../members/last-known-member-list.ts';
-import { freshStatus, isAnyMemberServing, mayServe, waitsWithoutData } from '../../members/member-health.ts';
-import { migrationOfCluster } from '../../plan/plan-migration.ts';
 import { planOldData } from '../../plan/plan-preexisting-data-handling.ts';
-import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { migrationFailureOf } from '../migration-status.ts';
 

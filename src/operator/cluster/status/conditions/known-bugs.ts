@@ -1,9 +1,10 @@
 /** Serious etcd bugs that are fixed in a newer patch release, each with its source. */
+
+import { isAuthAnnounced, isAuthDesired } from '../../../../cluster/desired-auth-state.ts';
 import { EXTRA_ARGS } from '../../../../model/etcd-extra-args.ts';
 import { type EtcdVersion, formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN } from '../../../../resources/tls-mode.ts';
-import { isAuthAnnounced, isAuthDesired } from '../../plan/desired-auth-state.ts';
 import { tlsGoalOf } from '../../plan/plan-tls.ts';
 
 /** A feature that a cluster must use to be affected by a bug. */

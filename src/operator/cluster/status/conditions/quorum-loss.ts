@@ -1,14 +1,14 @@
 import { asExternalReason } from '../../../../api/condition-reasons.ts';
 import { describeQuorumLoss } from '../../../../api/quorum-loss-text.ts';
 import type { QuorumLossStatus } from '../../../../api/types/cluster-status.ts';
+import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../../cluster/members/cluster-formation-state.ts';
+import { currentReports, findQuorumLossReport } from '../../../../cluster/members/detect-quorum-loss.ts';
+import { isAnyMemberServing, servesClients } from '../../../../cluster/members/member-health.ts';
 import { missingText } from '../../../../model/voters-without-pods.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
-import { formationOf } from '../../members/cluster-formation-state.ts';
-import { currentReports, findQuorumLossReport } from '../../members/detect-quorum-loss.ts';
-import { isAnyMemberServing, servesClients } from '../../members/member-health.ts';
-import { desiredSizeOf } from '../../plan/plan-replica-count.ts';
 import { quorumLossOf, votersScaledDown } from '../quorum-loss-status.ts';
 import type { Finding } from './format-status-conditions.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { isAuthAnnounced } from '../../../../../src/operator/cluster/plan/desired-auth-state.ts';
+import { isAuthAnnounced } from '../../../../../src/cluster/desired-auth-state.ts';
 import type { AuthResult } from '../../../../../src/operator/cluster/plan/reconcile-result.ts';
 import { clusterPhase } from '../../../../../src/operator/cluster/status/cluster-phase.ts';
 import { authVerdict } from '../../../../../src/operator/cluster/status/conditions/auth-condition.ts';

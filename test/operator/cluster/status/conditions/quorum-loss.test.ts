@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { clusterFactsOf } from '../../../../../src/cluster/cluster-state-for-restore.ts';
+import { quorumStartupDeadlineMs } from '../../../../../src/cluster/members/detect-quorum-loss.ts';
 import { checkSurvivors } from '../../../../../src/model/restore/preflight-checks.ts';
-import { quorumStartupDeadlineMs } from '../../../../../src/operator/cluster/members/detect-quorum-loss.ts';
 import { quorumLostCondition } from '../../../../../src/operator/cluster/status/conditions/quorum-loss.ts';
-import { clusterFactsOf } from '../../../../../src/operator/restore/cluster-state-for-restore.ts';
 import { anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../../support/observed-objects-fixture.ts';
 

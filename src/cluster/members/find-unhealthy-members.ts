@@ -1,5 +1,5 @@
-import { podNameOf } from '../../../model/member-names-and-urls.ts';
-import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import { ordinalsOf, podNameOf } from '../../model/member-names-and-urls.ts';
+import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { membershipOf } from './last-known-member-list.ts';
 import { freshStatus, isHealthyVoter, whyUnhealthy } from './member-health.ts';
 
@@ -71,11 +71,6 @@ export function hasStalePeerUrl(observed: ObservedCluster, pod: ObservedPod): bo
  */
 export function serviceOf(url: string): string | undefined {
   return /^https?:\/\/[^.:/]*[a-z][^.:/]*\.([^:/]+)/.exec(url)?.[1];
-}
-
-/** Returns the ordinals from 0 to `size - 1`. */
-export function ordinalsOf(size: number): readonly number[] {
-  return Array.from({ length: size }, (_, ordinal) => ordinal);
 }
 
 /** Formats a list such as `demo-1 (agent is not responding), demo-2 (EtcdStarting)`. */

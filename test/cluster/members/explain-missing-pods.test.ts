@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { whyPodsAreMissing } from '../../../../src/operator/cluster/members/explain-missing-pods.ts';
-import { aNewCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
-import { assertFacts } from '../message-facts.ts';
+import { whyPodsAreMissing } from '../../../src/cluster/members/explain-missing-pods.ts';
+import { assertFacts } from '../../operator/cluster/message-facts.ts';
+import { aNewCluster, anObservedCluster } from '../../support/observed-cluster-fixture.ts';
 
 const NO_CLASS = 'storageclass.storage.k8s.io "standrad" not found';
 const QUOTA =

@@ -1,9 +1,9 @@
 /** Distinguishes members that are still starting from a lost quorum. */
-import type { ConditionReason } from '../../../api/condition-reasons.ts';
-import type { AgentStatus } from '../../../model/agent-status.ts';
-import { quorumOf } from '../../../model/member.ts';
-import { isNoQuorumReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
-import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import type { ConditionReason } from '../../api/condition-reasons.ts';
+import type { AgentStatus } from '../../model/agent-status.ts';
+import { quorumOf } from '../../model/member.ts';
+import { isNoQuorumReason } from '../../resources/diagnosis/classify-agent-reasons.ts';
+import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { generationOf } from './cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from './last-known-member-list.ts';
 import { freshStatus, isAgentUnresponsive, waitsWithoutData } from './member-health.ts';

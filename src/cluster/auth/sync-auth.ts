@@ -7,8 +7,9 @@ import { type AuthChange, ROOT } from '../../model/etcd-auth.ts';
 import type { AuthCache } from './auth-cache.ts';
 import { type DesiredAuth, desiredAuthOf } from './desired-auth.ts';
 import { observeAuth } from './observe-auth.ts';
+import type { Passwords } from './passwords.ts';
+import { newPassword } from './passwords.ts';
 import { planAuth } from './plan-auth.ts';
-import { newPassword, type Passwords } from './read-passwords.ts';
 
 export type AuthSyncOptions = {
   readonly api: AuthApi;

@@ -1,6 +1,6 @@
-import type { Problem } from '../../../model/problem-reason-and-message.ts';
-import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { withRemedy } from '../../resources/diagnosis/append-advice-to-message.ts';
+import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 
 /**
  * Returns why Pods are missing or cannot be scheduled, from the warnings about an unbound PVC or about the StatefulSet.

@@ -1,19 +1,19 @@
 /** Defines the leaf certificates that a cluster needs, and the names in them. */
 
 import { isIP } from 'node:net';
-import type { LeafRequest } from '../../adapters/pki/certificate-types.ts';
-import { timeSpanMs } from '../../api/parse-duration.ts';
-import type { SecuritySpec, TlsSpec } from '../../api/types/security-spec.ts';
-import { ROOT } from '../../model/etcd-auth.ts';
-import { serviceHostOf } from '../../model/member-names-and-urls.ts';
-import type { LeafName } from '../../model/mounted-certificate-state.ts';
+import type { LeafRequest } from '../adapters/pki/certificate-types.ts';
+import { timeSpanMs } from '../api/parse-duration.ts';
+import type { SecuritySpec, TlsSpec } from '../api/types/security-spec.ts';
+import { ROOT } from '../model/etcd-auth.ts';
+import { serviceHostOf } from '../model/member-names-and-urls.ts';
+import type { LeafName } from '../model/mounted-certificate-state.ts';
 import {
   everyPodNameOf,
   memberHostOf,
   type ObjectNames,
   userTlsSecretOf,
-} from '../../resources/object-names.ts';
-import { PEER_NAME } from '../../resources/pod-tls-volumes.ts';
+} from '../resources/object-names.ts';
+import { PEER_NAME } from '../resources/pod-tls-volumes.ts';
 
 /** An etcd user. The certificate of a user with a password only opens the TLS connection, and grants no permissions. */
 export type CertificateUser = { readonly name: string; readonly hasPassword: boolean };

@@ -1,8 +1,8 @@
 import type { AuthApi, PasswordVerdict } from '../../adapters/etcd/auth-api.ts';
 import type { Answer } from '../../adapters/etcd/member-api.ts';
 import type { DesiredAuth, DesiredUser } from './desired-auth.ts';
+import { newPassword } from './passwords.ts';
 import type { CredentialsVerdict, ObservedAuth, ObservedUser } from './plan-auth.ts';
-import { newPassword } from './read-passwords.ts';
 import type { KnownCredentials } from './verified-credentials-cache.ts';
 
 /** The member to query, the desired state to compare with, and the credentials that are already verified. */

@@ -1,8 +1,8 @@
 /** Determines whether etcd authentication should be enabled, and whether it may be enabled now. */
-import type { ConditionReason } from '../../../api/condition-reasons.ts';
-import type { Condition } from '../../../api/types/kubernetes.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { clusterIdOf, formationOf, generationOf } from '../members/cluster-formation-state.ts';
+import type { ConditionReason } from '../api/condition-reasons.ts';
+import type { Condition } from '../api/types/kubernetes.ts';
+import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
+import { clusterIdOf, formationOf, generationOf } from './members/cluster-formation-state.ts';
 
 const OFF: ConditionReason = 'AuthDisabled';
 

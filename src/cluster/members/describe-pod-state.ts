@@ -1,6 +1,6 @@
-import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
-import { needsManualIntervention } from '../../../resources/diagnosis/classify-agent-reasons.ts';
-import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import { withRemedy } from '../../resources/diagnosis/append-advice-to-message.ts';
+import { needsManualIntervention } from '../../resources/diagnosis/classify-agent-reasons.ts';
+import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { freshStatus, reportsServing } from './member-health.ts';
 
 /**

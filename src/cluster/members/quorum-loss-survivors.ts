@@ -1,9 +1,9 @@
 /** The surviving members of a cluster that has lost quorum. */
 
-import { rolledBackFrom } from '../../../model/applied-index-record.ts';
-import type { LogEnd } from '../../../model/last-wal-entry.ts';
-import type { Survivor } from '../../../model/surviving-member.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { rolledBackFrom } from '../../model/applied-index-record.ts';
+import type { LogEnd } from '../../model/last-wal-entry.ts';
+import type { Survivor } from '../../model/surviving-member.ts';
+import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 import { freshStatus, raftNumber } from './member-health.ts';
 
 /**

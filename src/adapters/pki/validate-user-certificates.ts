@@ -1,13 +1,13 @@
 /** Validates member certificates that the user or cert-manager provides. */
-import type { KeyPair, Usage } from '../../adapters/pki/certificate-types.ts';
+import type { KeyPair, Usage } from './certificate-types.ts';
 import {
   certificatesIn,
   chainsTo,
   isKeyOf,
   readCertificate,
   validCertificatesIn,
-} from '../../adapters/pki/read-certificate.ts';
-import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
+} from './read-certificate.ts';
+import { isValidAt, validityText } from './validity.ts';
 
 /** The sides of a member for which certificates can be provided. */
 export const PROVIDED_SIDES = ['server', 'peer'] as const;

@@ -1,5 +1,5 @@
-import { quorumOf } from '../../../model/member.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { quorumOf } from '../../model/member.ts';
+import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 import { mayVote, membershipOf } from './last-known-member-list.ts';
 import { isHealthyVoter } from './member-health.ts';
 

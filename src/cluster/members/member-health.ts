@@ -1,11 +1,11 @@
 /** Determines which members vote, lead and serve, from agent reports and kubelet readiness probes. */
-import type { AgentStatus } from '../../../model/agent-status.ts';
+import type { AgentStatus } from '../../model/agent-status.ts';
 import {
   isNoQuorumReason,
   isRestoreRollbackReason,
-} from '../../../resources/diagnosis/classify-agent-reasons.ts';
-import type { AgentReport, ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { FIRST_ANSWER_MS_MAX } from '../observe/agent-status-poller.ts';
+} from '../../resources/diagnosis/classify-agent-reasons.ts';
+import type { AgentReport, ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
+import { FIRST_ANSWER_MS_MAX } from '../../resources/read/observed-cluster.ts';
 import { clusterIdOf, generationOf } from './cluster-formation-state.ts';
 
 /** An older report is stale: agents respond at least every 20 s. */

@@ -1,27 +1,19 @@
 /** Derives the state machine's view of a cluster from its objects and its agents' reports. */
 
-import { quorumOf } from '../../model/member.ts';
-import { isCommitted } from '../../model/migration/migration-record.ts';
-import type { ClusterFacts, MemberFacts } from '../../model/restore/state-machine-types.ts';
-import { entriesSinceStart } from '../../model/restore-revision-bump.ts';
-import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
-import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
-import { mayQuorumReturn } from '../cluster/members/detect-quorum-loss.ts';
-import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
-import { hasQuorum } from '../cluster/members/has-quorum.ts';
-import { mayHaveVoted, membershipOf } from '../cluster/members/last-known-member-list.ts';
-import {
-  freshStatus,
-  isHealthyVoter,
-  lastStatus,
-  mayServe,
-  raftNumber,
-} from '../cluster/members/member-health.ts';
-import { survivorsOf } from '../cluster/members/quorum-loss-survivors.ts';
-import { isAuthSettled } from '../cluster/plan/desired-auth-state.ts';
-import { migrationOfCluster } from '../cluster/plan/plan-migration.ts';
-import { desiredSizeOf } from '../cluster/plan/plan-replica-count.ts';
-import { isEphemeral } from '../cluster/plan/replace-pods-while-degraded.ts';
+import { quorumOf } from '../model/member.ts';
+import { isCommitted } from '../model/migration/migration-record.ts';
+import type { ClusterFacts, MemberFacts } from '../model/restore/state-machine-types.ts';
+import { entriesSinceStart } from '../model/restore-revision-bump.ts';
+import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
+import { isAuthSettled } from './desired-auth-state.ts';
+import { desiredSizeOf, isEphemeral } from './desired-spec.ts';
+import { clusterIdOf, migrationOfCluster } from './members/cluster-formation-state.ts';
+import { mayQuorumReturn } from './members/detect-quorum-loss.ts';
+import { formatHealthGaps, healthGapsOf } from './members/find-unhealthy-members.ts';
+import { hasQuorum } from './members/has-quorum.ts';
+import { mayHaveVoted, membershipOf } from './members/last-known-member-list.ts';
+import { freshStatus, isHealthyVoter, lastStatus, mayServe, raftNumber } from './members/member-health.ts';
+import { survivorsOf } from './members/quorum-loss-survivors.ts';
 
 export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
   const { cluster, pods, statefulSet } = observed;

@@ -1,8 +1,8 @@
 /** The cluster's membership: etcd's member list, taken from the report that is most likely to be current. */
-import type { MemberRole, MemberStatus } from '../../../api/types/cluster-status.ts';
-import type { AgentStatus, AgentStatusMember } from '../../../model/agent-status.ts';
-import { ordinalOfPodName } from '../../../model/member-names-and-urls.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import type { MemberRole, MemberStatus } from '../../api/types/cluster-status.ts';
+import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
+import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
+import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 import { clusterIdOf, generationOf } from './cluster-formation-state.ts';
 import { freshStatus, lastStatus, raftNumber, reportsServing } from './member-health.ts';
 

@@ -1,6 +1,6 @@
-import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
-import { migrationInEffect } from '../../../model/migration/migration-record.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import type { FormationRecord } from '../../model/cluster-formation-record.ts';
+import { type MigrationRecord, migrationInEffect } from '../../model/migration/migration-record.ts';
+import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 
 /**
  * The phase of the formation record. If the record is missing or unreadable, the phase is derived from the last status,
@@ -37,4 +37,9 @@ export function isBeforeFirstStart({ record }: ObservedCluster): boolean {
   }
   const { phase } = record.record;
   return phase === 'Blocked' || (phase === 'Unformed' && migrationInEffect(record) !== undefined);
+}
+
+/** Returns the migration that governs the cluster, if there is one. */
+export function migrationOfCluster({ record }: Pick<ObservedCluster, 'record'>): MigrationRecord | undefined {
+  return record.kind === 'present' ? migrationInEffect(record) : undefined;
 }
