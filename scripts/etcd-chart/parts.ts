@@ -1,9 +1,8 @@
 /** Builds the parts of the etcd chart with the operator's own builders. The templates add the user's values to them. */
 
 import { chartNamesOf, tlsModeOf } from '../../src/chart/config.ts';
-import { PASSWORD_PATH } from '../../src/chart/run-setup.ts';
 import { storeSecretsOf } from '../../src/chart/take-backup.ts';
-import { chartLeavesOf } from '../../src/chart/write-secrets.ts';
+import { chartLeavesOf } from '../../src/chart/write-certificates.ts';
 import { EXTRA_ARGS } from '../../src/model/etcd-extra-args.ts';
 import { formatEtcdVersion, SUPPORTED_MINORS } from '../../src/model/etcd-version.ts';
 import { certificateObject } from '../../src/operator/tls/cert-manager-objects.ts';
@@ -50,11 +49,11 @@ export function chartParts(): object {
     clientPorts: clientService(plain).spec.ports,
     jobs: jobsOf(plain),
     tlsVolumes: tlsVolumes(NAME, tlsModeOf('tls-generated')),
-    paths: { password: PASSWORD_PATH, storeSecrets: SECRETS_PATH, backups: BACKUPS_PATH },
+    paths: { storeSecrets: SECRETS_PATH, backups: BACKUPS_PATH },
     storeSecrets: Object.fromEntries(
       (['S3', 'GCS', 'Azure', 'Local'] as const).map((type) => [type, storeItemsOf(type)]),
     ),
-    rules: { agent: agentRole(plain).rules, ...jobRules() },
+    rules: { agent: agentRole(plain).rules, ...chartRules() },
     certificates: certificates(),
     alerts: chartAlerts(`cluster="${NAME}",namespace="${NAMESPACE}"`),
   };
@@ -95,7 +94,12 @@ function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobS
   // The container has the same name for every task.
   const renamed = (pod: JobPod): JobSpec =>
     JSON.parse(JSON.stringify(jobSpecOf(pod)).replaceAll('"backup"', '"job"'));
-  return { plain: renamed(plain), restore: renamed(restore) };
+  return {
+    plain: renamed(plain),
+    restore: renamed(restore),
+    // With Helm's default timeout, the hook of a failed upgrade cannot start later.
+    prepare: { ...renamed(plain), activeDeadlineSeconds: 300 },
+  };
 }
 
 /** Returns the files to mount for each value that names a Secret. */
@@ -111,9 +115,9 @@ function storeItemsOf(type: StoreConfig['storageType']): readonly object[] {
   }));
 }
 
-function jobRules(): object {
+function chartRules(): object {
   const rule = (resource: string, resourceNames: readonly string[], ...verbs: readonly string[]) => ({
-    apiGroups: [resource === 'statefulsets' ? 'apps' : ''],
+    apiGroups: [{ statefulsets: 'apps', jobs: 'batch' }[resource] ?? ''],
     resources: [resource],
     ...(resourceNames.length === 0 ? {} : { resourceNames }),
     verbs,
@@ -128,23 +132,23 @@ function jobRules(): object {
       'get',
     ),
     rule('configmaps', [], 'create'),
+    rule('configmaps', [NAMES.formation], 'get', 'update'),
+    rule('secrets', [], 'create'),
+    rule(
+      'secrets',
+      [NAME, caSecret, serverSecret, peerSecret, agentSecret, clientSecret, connectionSecret],
+      'get',
+      'update',
+    ),
   ];
   return {
+    // The agents get this rule unless the release has neither a password nor TLS.
+    password: [rule('secrets', [NAME, connectionSecret], 'get', 'update')],
     prepare: [
-      ...[...common, rule('configmaps', [NAMES.formation], 'get')],
-      ...[rule('statefulsets', [NAME], 'get', 'delete'), rule('pods', pods, 'get', 'patch')],
-      rule(
-        'secrets',
-        [NAME, caSecret, serverSecret, peerSecret, agentSecret, clientSecret, connectionSecret],
-        'get',
-        'update',
-      ),
-      rule('secrets', [], 'create'),
+      ...[...common, rule('jobs', [], 'list', 'delete')],
+      ...[rule('statefulsets', [NAME], 'get', 'update', 'delete'), rule('pods', pods, 'get', 'patch')],
     ],
-    setup: [
-      ...[...common, rule('configmaps', [NAMES.formation], 'get', 'update')],
-      ...[rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'get', 'delete')],
-    ],
+    setup: [...common, rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'get', 'delete')],
     backup: [rule('configmaps', [NAMES.formation], 'get')],
   };
 }

@@ -8,6 +8,8 @@ import { type NameServer, parseResolvConf } from '../adapters/dns/resolv-conf.ts
 import { resolveUrlHost } from '../adapters/dns/resolve-url-host.ts';
 import type { Resolver } from '../adapters/dns/resolver.ts';
 import { withSearchDomains } from '../adapters/dns/search-domains.ts';
+import type { AuthApi } from '../adapters/etcd/auth-api.ts';
+import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
 import type { Etcd3Clients } from '../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3Clients, type DialUrlResolver, dialingTls } from '../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../adapters/etcd/etcd3-maintenance-api.ts';
@@ -72,7 +74,7 @@ export async function createAgentAdapters(
   metrics: AgentMetrics,
   certificates: MemberCertificates,
   signal: AbortSignal,
-): Promise<AgentAdapters> {
+): Promise<AgentAdapters & { readonly auth: AuthApi }> {
   const sockets = trackOutboundSockets();
   const [ownAddress] = config.podAddresses;
   const resolver = await openResolver(config, clock);
@@ -100,6 +102,7 @@ export async function createAgentAdapters(
     addresses,
     members: withReadLatency(createEtcd3MemberApi(clients), ownUrl, clock, metrics),
     maintenance: createEtcd3MaintenanceApi(clients),
+    auth: createEtcd3AuthApi(clients),
     peers,
     source,
     boot: createBootStatusApi(peerHttp, peers, metricsUrl, peerUrlOf(config.names, config.ordinal)),

@@ -22,6 +22,7 @@ import { StatusPublisher } from './http/status-long-poll-publisher.ts';
 import type { StatusServerDeps } from './http/status-server.ts';
 import { findPortInUse } from './observe/port-in-use.ts';
 import { WriteProbe } from './observe/write-latency-probe.ts';
+import type { PasswordLoopDeps } from './password/run-password-sync.ts';
 import { MemberCertificates } from './tls/member-certificates.ts';
 import { Waker } from './waker.ts';
 
@@ -69,7 +70,11 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     },
     signal,
   );
-  const parts = { ...ports, ...loop, config, logger, certificates, board, heldData, signal };
+  const passwords = startPasswordSync(
+    { config, auth: ports.auth, status: () => board.status, logger },
+    signal,
+  );
+  const parts = { ...ports, ...loop, config, logger, certificates, board, heldData, signal, passwords };
   const listeners = createListeners({ ...parts, registry: metrics.registry, leave: loop.hook.run });
   for (const warning of describeIgnoredSettings(config.etcdVersion, {
     ...config.etcdOptions,
@@ -82,6 +87,22 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
   await loop.run();
   listeners.close();
   await ports.close();
+}
+
+/** Returns the waker of the password sync, whose code is loaded only in a release of the etcd chart. */
+function startPasswordSync(
+  deps: Omit<PasswordLoopDeps, 'sleep'> & { readonly config: AgentConfig },
+  signal: AbortSignal,
+): Waker {
+  const waker = new Waker(systemClock);
+  if (deps.config.syncsPassword) {
+    import('./password/run-password-sync.ts')
+      .then(({ runPasswordSync }) =>
+        runPasswordSync({ ...deps, sleep: (ms) => waker.sleep(ms, signal) }, signal),
+      )
+      .catch((error: unknown) => deps.logger.error({ err: error }, 'the password sync has stopped'));
+  }
+  return waker;
 }
 
 async function openGate(
@@ -112,6 +133,7 @@ type ListenerDeps = Pick<
   Pick<AgentAdapters, 'members' | 'peers' | 'addresses'> & {
     readonly config: AgentConfig;
     readonly certificates: MemberCertificates;
+    readonly passwords: Waker;
   };
 
 function createListeners(parts: ListenerDeps): AgentListeners {
@@ -122,6 +144,10 @@ function createListeners(parts: ListenerDeps): AgentListeners {
   return new AgentListeners({
     ...parts,
     ...config,
+    recheck: () => {
+      parts.recheck();
+      parts.passwords.wake();
+    },
     identity: () => certificates.materialOf('agent'),
     isReady: (requestSignal) =>
       checkMemberReadiness(parts.board.status, members, clientUrlOf(names, ordinal), requestSignal),

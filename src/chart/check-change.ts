@@ -2,42 +2,54 @@
 
 import { findDuplicateConnectionKey } from '../api/connection-secret-keys.ts';
 import { timeSpanMs } from '../api/parse-duration.ts';
+import { formationOf } from '../cluster/members/cluster-formation-state.ts';
+import { planShrink } from '../cluster/scale-down.ts';
 import { versionStep } from '../model/allowed-version-changes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
 import { isSupported, parseEtcdVersion } from '../model/etcd-version.ts';
 import { quorumOf } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
-import type { ChartAnnotation } from '../resources/chart-annotation.ts';
-import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
-import type { ChartConfig } from './config.ts';
-import type { HealthyState } from './last-healthy-state.ts';
+import { type ChartConfig, hasTls } from './config.ts';
+import type { ReleaseFacts } from './observe-release.ts';
+import { joinedSizeOf, oldestVersionRun } from './recorded-state.ts';
+import { checkRestoreName } from './restore-requests.ts';
 
-/** A reason not to proceed. Unless it is final, it can go away when members become ready. */
-export type Refusal = { readonly message: string; readonly isFinal: boolean };
+export type Objection =
+  | { readonly kind: 'refuse'; readonly message: string }
+  /** The objection can go away when members become ready. If it stays, the change is refused. */
+  | { readonly kind: 'wait'; readonly message: string }
+  /** The change risks a short outage but no data, so a rollback proceeds if the objection stays. */
+  | { readonly kind: 'risk'; readonly message: string }
+  /** The StatefulSet must have this size first. Helm itself can apply only the final size. */
+  | { readonly kind: 'scale'; readonly message: string; readonly replicas: number };
 
-export type CurrentRelease = Pick<ObservedCluster, 'statefulSet' | 'pods' | 'claims' | 'record'> & {
-  /** Undefined if there is no StatefulSet. */
-  readonly annotation: Pick<ChartAnnotation, 'security' | 'templateDigest' | 'claimDigest'> | undefined;
-  readonly lastHealthy: HealthyState | undefined;
-};
+export const TO_SKIP_CHECKS = 'To accept the risk, set skipHealthChecks=true.';
 
-/** The members of a larger step might not all leave within the grace period of their Pods. */
-const SCALE_DOWN_MAX = 2;
-
-export function checkChange(config: ChartConfig, current: CurrentRelease): Refusal | undefined {
-  const final = [checkValues, checkVolumes, checkSecurity, checkVersion, checkSize]
-    .map((check) => check(config, current))
-    .find((message) => message !== undefined);
-  if (final !== undefined) {
-    return { message: final, isFinal: true };
+export function checkChange(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+  // Helm rolls back to the current revision after a refused upgrade, and Argo CD applies it at every sync.
+  if (release.annotation?.setupJob === config.setupJob && release.statefulSet?.replicas === config.size) {
+    return undefined;
   }
-  const unhealthy = config.skipsHealthChecks ? undefined : checkHealth(config, current);
-  return unhealthy === undefined
-    ? undefined
-    : {
-        message: `${unhealthy} Fix those members first, or set skipHealthChecks=true to accept the risk.`,
-        isFinal: false,
-      };
+  const message =
+    checkCompatibility(config, release) ?? checkVolumes(config, release) ?? checkStoppedSize(config, release);
+  return message === undefined
+    ? (checkScaleDown(config, release) ?? checkRestart(config, release))
+    : { kind: 'refuse', message };
+}
+
+/** Returns whether Helm applies a revision again that it has applied before. */
+export function isRollback({ revision }: ChartConfig, { annotation }: ReleaseFacts): boolean {
+  return annotation !== undefined && revision < annotation.revision;
+}
+
+/** Returns why these values cannot work with the existing data. The setup Job repeats this, because hooks can be skipped. */
+export function checkCompatibility(config: ChartConfig, release: ReleaseFacts): string | undefined {
+  return (
+    checkValues(config) ??
+    checkSecurity(config, release) ??
+    checkVersion(config, release) ??
+    checkRestoreName(config.restore, release.annotation?.restore ?? null, release.restores)
+  );
 }
 
 function checkValues({ version, options, connectionKeys, backup }: ChartConfig): string | undefined {
@@ -58,85 +70,103 @@ function checkValues({ version, options, connectionKeys, backup }: ChartConfig):
     : undefined;
 }
 
-function checkVolumes(
-  config: ChartConfig,
-  { annotation, statefulSet, claims, record }: CurrentRelease,
-): string | undefined {
-  const kubectl = `kubectl --namespace ${config.namespace}`;
+function checkVolumes(config: ChartConfig, release: ReleaseFacts): string | undefined {
+  const { name, namespace, restore } = config;
+  const { annotation, statefulSet, claims, restores } = release;
+  const kubectl = `kubectl --namespace ${namespace}`;
   if (annotation !== undefined && annotation.claimDigest !== config.claimDigest) {
-    return `Kubernetes does not allow the persistence values of a StatefulSet to change. To grow the volumes, expand each PVC, run \`${kubectl} delete statefulset ${config.name} --cascade=orphan\`, and upgrade again.`;
+    return `Kubernetes does not allow the persistence values of a StatefulSet to change. To grow the volumes, expand each PVC, run \`${kubectl} delete statefulset ${name} --cascade=orphan\`, and upgrade again.`;
   }
-  const isFormed = record.kind === 'present' && record.record.phase === 'Formed';
-  return isFormed && statefulSet === undefined && claims.length === 0 && config.restore === null
-    ? `The cluster ${config.name} existed before, but its PVCs are gone. Bring back the PVCs, or set restore.name to restore a backup. To start an empty cluster instead, run \`${kubectl} delete configmap ${config.name}-formation\`, and install again.`
-    : undefined;
+  const willRestore = restore !== null && !restores.history.some(({ name: used }) => used === restore.name);
+  if (formationOf(release) !== 'Formed' || statefulSet !== undefined || claims.length > 0 || willRestore) {
+    return undefined;
+  }
+  const remedy = restore === null ? 'set restore.name' : `replace the used restore.name ${restore.name}`;
+  return `The cluster ${name} existed before, but its PVCs are gone. Bring back the PVCs, or ${remedy} to restore a backup. To start an empty cluster instead, run \`${kubectl} delete configmap ${name}-formation\`, and install again without restore.name.`;
 }
 
-function checkSecurity(
-  { security }: ChartConfig,
-  { annotation, lastHealthy, record }: CurrentRelease,
-): string | undefined {
-  const before = (annotation ?? lastHealthy)?.security ?? security;
-  const isAllowed = before === security || (before === 'none' && security === 'password');
-  // Before the formation record exists, no member has started.
-  return isAllowed || record.kind === 'absent'
+/** Authentication can be enabled and disabled. TLS cannot, and the source of the certificates cannot change. */
+function checkSecurity({ security }: ChartConfig, release: ReleaseFacts): string | undefined {
+  const before = (release.recorded ?? release.annotation)?.security ?? security;
+  const isAllowed = before === security || !(hasTls({ security }) || hasTls({ security: before }));
+  return isAllowed || isUnformed(release)
     ? undefined
-    : `The chart cannot change the security of an existing cluster from "${before}" to "${security}". Keep the values tls.* and auth.rbac.create, or restore a backup into a new release.`;
+    : `The chart cannot change the security of an existing cluster from "${before}" to "${security}". Keep the values tls.*, or restore a backup into a new release.`;
 }
 
-/** The oldest member counts, so that an upgrade that is stuck can be rolled back. */
-function checkVersion({ version }: ChartConfig, { pods, lastHealthy }: CurrentRelease): string | undefined {
-  const versions = pods.flatMap((pod) => (pod.deleting ? [] : (pod.version ?? [])));
-  const [oldest = parseEtcdVersion(lastHealthy?.version ?? '')] = versions.toSorted(
-    (a, b) => a.minor - b.minor || a.patch - b.patch,
-  );
+/** Returns whether no member has started yet. */
+export function isUnformed({ record, pods }: ReleaseFacts): boolean {
+  const isEmpty =
+    record.kind === 'absent' || (record.kind === 'present' && record.record.phase === 'Unformed');
+  return isEmpty && !pods.some(({ ready }) => ready);
+}
+
+function checkVersion({ version }: ChartConfig, release: ReleaseFacts): string | undefined {
+  const oldest = oldestVersionRun(release);
   const desired = parseEtcdVersion(version);
   const step = oldest && desired && versionStep(oldest, desired);
   return step?.kind === 'blocked' ? step.message.replaceAll('spec.version', 'the version') : undefined;
 }
 
-function checkSize({ size, templateDigest }: ChartConfig, current: CurrentRelease): string | undefined {
-  const { statefulSet, annotation, lastHealthy } = current;
-  const replicas = statefulSet?.replicas ?? 0;
-  if (size === 0 || size >= (replicas || (lastHealthy?.size ?? 0))) {
-    return undefined;
-  }
-  if (replicas === 0) {
-    return `The stopped cluster has ${lastHealthy?.size} members, which must run before any can leave. Set replicaCount=${lastHealthy?.size} first.`;
-  }
-  if (replicas - size > SCALE_DOWN_MAX) {
-    return `At most ${SCALE_DOWN_MAX} members can leave in one step. Set replicaCount=${replicas - SCALE_DOWN_MAX} first.`;
-  }
-  return annotation?.templateDigest === templateDigest
-    ? undefined
-    : 'This change would remove members and restart the others at the same time. Change replicaCount in a separate upgrade.';
+function checkStoppedSize(
+  { size }: ChartConfig,
+  { statefulSet, recorded }: ReleaseFacts,
+): string | undefined {
+  return size > 0 && !statefulSet?.replicas && recorded !== undefined && size < recorded.size
+    ? `The stopped cluster has ${recorded.size} members, which must run before any can leave. Set replicaCount=${oddAtLeast(recorded.size)} first.`
+    : undefined;
 }
 
-function checkHealth(
-  { name, size, templateDigest }: ChartConfig,
-  { statefulSet, annotation, pods }: CurrentRelease,
-): string | undefined {
-  const replicas = statefulSet?.replicas ?? 0;
+/** The values allow only odd sizes. */
+function oddAtLeast(size: number): number {
+  return size + 1 - (size % 2);
+}
+
+function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+  const { size, skipsHealthChecks } = config;
+  const current = release.statefulSet?.replicas ?? 0;
+  // Pods that never became voters can go at any time, so a scale-up that is stuck can always be reverted.
+  if (size === 0 || size >= current || isUnformed(release) || (joinedSizeOf(release) ?? current) <= size) {
+    return undefined;
+  }
+  const { replicas, blocked } = planShrink(release, current, size);
+  if (blocked !== undefined && replicas === current) {
+    const isInSteps = blocked.reason === 'ScalingInSteps';
+    return skipsHealthChecks && !isInSteps
+      ? undefined
+      : { kind: 'wait', message: isInSteps ? blocked.message : `${blocked.message} ${TO_SKIP_CHECKS}` };
+  }
+  // Kubernetes would restart a remaining member while the others leave.
+  return blocked !== undefined || changesTemplate(config, release)
+    ? { kind: 'scale', replicas, message: blocked?.message ?? `Scaling down to ${size} before the restart.` }
+    : undefined;
+}
+
+function checkRestart(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+  const { name, size, skipsHealthChecks } = config;
+  const { statefulSet, pods } = release;
+  const replicas = Math.min(size, statefulSet?.replicas ?? 0);
+  if (replicas === 0 || skipsHealthChecks || !changesTemplate(config, release)) {
+    return undefined;
+  }
   const isReady = (ordinal: number): boolean =>
     pods.some((pod) => pod.ordinal === ordinal && pod.ready && !pod.deleting);
-  const unready = ordinalsOf(replicas).filter((ordinal) => !isReady(ordinal));
-  const list = (ordinals: readonly number[]): string =>
-    ordinals.map((ordinal) => podNameOf(name, ordinal)).join(', ');
-  if (size > 0 && size < replicas) {
-    // A member that never started cannot be waited for, so that a scale-up that is stuck can be undone.
-    const blocking = [
-      ...unready.filter((ordinal) => ordinal < size),
-      ...pods.flatMap(({ ordinal }) => (ordinal >= replicas ? [ordinal] : [])),
-    ];
-    return blocking.length === 0
-      ? undefined
-      : `A scale-down could lose the quorum, because these members are not ready or are still leaving: ${list(blocking)}.`;
-  }
   // Kubernetes replaces the Pods from the highest ordinal down, and does not wait for unready Pods with lower ordinals.
-  const highestReady = ordinalsOf(replicas).findLast(isReady) ?? 0;
-  const below = unready.filter((ordinal) => ordinal < highestReady);
-  const restarts = size > 0 && annotation?.templateDigest !== templateDigest;
-  return restarts && below.length > 0 && replicas - below.length - 1 < quorumOf(replicas)
-    ? `Restarting ${list([highestReady])} would lose the quorum, because these members are not ready: ${list(below)}.`
+  const first = ordinalsOf(replicas).findLast(isReady);
+  if (first === undefined) {
+    return undefined;
+  }
+  if ((joinedSizeOf(release) ?? 0) > replicas) {
+    return { kind: 'risk', message: `Members are still leaving the cluster. ${TO_SKIP_CHECKS}` };
+  }
+  const below = ordinalsOf(first).filter((ordinal) => !isReady(ordinal));
+  const names = below.map((ordinal) => podNameOf(name, ordinal)).join(', ');
+  const message = `Restarting ${podNameOf(name, first)} would lose the quorum, because these members are not ready: ${names}. Fix those members first. ${TO_SKIP_CHECKS}`;
+  return below.length > 0 && replicas - below.length - 1 < quorumOf(replicas)
+    ? { kind: 'risk', message }
     : undefined;
+}
+
+function changesTemplate({ templateDigest }: ChartConfig, { annotation }: ReleaseFacts): boolean {
+  return annotation?.templateDigest !== templateDigest;
 }

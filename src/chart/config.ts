@@ -37,14 +37,12 @@ const configSchema = v.object({
   /** The value of `QUORATE_ETCD_OPTIONS`. */
   options: v.unknown(),
   volumeSize: text,
-  /** Whether the Secret with the root password belongs to the user. */
+  /** Whether `rootPasswordSecret` belongs to the user. */
   isPasswordProvided: v.boolean(),
   tlsSecret: text,
   extraSANs: v.array(text),
-  connectionKeys: v.record(text, text),
   skipsHealthChecks: v.boolean(),
   backup: v.nullable(backupSchema),
-  restore: v.nullable(v.object({ name: text, path: text, time: text, history: text, survivor: text })),
 });
 
 export type ChartConfig = v.InferOutput<typeof configSchema>;

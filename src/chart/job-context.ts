@@ -5,33 +5,63 @@ import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts'
 import { createHttpObjectApi } from '../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
-import type { ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
+import { dataIn } from '../adapters/kube/kube-object.ts';
+import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
 import { podCredentials } from '../adapters/kube/pod-credentials.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
+import { pairOf } from '../cluster/tls-secrets.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
 import { API_ACCESS_PATH } from '../resources/container-paths.ts';
+import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
 import { pause } from '../runtime/abort-signals.ts';
+import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
+import { TLS_FILES, type TlsMaterial } from '../runtime/tls-material.ts';
 import type { ChartConfig } from './config.ts';
-import { CHART_CONFIG_VARIABLE, parseChartConfig } from './config.ts';
+import { CHART_CONFIG_VARIABLE, chartNamesOf, parseChartConfig } from './config.ts';
+
+export const FIELD_MANAGER = 'quorate-chart';
 
 export type ChartContext = {
   readonly config: ChartConfig;
   readonly environment: Environment;
-  readonly api: Pick<ObjectWriter, 'apply' | 'remove'> & RecordClient;
+  readonly api: Pick<ObjectWriter, 'apply' | 'remove'> & Pick<ObjectReader, 'list'> & RecordClient;
+  /** The client for the agents and the peer ports. */
+  readonly http: HttpClient;
+  /** Loads the agents' certificate, which `http` then presents. Its Secret may be created after the Job has started. */
+  readonly loadIdentity: (signal: AbortSignal) => Promise<TlsMaterial | undefined>;
+  /** The wall clock. */
+  readonly nowMs: () => number;
   readonly logger: Logger;
 };
 
 export function openChartContext(environment: Environment, logger: Logger): ChartContext & AsyncDisposable {
   const config = parseChartConfig(environment[CHART_CONFIG_VARIABLE]);
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const api = createHttpObjectApi({ transport, fieldManager: 'quorate-chart' });
-  return { config, environment, api, logger, [Symbol.asyncDispose]: () => transport.close() };
+  const api = createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER });
+  let identity: TlsMaterial | undefined;
+  const http = createHttpClient({ identity: () => identity });
+  return {
+    ...{ config, environment, api, http, logger, nowMs: Date.now },
+    loadIdentity: async (signal) => {
+      const name = chartNamesOf(config.name).agentSecret;
+      identity ??= materialOf(await readObject({ api, config }, SECRET, name, signal));
+      return identity;
+    },
+    [Symbol.asyncDispose]: async () => {
+      await Promise.all([transport.close(), http.close()]);
+    },
+  };
+}
+
+function materialOf(secret: LiveObject | undefined): TlsMaterial | undefined {
+  const pair = pairOf(secret);
+  return secret && pair && { ...pair, ca: dataIn(secret).get(TLS_FILES.ca) ?? '' };
 }
 
 /** Returns undefined if the object does not exist. @throws Error if that is unknown */
 export async function readObject(
-  { api, config: { namespace } }: ChartContext,
+  { api, config: { namespace } }: Pick<ChartContext, 'api' | 'config'>,
   type: ResourceType,
   name: string,
   signal: AbortSignal,
@@ -49,19 +79,17 @@ export function mustSucceed(what: string, outcome: Outcome<unknown>): void {
 /** `why` is what the step waits for. Without it, the step has made progress and is repeated immediately. */
 export type Progress = { readonly kind: 'done' } | { readonly kind: 'again'; readonly why?: string };
 
+export type Step = (signal: AbortSignal) => Promise<Progress>;
+
 const POLL_MS = 1_000;
 /** After a minute, a wait is probably for the user. */
 const SLOW_POLL_MS = 5_000;
 const SLOW_AFTER_MS = 60_000;
 
 /** Repeats `step` until it is done, and logs each new reason for waiting. The Job's deadline limits the total time. */
-export async function repeatUntilDone(
-  logger: Logger,
-  step: () => Promise<Progress>,
-  signal: AbortSignal,
-): Promise<void> {
+export async function repeatUntilDone(logger: Logger, step: Step, signal: AbortSignal): Promise<void> {
   let last = { why: '', sinceMs: 0 };
-  for (let progress = await step(); progress.kind !== 'done'; progress = await step()) {
+  for (let progress = await step(signal); progress.kind !== 'done'; progress = await step(signal)) {
     const { why } = progress;
     if (why !== undefined && why !== last.why) {
       logger.info(why);

@@ -5,6 +5,8 @@ import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { parseAgentStatus } from '../model/agent-status.ts';
 import type { ConfigMapData } from '../model/restore/config-map-state.ts';
+import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../model/restore-progress-record.ts';
+import { type ChartAnnotation, readChartAnnotation } from '../resources/chart-annotation.ts';
 import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf, DATA_VOLUME, everyPodNameOf } from '../resources/object-names.ts';
@@ -17,17 +19,27 @@ import {
   readStatefulSet,
 } from '../resources/read/parse-kubernetes-objects.ts';
 import { isPlain } from '../resources/tls-mode.ts';
-import type { HttpClient } from '../runtime/http-client.ts';
+import type { HttpClientResult } from '../runtime/http-client.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { parseJson } from '../runtime/parse-json.ts';
-import type { ChartConfig } from './config.ts';
-import { chartNamesOf, keptMetadataOf, memberHostIn } from './config.ts';
+import { ChartError, chartNamesOf, keptMetadataOf, memberHostIn } from './config.ts';
 import type { ChartContext } from './job-context.ts';
 import { readObject } from './job-context.ts';
+import { type RecordedState, readRecordedState } from './recorded-state.ts';
+import { NO_RESTORES } from './restore-requests.ts';
 
-export type ObservedRelease = ObservedCluster & {
+export type ReleaseFacts = ObservedCluster & {
+  /** The current desired state. Undefined if there is no StatefulSet, or if another chart created it. */
+  readonly annotation: ChartAnnotation | undefined;
+  readonly recorded: RecordedState | undefined;
+  readonly restores: RestoreRecord;
+};
+
+export type ObservedRelease = ReleaseFacts & {
   readonly liveSet: LiveObject | undefined;
   readonly liveRecord: LiveObject | undefined;
+  /** The entries of the formation ConfigMap. */
+  readonly data: ConfigMapData;
 };
 
 /** Agents respond from memory. */
@@ -47,14 +59,17 @@ export async function observeRelease(
     readObject(context, CONFIG_MAP, chartNamesOf(name).formation, signal),
     Promise.all(podNames.map((pod) => readObject(context, POD, pod, signal))),
   ]);
-  const readsPvcs = pvcs === 'always' || liveRecord === undefined || context.config.restore !== null;
+  const data: ConfigMapData = Object(liveRecord?.['data']);
+  // The hook records a withdrawn restore even if the cluster has not been created yet.
+  const isAbsent = data['record'] === undefined;
+  const readsPvcs = pvcs === 'always' || isAbsent || context.config.restore !== null;
   const claims = await Promise.all(
     (readsPvcs ? podNames : []).map((_, ordinal) =>
       readObject(context, CLAIM, claimNameOf(name, ordinal), signal),
     ),
   );
   return {
-    nowMs: Date.now(),
+    nowMs: context.nowMs(),
     cluster: {
       apiVersion: 'etcd.etcd.io/v1alpha1',
       kind: 'EtcdCluster',
@@ -66,14 +81,23 @@ export async function observeRelease(
       .flatMap((pod) => readPod(pod, parts) ?? [])
       .map((pod) => ({ ...pod, agent: { kind: 'never' } })),
     claims: claims.flatMap((claim) => readClaim(claim, parts) ?? []),
-    record: readRecord(liveRecord),
-    ...{ liveSet, liveRecord },
+    record: readRecord(isAbsent ? undefined : liveRecord),
+    annotation: readChartAnnotation(liveSet),
+    recorded: readRecordedState(data),
+    restores: readRestores(data),
+    ...{ liveSet, liveRecord, data },
   };
 }
 
-/** Returns the entries of the formation ConfigMap, or undefined if it does not exist. */
-export function recordDataOf({ liveRecord }: Pick<ObservedRelease, 'liveRecord'>): ConfigMapData | undefined {
-  return liveRecord && ((liveRecord['data'] ?? {}) as ConfigMapData);
+function readRestores(data: ConfigMapData): RestoreRecord {
+  const text = data[RESTORES_KEY];
+  const restores = text === undefined ? NO_RESTORES : parseRestoreRecord(text);
+  if ('invalid' in restores) {
+    throw new ChartError(
+      `the key ${RESTORES_KEY} of the formation ConfigMap cannot be parsed: ${restores.invalid}`,
+    );
+  }
+  return restores;
 }
 
 /** Creates or replaces the formation ConfigMap. Returns false if another client has changed it since the observation. */
@@ -93,39 +117,52 @@ export async function writeRecordData(
 
 /** Adds the agents' reports to observations, and remembers the last report of an agent that stops responding. */
 export class AgentReports {
-  readonly #config: ChartConfig;
-  readonly #http: HttpClient;
+  readonly #context: ChartContext;
   #last = new Map<string, AgentReport>();
 
-  constructor(config: ChartConfig, http: HttpClient) {
-    this.#config = config;
-    this.#http = http;
+  constructor(context: ChartContext) {
+    this.#context = context;
   }
 
   async addTo(observed: ObservedRelease, signal: AbortSignal): Promise<ObservedRelease> {
+    if (observed.pods.some(({ tls }) => !isPlain(tls))) {
+      await this.#context.loadIdentity(signal);
+    }
     const pods = await Promise.all(
       observed.pods.map(async (pod) => ({ ...pod, agent: await this.#poll(pod, signal) })),
     );
     this.#last = new Map(pods.map(({ uid, agent }) => [uid, agent]));
-    return { ...observed, pods, nowMs: Date.now() };
+    return { ...observed, pods, nowMs: this.#context.nowMs() };
   }
 
-  async #poll({ name, uid, podIP, tls }: ObservedPod, signal: AbortSignal): Promise<AgentReport> {
+  /** Asks the agent to read its objects now. Without this request, the agent reads them later. */
+  async recheck(pod: ObservedPod, signal: AbortSignal): Promise<void> {
+    await this.#get(pod, '/recheck', signal);
+  }
+
+  #get({ name, podIP = '', tls }: ObservedPod, path: string, signal: AbortSignal): Promise<HttpClientResult> {
+    const { config, http } = this.#context;
+    const host = urlHostOf(podIP);
+    const address = isPlain(tls)
+      ? { url: `http://${host}:${PORTS.agent}${path}` }
+      : { url: `https://${host}:${PORTS.agentTls}${path}`, serverName: memberHostIn(config, name) };
+    return http.send({ ...address, timeoutMs: STATUS_TIMEOUT_MS }, signal);
+  }
+
+  async #poll(pod: ObservedPod, signal: AbortSignal): Promise<AgentReport> {
+    const { uid, podIP } = pod;
     if (podIP === undefined) {
       return { kind: 'never' };
     }
-    const host = urlHostOf(podIP);
-    const address = isPlain(tls)
-      ? { url: `http://${host}:${PORTS.agent}/status` }
-      : { url: `https://${host}:${PORTS.agentTls}/status`, serverName: memberHostIn(this.#config, name) };
-    const answer = await this.#http.send({ ...address, timeoutMs: STATUS_TIMEOUT_MS }, signal);
+    const answer = await this.#get(pod, '/status', signal);
+    const nowMs = this.#context.nowMs();
     const status = parseAgentStatus(answer.kind === 'answered' ? parseJson(answer.body) : undefined);
     if (!('invalid' in status) && status.podUid === uid) {
-      return { kind: 'heard', status, reportedAtMs: Date.now(), reachable: true };
+      return { kind: 'heard', status, reportedAtMs: nowMs, reachable: true };
     }
     const last = this.#last.get(uid);
     return last?.kind === 'heard'
       ? { ...last, reachable: false }
-      : { kind: 'never', polledSinceMs: last?.polledSinceMs ?? Date.now() };
+      : { kind: 'never', polledSinceMs: last?.polledSinceMs ?? nowMs };
   }
 }

@@ -7,23 +7,24 @@ import { folderOf, historyIdOf } from '../backup-catalog/backup-names.ts';
 import { isPermanent, problemOf } from '../jobs/job-runtime/job-errors.ts';
 import { prepareCopy } from '../jobs/restore/prepare-data-to-serve.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts';
-import { podNameOf } from '../model/member-names-and-urls.ts';
 import type { JobFacts } from '../model/restore/state-machine-types.ts';
 import type { RestoreSelection, Transaction } from '../model/restore-progress-record.ts';
-import { PORTS } from '../resources/ports.ts';
 import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 import type { BackupPick, RestoreJobConfig } from '../resources/restore/restore-job-config.ts';
 import { POD_ADDRESS_VARIABLE, RESTORE_PORT } from '../resources/restore/restore-job-config.ts';
+import {
+  type RestoreTarget,
+  restoreInputsOf,
+  survivorPickOf,
+} from '../resources/restore/restore-job-inputs.ts';
 import { pause } from '../runtime/abort-signals.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
-import type { TlsMaterial } from '../runtime/tls-material.ts';
 import type { ChartConfig } from './config.ts';
-import { hasTls, memberHostIn } from './config.ts';
+import { chartNamesOf, tlsModeOf } from './config.ts';
 import type { ChartContext } from './job-context.ts';
+import type { RestoreValues } from './restore-requests.ts';
 import { storeFieldsOf } from './take-backup.ts';
-
-type RestoreValues = NonNullable<ChartConfig['restore']>;
 
 /** The retries outlast the restart of a store or a Pod. */
 const ATTEMPTS_MAX = 6;
@@ -36,14 +37,12 @@ const DOWNLOADING = {
 
 export class RestoreDataServer {
   readonly #context: ChartContext;
-  readonly #identity: TlsMaterial | undefined;
   readonly #stop = new AbortController();
   #facts: JobFacts = { kind: 'absent' };
   #attempts = 0;
 
-  constructor(context: ChartContext, identity: TlsMaterial | undefined) {
+  constructor(context: ChartContext) {
     this.#context = context;
-    this.#identity = identity;
   }
 
   get facts(): JobFacts {
@@ -81,7 +80,7 @@ export class RestoreDataServer {
   }
 
   async #serve(job: RestoreJobConfig, signal: AbortSignal): Promise<void> {
-    const identity = this.#identity;
+    const identity = job.isSecure ? await this.#context.loadIdentity(signal) : undefined;
     // Each attempt produces a different cluster ID, so the ID shows which copy the seed downloaded.
     const onSelected = async (selection: RestoreSelection): Promise<void> => {
       this.#facts = { ...DOWNLOADING, selection };
@@ -119,39 +118,23 @@ function jobConfigOf(
   active: Transaction,
   { maxLearners, address }: { readonly maxLearners: number; readonly address: string | undefined },
 ): RestoreJobConfig {
-  const { name, namespace, version, backup, security } = config;
-  const bytesMax = quotaFitting(parseQuantity(config.volumeSize) ?? 0);
-  const member = active.survivor?.name ?? podNameOf(name, 0);
-  const host = memberHostIn(config, member);
-  const isSecure = security !== 'none';
-  const agent = address === undefined ? host : urlHostOf(address);
-  const url = isSecure ? `https://${agent}:${PORTS.agentTls}/data` : `http://${agent}:${PORTS.agent}/data`;
+  const { name, namespace, backup, security, volumeSize } = config;
+  const quotaBytes = Object(config.options)['quotaBackendBytes'] ?? QUOTA_BYTES_DEFAULT;
+  const target: RestoreTarget = {
+    ...{ ...config, names: chartNamesOf(name), tls: tlsModeOf(security) },
+    quotaBytes: Math.min(quotaFitting(parseQuantity(volumeSize) ?? 0), quotaBytes),
+    missingAuth: config.rootPasswordSecret === null ? 'set auth.rbac.create=true' : undefined,
+  };
   return {
     restore: { name: restore.name, namespace, uid: active.uid, generation: 1 },
     ...(backup === null ? { store: null, isEncrypted: false } : storeFieldsOf(backup)),
     pick:
       active.survivor === undefined
         ? pickOf(config, restore)
-        : { kind: 'survivor', member, url, maxLearners },
-    ...(active.selection === undefined ? {} : { pinned: active.selection }),
+        : survivorPickOf(target, active.survivor.name, maxLearners, address && urlHostOf(address)),
+    ...restoreInputsOf(target, active, { bumpsRevision: true, skipsHashCheck: false }),
     targetFolder: folderOf(config),
-    target: {
-      ...{
-        version,
-        memberName: member,
-        token: active.uid,
-        revisionFloor: active.revisionFloor,
-        bumpsRevision: true,
-        quotaBytes: Math.min(bytesMax, Object(config.options)['quotaBackendBytes'] ?? QUOTA_BYTES_DEFAULT),
-      },
-      peerUrl: `${hasTls(config) ? 'https' : 'http'}://${host}:${PORTS.peer}`,
-    },
-    snapshot: {
-      skipsHashCheck: false,
-      bytesMax,
-      ...(config.rootPasswordSecret === null ? { missingAuth: 'set auth.rbac.create=true' } : {}),
-    },
-    isSecure,
+    isSecure: security !== 'none',
     replaces: null,
   };
 }

@@ -9,38 +9,59 @@ import type { ConfigMapData } from '../model/restore/config-map-state.ts';
 import { applyStateChange, readStoredState } from '../model/restore/config-map-state.ts';
 import { membersToStop } from '../model/restore/members-to-stop.ts';
 import { planRestores } from '../model/restore/restore-state-machine.ts';
-import type { RestoreFacts, RestoreRequest, StateChange } from '../model/restore/state-machine-types.ts';
+import type { RestoreFacts } from '../model/restore/state-machine-types.ts';
+import type { ObservedRecord } from '../resources/read/observed-cluster.ts';
 import { errorText } from '../runtime/error-text.ts';
-import type { ChartConfig } from './config.ts';
 import { ChartError } from './config.ts';
 import type { ChartContext, Progress } from './job-context.ts';
 import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import type { RestoreDataServer } from './restore-data-server.ts';
-import { takeChartBackup } from './take-backup.ts';
+import { NO_RESTORES, requestOf } from './restore-requests.ts';
+
+/** The parts of a restore that use the backup store and etcd. */
+export type RestoreEffects = {
+  readonly server: Pick<RestoreDataServer, 'facts' | 'start'>;
+  readonly takeSafetyBackup: (record: ObservedRecord, signal: AbortSignal) => Promise<void>;
+};
+
+/** The same limit as for the safety backup of an EtcdRestore. */
+const SAFETY_BACKUP_MS_MAX = 15 * 60_000;
 
 export class RestoreDriver {
   readonly #context: ChartContext;
-  readonly #server: Pick<RestoreDataServer, 'facts' | 'start'>;
-  readonly #createdAtMs = Date.now();
-  /** The state of a new cluster until the data is offered. If it were stored earlier, the agents would start empty. */
-  #unstored: ConfigMapData | undefined;
+  readonly #effects: RestoreEffects;
+  readonly #createdAtMs: number;
+  /**
+   * The state of a new cluster until the data is offered, and the version of the ConfigMap that it is based on. If it
+   * were stored earlier, the agents would start empty.
+   */
+  #unstored: { readonly data: ConfigMapData; readonly version: string | undefined } | undefined;
+  #hasTriedSafetyBackup = false;
 
-  constructor(context: ChartContext, server: Pick<RestoreDataServer, 'facts' | 'start'>) {
+  constructor(context: ChartContext, effects: RestoreEffects) {
     this.#context = context;
-    this.#server = server;
+    this.#effects = effects;
+    this.#createdAtMs = context.nowMs();
   }
 
   /**
-   * Takes one step. `initial` is the content of the formation ConfigMap, or of the one to create.
+   * Takes one step. `initial` is the content of the formation ConfigMap, with the record to create if there is none.
    * @throws ChartError if the requested restore has failed
    */
   async advance(observed: ObservedRelease, initial: ConfigMapData, signal: AbortSignal): Promise<Progress> {
-    const data = observed.liveRecord === undefined ? (this.#unstored ?? initial) : initial;
+    const version = observed.liveRecord?.metadata.resourceVersion;
+    const data =
+      this.#unstored !== undefined && this.#unstored.version === version ? this.#unstored.data : initial;
     const facts = this.#factsOf(observed, data);
     const action = planRestores(facts);
     if (action.kind === 'write') {
-      await this.#write(observed, data, action.change, signal);
+      const changed = applyStateChange(data, action.change);
+      if (observed.record.kind === 'absent' && action.change.source === undefined) {
+        this.#unstored = { data: changed, version };
+      } else {
+        await writeRecordData(this.#context, observed, changed, signal);
+      }
       return { kind: 'again' };
     }
     const { api, config } = this.#context;
@@ -52,14 +73,16 @@ export class RestoreDriver {
     }
     const { restores, formation } = facts.stored;
     if (action.kind === 'start-job' && config.restore !== null && restores?.active !== undefined) {
-      this.#server.start(config.restore, restores.active, formation.maxLearners, observed);
+      this.#effects.server.start(config.restore, restores.active, formation.maxLearners, observed);
+    }
+    const progress = action.kind === 'wait' ? action.progress : undefined;
+    if (progress?.reason === 'BackingUp') {
+      await this.#takeSafetyBackup(observed, signal);
+      return { kind: 'again' };
     }
     return restores?.active === undefined
       ? resultOf(facts)
-      : {
-          kind: 'again',
-          why: (action.kind === 'wait' && action.progress?.message) || 'Starting the restore.',
-        };
+      : { kind: 'again', why: progress?.message || 'Starting the restore.' };
   }
 
   #factsOf(observed: ObservedRelease, data: ConfigMapData): RestoreFacts {
@@ -71,65 +94,35 @@ export class RestoreDriver {
     const gaps = healthGapsOf(observed);
     return {
       nowMs: observed.nowMs,
-      stored: { ...stored, restores: stored.restores ?? { history: [], revisionFloor: 0 } },
+      stored: { ...stored, restores: stored.restores ?? NO_RESTORES },
       requests:
-        restore === null ? [] : [requestOf(restore, observed.liveRecord === undefined, this.#createdAtMs)],
-      // The setup Job sets up authentication after the restore.
+        restore === null ? [] : [requestOf(restore, observed.record.kind === 'absent', this.#createdAtMs)],
+      // The leader's agent sets up authentication after the restore.
       cluster: {
         ...clusterFactsOf(observed),
         incomplete: gaps.length === 0 ? undefined : formatHealthGaps(gaps),
       },
-      job: this.#server.facts,
-      isSafetyBackupRunning: false,
+      job: this.#effects.server.facts,
+      isSafetyBackupRunning: !this.#hasTriedSafetyBackup,
     };
   }
 
-  async #write(
-    observed: ObservedRelease,
-    before: ConfigMapData,
-    change: StateChange,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #takeSafetyBackup({ record }: ObservedRelease, signal: AbortSignal): Promise<void> {
     const { logger } = this.#context;
-    const data = applyStateChange(before, change);
-    if (observed.liveRecord === undefined && change.source === undefined) {
-      this.#unstored = data;
-      return;
-    }
-    if (change.restores.active?.state === 'BackingUp') {
-      logger.info('Backing up the current data before it is replaced.');
-      const scope = AbortSignal.any([signal, AbortSignal.timeout(SAFETY_BACKUP_MS_MAX)]);
-      await takeChartBackup(this.#context, observed.record, 'safety', scope).catch((error: unknown) =>
+    logger.info('Backing up the current data before it is replaced.');
+    const scope = AbortSignal.any([signal, AbortSignal.timeout(SAFETY_BACKUP_MS_MAX)]);
+    await this.#effects
+      .takeSafetyBackup(record, scope)
+      .catch((error: unknown) =>
         logger.warn(
           { why: errorText(error) },
           'the safety backup failed; the old data stays in quarantine/ on the volumes',
         ),
       );
-    }
-    await writeRecordData(this.#context, observed, data, signal);
+    // A Job that is being deleted must not continue to the cutover without its backup.
+    signal.throwIfAborted();
+    this.#hasTriedSafetyBackup = true;
   }
-}
-
-/** The same limit as for the safety backup of an EtcdRestore. */
-const SAFETY_BACKUP_MS_MAX = 15 * 60_000;
-
-/** The name alone identifies a request, so no later upgrade or rollback can run a restore a second time. */
-function requestOf(
-  { name, survivor }: NonNullable<ChartConfig['restore']>,
-  isNew: boolean,
-  createdAtMs: number,
-): RestoreRequest {
-  const fromBackup = isNew ? 'New' : 'Replace';
-  return {
-    ...{ name, uid: `chart/${name}`, specDigest: '', createdAtMs, isDryRun: false, isCancelled: false },
-    ...(survivor === ''
-      ? { kind: fromBackup, requiresQuorumLoss: false }
-      : { kind: 'Survivor', survivor, requiresQuorumLoss: true }),
-    defect:
-      isNew && survivor !== ''
-        ? { reason: 'NoSurvivor', message: 'All volumes are empty, so no member has survived.' }
-        : undefined,
-  };
 }
 
 /** Returns the state of the request while no restore is running. */

@@ -1,24 +1,28 @@
-/** The hook that runs before each install, upgrade and rollback. If it fails, Helm does not change the release. */
+/**
+ * The hook that runs before each install, upgrade and rollback. If it fails, Helm does not change the release. The
+ * values are not current yet, so the hook creates the Secrets that are missing, and leaves updates to the setup Job.
+ */
 
-import type { PeerHttp } from '../adapters/etcd/peer-http.ts';
 import { createPeerHttp } from '../adapters/etcd/peer-http.ts';
+import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
+import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
-import { readChartAnnotation } from '../resources/chart-annotation.ts';
-import { isPlain } from '../resources/tls-mode.ts';
-import { createHttpClient } from '../runtime/http-client.ts';
+import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import type { Logger } from '../runtime/logger.ts';
-import type { Refusal } from './check-change.ts';
-import { checkChange } from './check-change.ts';
+import { checkChange, isRollback, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
 import { ChartError } from './config.ts';
-import type { ChartContext, Progress } from './job-context.ts';
-import { openChartContext, repeatUntilDone } from './job-context.ts';
-import { readHealthyState } from './last-healthy-state.ts';
-import { observeRelease, recordDataOf } from './observe-release.ts';
+import type { ChartContext, Step } from './job-context.ts';
+import { FIELD_MANAGER, openChartContext, repeatUntilDone } from './job-context.ts';
+import { AgentReports, type ObservedRelease, observeRelease } from './observe-release.ts';
+import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
 import { checkOldStatefulSet, handOverPods, surveyOldCluster } from './switch-from-bitnami.ts';
+import { findLastingCertificateProblem } from './write-certificates.ts';
 import { writeSecrets } from './write-secrets.ts';
 
 /** Shorter than Helm's default timeout of five minutes, so that Helm shows the reason. */
 const WAIT_MS_MAX = 2 * 60_000;
+/** Enough for a member that is restarting. A refused rollback would leave the release in the state pending-rollback. */
+const ROLLBACK_WAIT_MS_MAX = 45_000;
 
 export async function runPrepare(
   environment: Environment,
@@ -26,60 +30,122 @@ export async function runPrepare(
   signal: AbortSignal,
 ): Promise<void> {
   await using context = openChartContext(environment, logger);
-  const http = createHttpClient();
-  await using _http = { [Symbol.asyncDispose]: () => http.close() };
-  const startedMs = performance.now();
-  const step = async (): Promise<Progress> => {
-    const refusal = await prepare(context, createPeerHttp(http), signal);
-    if (refusal !== undefined && (refusal.isFinal || performance.now() - startedMs > WAIT_MS_MAX)) {
-      throw new ChartError(refusal.message);
-    }
-    return refusal === undefined ? { kind: 'done' } : { kind: 'again', why: refusal.message };
-  };
-  await repeatUntilDone(logger, step, signal);
-  logger.info('The change is safe, and the Secrets are up to date.');
+  await repeatUntilDone(logger, createPrepareStep(context), signal);
+  logger.info('The change is accepted.');
 }
 
-async function prepare(
-  context: ChartContext,
-  peers: PeerHttp,
-  signal: AbortSignal,
-): Promise<Refusal | undefined> {
-  const { config } = context;
-  const observed = await observeRelease(context, 'always', signal);
-  const { liveSet, statefulSet, pods } = observed;
-  if (statefulSet?.deleting) {
-    return { message: `The StatefulSet ${config.name} is still being deleted.`, isFinal: false };
-  }
-  const current = {
-    ...observed,
-    annotation: readChartAnnotation(liveSet),
-    lastHealthy: readHealthyState(recordDataOf(observed)),
-  };
-  if (liveSet === undefined || current.annotation !== undefined) {
-    const refusal = checkChange(config, current);
-    if (refusal === undefined) {
-      await writeSecrets(
-        context,
-        pods.some(({ etcdRuns, deleting, tls }) => etcdRuns && !deleting && !isPlain(tls)),
-        signal,
-      );
+export function createPrepareStep(context: ChartContext): Step {
+  const { config, logger } = context;
+  const agents = new AgentReports(context);
+  let sinceMs = context.nowMs();
+  return async (signal) => {
+    const observed = await agents.addTo(await observeRelease(context, 'always', signal), signal);
+    const { liveSet, nowMs } = observed;
+    const objection = await findObjection(context, observed, signal);
+    if (objection?.kind === 'scale' && liveSet !== undefined) {
+      logger.info(objection.message);
+      await scale(context, liveSet, objection.replicas, signal);
+      sinceMs = nowMs;
+      return { kind: 'again' };
     }
-    return refusal;
+    const isAccepted =
+      objection?.kind === 'risk' && isRollback(config, observed) && nowMs - sinceMs > ROLLBACK_WAIT_MS_MAX;
+    if (objection !== undefined && !isAccepted) {
+      if (objection.kind === 'refuse' || nowMs - sinceMs > WAIT_MS_MAX) {
+        throw new ChartError(objection.message);
+      }
+      return { kind: 'again', why: objection.message };
+    }
+    const missing = await writeSecrets(context, observed, 'create', signal);
+    if (missing !== undefined) {
+      logger.info(`The setup Job will wait for a Secret. ${missing}`);
+    }
+    const isDone =
+      (await releaseReplicas(context, liveSet, signal)) &&
+      (await retireEarlierRevisions(context, observed, signal));
+    return { kind: isDone ? 'done' : 'again' };
+  };
+}
+
+async function findObjection(
+  context: ChartContext,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<Objection | undefined> {
+  const { config } = context;
+  const { liveSet, statefulSet, annotation } = observed;
+  if (statefulSet?.deleting) {
+    return { kind: 'wait', message: `The StatefulSet ${config.name} is still being deleted.` };
   }
+  if (liveSet !== undefined && annotation === undefined) {
+    return switchFromOldChart(context, observed, liveSet, signal);
+  }
+  const objection = checkChange(config, observed);
+  const isAppliedAgain = annotation?.setupJob === config.setupJob || isRollback(config, observed);
+  const problem =
+    objection?.kind === 'refuse' || isAppliedAgain || config.skipsHealthChecks
+      ? undefined
+      : await findLastingCertificateProblem(context, signal);
+  return problem === undefined ? objection : { kind: 'refuse', message: `${problem} ${TO_SKIP_CHECKS}` };
+}
+
+async function switchFromOldChart(
+  context: ChartContext,
+  observed: ObservedRelease,
+  liveSet: LiveObject,
+  signal: AbortSignal,
+): Promise<Objection> {
+  const { config, http } = context;
   const unfit = checkOldStatefulSet(config, liveSet);
-  const old =
-    unfit === undefined
-      ? await surveyOldCluster(config, observed, peers, signal)
-      : { message: unfit, isFinal: true };
+  if (unfit !== undefined) {
+    return { kind: 'refuse', message: unfit };
+  }
+  const old = await surveyOldCluster(config, observed, createPeerHttp(http), signal);
   if ('message' in old) {
     return old;
   }
-  const refusal = checkChange(config, { ...current, pods: old.pods });
-  if (refusal !== undefined) {
-    return refusal;
+  const surveyed = { ...observed, pods: old.pods };
+  const objection = checkChange(config, surveyed);
+  if (objection !== undefined) {
+    return objection;
   }
-  await writeSecrets(context, false, signal);
-  await handOverPods(context, observed, old, signal);
-  return { message: `Waiting for the old StatefulSet ${config.name} to release its Pods.`, isFinal: false };
+  await writeSecrets(context, observed, 'create', signal);
+  await handOverPods(context, surveyed, old.clusterId, signal);
+  return { kind: 'wait', message: `Waiting for the old StatefulSet ${config.name} to release its Pods.` };
+}
+
+/** After a conflict, the next observation decides again. */
+async function scale(
+  context: ChartContext,
+  set: LiveObject,
+  replicas: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const scaled = await updateSet(context, { ...set, spec: { ...Object(set['spec']), replicas } }, signal);
+  await releaseReplicas(context, scaled, signal);
+}
+
+/** Gives up the ownership of `spec.replicas`, which would make Helm's server-side apply fail. Returns false on a conflict. */
+async function releaseReplicas(
+  context: ChartContext,
+  set: LiveObject | undefined,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { managedFields: all = [] }: { managedFields?: readonly { manager: string }[] } = Object(
+    set?.metadata,
+  );
+  const managedFields = all.filter(({ manager }) => manager !== FIELD_MANAGER);
+  if (set === undefined || managedFields.length === all.length) {
+    return true;
+  }
+  const metadata = { ...set.metadata, managedFields };
+  return (await updateSet(context, { ...set, metadata }, signal)) !== undefined;
+}
+
+async function updateSet(
+  { api }: ChartContext,
+  set: LiveObject,
+  signal: AbortSignal,
+): Promise<LiveObject | undefined> {
+  return valueOrRetry(`StatefulSet ${set.metadata.name}`, await api.update(STATEFUL_SET, set, signal));
 }

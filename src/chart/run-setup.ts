@@ -1,92 +1,170 @@
 /**
- * The Job that runs after each install, upgrade and rollback. It creates the formation record if there is none, runs a
- * requested restore, waits for all members, and sets up the root user. Every step can be repeated.
+ * The Job that runs after each install, upgrade and rollback. It updates the Secrets, creates the formation record if
+ * there is none, runs a requested restore, and waits for the members. Every step can be repeated. The Job writes only
+ * while the StatefulSet names it as the current one.
  */
 
 import { randomUUID } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { openAuthClient } from '../adapters/etcd/lazy-auth-client.ts';
-import { AuthCache } from '../cluster/auth/auth-cache.ts';
-import { syncAuth } from '../cluster/auth/sync-auth.ts';
-import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
+import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
+import { createSourceClients } from '../adapters/etcd/etcd3-source-clients.ts';
 import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
-import { readTlsMaterial } from '../jobs/job-runtime/connect-to-etcd-cluster.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
-import { readAgentTlsIdentity } from '../jobs/job-runtime/read-agent-tls-identity.ts';
 import { formatFormationRecord } from '../model/cluster-formation-record.ts';
-import { ROOT } from '../model/etcd-auth.ts';
 import { readChartAnnotation } from '../resources/chart-annotation.ts';
-import { TLS_PATH } from '../resources/container-paths.ts';
-import { PORTS } from '../resources/ports.ts';
+import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { errorText } from '../runtime/error-text.ts';
-import { createHttpClient } from '../runtime/http-client.ts';
-import { urlHostOf } from '../runtime/ip-address.ts';
 import type { Logger } from '../runtime/logger.ts';
-import type { ChartConfig } from './config.ts';
-import { ChartError, memberHostIn } from './config.ts';
-import type { ChartContext, Progress } from './job-context.ts';
-import { openChartContext, repeatUntilDone } from './job-context.ts';
-import { formatHealthyState, HEALTHY_STATE_KEY } from './last-healthy-state.ts';
+import { awaitAuthentication, disableAuthentication, type OpenAuthApi } from './await-authentication.ts';
+import { checkCompatibility } from './check-change.ts';
+import { ChartError } from './config.ts';
+import type { ChartContext, Progress, Step } from './job-context.ts';
+import { openChartContext, readObject, repeatUntilDone } from './job-context.ts';
 import type { ObservedRelease } from './observe-release.ts';
-import { AgentReports, observeRelease, recordDataOf, writeRecordData } from './observe-release.ts';
+import { AgentReports, observeRelease, writeRecordData } from './observe-release.ts';
 import { planFirstRecord } from './plan-first-record.ts';
+import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { RestoreDataServer } from './restore-data-server.ts';
-import { RestoreDriver } from './restore-driver.ts';
+import { RestoreDriver, type RestoreEffects } from './restore-driver.ts';
+import { takeChartBackup } from './take-backup.ts';
+import { writeSecrets } from './write-secrets.ts';
 
-export const PASSWORD_PATH = '/etc/quorate/root';
+/** The key of the formation ConfigMap that each Job writes first, so that a delayed write of an earlier Job conflicts. */
+const JOB_KEY = 'chartJob';
 
-type SetupDeps = ChartContext & { readonly agents: AgentReports; readonly restores: RestoreDriver };
+/** A deployment tool may create the Job shortly before it updates the StatefulSet. */
+const BECOME_CURRENT_MS_MAX = 60_000;
+
+type SetupEffects = RestoreEffects & { readonly openAuthApi: OpenAuthApi };
+
+type SetupDeps = ChartContext & {
+  readonly agents: AgentReports;
+  readonly restores: RestoreDriver;
+  readonly openAuthApi: OpenAuthApi;
+};
 
 export async function runSetup(environment: Environment, logger: Logger, signal: AbortSignal): Promise<void> {
   await using context = openChartContext(environment, logger);
-  const identity =
-    context.config.security === 'none' ? undefined : await readAgentTlsIdentity(`${TLS_PATH}/agent`);
-  const http = createHttpClient({ identity: () => identity });
-  await using _http = { [Symbol.asyncDispose]: () => http.close() };
-  using server = new RestoreDataServer(context, identity);
+  using server = new RestoreDataServer(context);
+  const step = createSetupStep(context, {
+    server,
+    takeSafetyBackup: (record, scope) => takeChartBackup(context, record, 'safety', scope),
+    openAuthApi: (password) => {
+      const clients = createSourceClients(
+        { password: async () => password, material: undefined },
+        async (url) => url,
+      );
+      return { ...createEtcd3AuthApi(clients), [Symbol.dispose]: clients.close };
+    },
+  });
+  await repeatUntilDone(logger, step, signal);
+}
+
+export function createSetupStep(unguarded: ChartContext, effects: SetupEffects): Step {
+  const context = { ...unguarded, api: writingOnlyWhileCurrent(unguarded) };
+  const { config, logger } = context;
   const deps = {
     ...context,
-    agents: new AgentReports(context.config, http),
-    restores: new RestoreDriver(context, server),
+    ...effects,
+    agents: new AgentReports(context),
+    restores: new RestoreDriver(context, effects),
+  };
+  let waitsUntilMs = context.nowMs() + BECOME_CURRENT_MS_MAX;
+  let missing: string | undefined = 'The Secrets have not been written yet.';
+  const step: Step = async (signal) => {
+    const observed = await deps.agents.addTo(await observeRelease(deps, 'if-needed', signal), signal);
+    if (observed.annotation?.setupJob !== config.setupJob) {
+      if (observed.nowMs < waitsUntilMs) {
+        return { kind: 'again', why: `Waiting for the StatefulSet ${config.name} of this revision.` };
+      }
+      logger.info('This Job does not belong to the current revision of the release, and so it exits.');
+      return { kind: 'done' };
+    }
+    waitsUntilMs = 0;
+    // A problem with a Secret must not block a restore.
+    missing &&= await writeSecrets(deps, observed, 'update', signal).catch(errorText);
+    return advance(deps, observed, missing, signal);
   };
   // A restore that is abandoned halfway could leave the members stopped, so other errors are retried here.
-  const step = (): Promise<Progress> =>
-    advance(deps, signal).catch((error: unknown) => {
+  return (signal) =>
+    step(signal).catch((error: unknown) => {
       if (error instanceof ChartError) {
         throw error;
       }
       return { kind: 'again', why: `Retrying after an error: ${errorText(error)}` };
     });
-  await repeatUntilDone(logger, step, signal);
-  logger.info(`The cluster is set up, and has ${context.config.size} running members.`);
 }
 
-async function advance(deps: SetupDeps, signal: AbortSignal): Promise<Progress> {
+/**
+ * Checks the StatefulSet before each write. Each write has a precondition from an earlier read, so it cannot overwrite
+ * what the Job of a later revision has written.
+ */
+function writingOnlyWhileCurrent(context: ChartContext): ChartContext['api'] {
+  const { api, config } = context;
+  const ifCurrent = async <T>(signal: AbortSignal, write: () => Promise<T>): Promise<T> => {
+    const set = await readObject(context, STATEFUL_SET, config.name, signal);
+    if (readChartAnnotation(set)?.setupJob !== config.setupJob) {
+      throw new Error('the release has another revision now');
+    }
+    return write();
+  };
+  return {
+    ...api,
+    create: (type, object, signal) => ifCurrent(signal, () => api.create(type, object, signal)),
+    update: (type, object, signal) => ifCurrent(signal, () => api.update(type, object, signal)),
+    apply: (type, object, signal) => ifCurrent(signal, () => api.apply(type, object, signal)),
+    remove: (type, name, options, signal) => ifCurrent(signal, () => api.remove(type, name, options, signal)),
+  };
+}
+
+/** `missing` says why the Secrets are incomplete. */
+async function advance(
+  deps: SetupDeps,
+  observed: ObservedRelease,
+  missing: string | undefined,
+  signal: AbortSignal,
+): Promise<Progress> {
   const { config } = deps;
-  const observed = await deps.agents.addTo(await observeRelease(deps, 'if-needed', signal), signal);
-  const isCurrent = readChartAnnotation(observed.liveSet)?.templateDigest === config.templateDigest;
-  if (!isCurrent) {
-    return { kind: 'again', why: `Waiting for the StatefulSet ${config.name} of this revision.` };
+  const incompatible = checkCompatibility(config, observed);
+  if (incompatible !== undefined && observed.restores.active === undefined) {
+    throw new ChartError(incompatible);
   }
-  const data = recordDataOf(observed);
-  if (data === undefined) {
-    return config.size === 0 ? { kind: 'done' } : createRecord(deps, observed, signal);
+  if (observed.record.kind === 'absent') {
+    return missing !== undefined || config.size === 0
+      ? finishUnless(deps, missing)
+      : createRecord(deps, observed, signal);
   }
-  const restored = await deps.restores.advance(observed, data, signal);
-  if (restored.kind !== 'done' || config.size === 0) {
+  const state = incompatible === undefined ? servedStateOf(observed, config.security) : undefined;
+  const entries = { [JOB_KEY]: config.setupJob, ...(state && recordedStateEntry(state)) };
+  if (Object.entries(entries).some(([key, value]) => observed.data[key] !== value)) {
+    await writeRecordData(deps, observed, { ...observed.data, ...entries }, signal);
+    return { kind: 'again' };
+  }
+  const isPlain = config.security === 'none';
+  const disabling =
+    isPlain && config.size > 0
+      ? await disableAuthentication(deps, deps.openAuthApi, observed, signal)
+      : undefined;
+  const restored = await deps.restores.advance(observed, observed.data, signal);
+  if (restored.kind !== 'done') {
     return restored;
   }
-  const why = whyNotHealthy(observed) ?? (await syncRootUser(config, observed, signal));
+  const why = missing ?? disabling;
+  if (why !== undefined || config.size === 0) {
+    return finishUnless(deps, why);
+  }
+  return finishUnless(
+    deps,
+    whyNotHealthy(observed) ??
+      (isPlain ? undefined : await awaitAuthentication(deps, deps.agents, observed, signal)),
+  );
+}
+
+function finishUnless({ config, logger }: ChartContext, why: string | undefined): Progress {
   if (why !== undefined) {
     return { kind: 'again', why };
   }
-  // The size is that of the StatefulSet, because an autoscaler or `kubectl scale` may have changed it.
-  const state = formatHealthyState({ ...config, size: observed.pods.length });
-  const isStored =
-    data[HEALTHY_STATE_KEY] === state ||
-    (await writeRecordData(deps, observed, { ...data, [HEALTHY_STATE_KEY]: state }, signal));
-  return { kind: isStored ? 'done' : 'again' };
+  logger.info(`The cluster is set up, and has ${config.size} running members.`);
+  return { kind: 'done' };
 }
 
 async function createRecord(
@@ -98,7 +176,7 @@ async function createRecord(
   if (typeof record === 'string') {
     return { kind: 'again', why: record };
   }
-  const data = { record: formatFormationRecord(record) };
+  const data = { ...observed.data, record: formatFormationRecord(record) };
   if (deps.config.restore !== null) {
     if (record.phase === 'Unformed') {
       return deps.restores.advance(observed, data, signal);
@@ -121,42 +199,4 @@ function whyNotHealthy(observed: ObservedRelease): string | undefined {
   return outdated.length > 0
     ? `Waiting for Kubernetes to replace ${outdated.map(({ name }) => name).join(', ')}.`
     : undefined;
-}
-
-/** Enables or disables authentication. Other users and roles are left alone. Returns a sentence if that is not done yet. */
-async function syncRootUser(
-  config: ChartConfig,
-  observed: ObservedRelease,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  if (config.security === 'none') {
-    return undefined;
-  }
-  const isEnabled = config.rootPasswordSecret !== null;
-  const byUser = new Map(isEnabled ? [[ROOT, await readFile(join(PASSWORD_PATH, 'password'), 'utf8')]] : []);
-  const members = observed.pods.map(({ name, podIP = '' }) => ({
-    clientUrl: `https://${memberHostIn(config, name)}:${PORTS.client}`,
-    dialUrl: `https://${urlHostOf(podIP)}:${PORTS.client}`,
-  }));
-  const client = await openAuthClient(members, await readTlsMaterial());
-  try {
-    const outcome = await syncAuth(
-      {
-        ...{
-          api: client.api,
-          clientUrls: members.map(({ clientUrl }) => clientUrl),
-          mayEnable: true,
-          onChange: () => {},
-        },
-        auth: isEnabled ? { enabled: true, unmanaged: 'Keep' } : undefined,
-        passwords: { byUser, problems: [] },
-        cache: new AuthCache(clusterIdOf(observed) ?? ''),
-      },
-      signal,
-    );
-    const cause = outcome.kind === 'unanswered' ? ` (${outcome.why})` : '';
-    return outcome.kind === 'on' || outcome.kind === 'off' ? undefined : `Setting up authentication${cause}.`;
-  } finally {
-    client.close();
-  }
 }

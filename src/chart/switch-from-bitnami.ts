@@ -22,7 +22,7 @@ import { PORTS } from '../resources/ports.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { readStatefulSet } from '../resources/read/parse-kubernetes-objects.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
-import type { Refusal } from './check-change.ts';
+import type { Objection } from './check-change.ts';
 import type { ChartConfig } from './config.ts';
 import { ChartError, hasTls, memberHostIn } from './config.ts';
 import type { ChartContext } from './job-context.ts';
@@ -30,6 +30,7 @@ import { mustSucceed } from './job-context.ts';
 import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import { MAX_LEARNERS } from './plan-first-record.ts';
+import { oldestVersionRun, recordedStateEntry } from './recorded-state.ts';
 
 const setSchema = v.object({
   spec: v.object({
@@ -95,7 +96,7 @@ export async function surveyOldCluster(
   { pods }: Pick<ObservedCluster, 'pods'>,
   peers: PeerHttp,
   signal: AbortSignal,
-): Promise<OldCluster | Refusal> {
+): Promise<OldCluster | Objection> {
   const peerUrls = ordinalsOf(config.size).map(
     (ordinal) => `http://${memberHostIn(config, podNameOf(config.name, ordinal))}:${PORTS.peer}`,
   );
@@ -117,7 +118,7 @@ export async function surveyOldCluster(
   const [first] = answers;
   if (first === undefined || answers.length !== config.size || pods.length !== config.size) {
     const message = `The switch needs all ${config.size} members to be ready and to respond on port ${PORTS.peer}, but only ${answers.length} do.`;
-    return { message, isFinal: false };
+    return { kind: 'wait', message };
   }
   const other = answers.find(
     ({ clusterId, members }) =>
@@ -128,7 +129,7 @@ export async function surveyOldCluster(
   if (other !== undefined) {
     const listed = other.members.flatMap((member) => member.peerUrls).join(', ');
     const message = `All members must be voters of one cluster, with the peer URLs ${peerUrls.join(', ')}. ${other.pod.name} is in cluster ${other.clusterId} and lists ${listed}. Check the value clusterDomain.`;
-    return { message, isFinal: true };
+    return { kind: 'refuse', message };
   }
   return { clusterId: first.clusterId, pods: answers.map(({ pod }) => pod) };
 }
@@ -137,14 +138,12 @@ export async function surveyOldCluster(
 export async function handOverPods(
   context: ChartContext,
   observed: ObservedRelease,
-  { clusterId, pods }: OldCluster,
+  clusterId: EtcdId,
   signal: AbortSignal,
 ): Promise<void> {
-  const {
-    api,
-    config: { name, namespace },
-  } = context;
-  const { record, statefulSet } = observed;
+  const { api, config } = context;
+  const { name, namespace } = config;
+  const { record, statefulSet, pods } = observed;
   if (record.kind === 'absent') {
     const formed = {
       phase: 'Formed',
@@ -153,7 +152,10 @@ export async function handOverPods(
       maxLearners: MAX_LEARNERS,
       clusterId,
     } as const;
-    if (!(await writeRecordData(context, observed, { record: formatFormationRecord(formed) }, signal))) {
+    const version = oldestVersionRun(observed);
+    const state = version && recordedStateEntry({ ...config, version: formatEtcdVersion(version) });
+    const data = { ...observed.data, ...state, record: formatFormationRecord(formed) };
+    if (!(await writeRecordData(context, observed, data, signal))) {
       throw new Error('another client has created the formation ConfigMap');
     }
   } else if (

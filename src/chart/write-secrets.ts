@@ -1,213 +1,134 @@
-/** Creates the Secrets of a release. A Job does this, because `helm template` would generate new values every time. */
+/**
+ * Creates the Secrets of a release. A Job does this, because `helm template` would generate new values every time. Once
+ * a member has started, only the leader's agent publishes a password.
+ */
 
-import { X509Certificate } from 'node:crypto';
-import { isDeepStrictEqual } from 'node:util';
-import type { KubeObject, LiveObject } from '../adapters/kube/kube-object.ts';
 import { dataIn } from '../adapters/kube/kube-object.ts';
-import type { KeyPair } from '../adapters/pki/certificate-types.ts';
-import { lazyIssuer } from '../adapters/pki/lazy-issuer.ts';
-import { certificatesIn, isSignedBy, readCertificate } from '../adapters/pki/read-certificate.ts';
-import { newPassword } from '../cluster/auth/passwords.ts';
-import type { DesiredLeaf } from '../cluster/desired-leaves.ts';
-import { desiredLeavesOf } from '../cluster/desired-leaves.ts';
-import { leafSecret, pairOf } from '../cluster/tls-secrets.ts';
+import { connectionKeysOf } from '../api/connection-secret-keys.ts';
+import { newPassword, passwordIn, whyUnusable } from '../cluster/auth/passwords.ts';
 import { ROOT } from '../model/etcd-auth.ts';
-import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
-import type { Connection } from '../resources/connection-secret.ts';
-import { connectionSecret, opaqueSecret } from '../resources/connection-secret.ts';
+import { type Connection, connectionSecret, opaqueSecret } from '../resources/connection-secret.ts';
 import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
-import { TLS_FILES } from '../runtime/tls-material.ts';
-import type { ChartConfig } from './config.ts';
-import { ChartError, chartNamesOf, hasTls, keptMetadataOf, memberHostIn } from './config.ts';
-import type { ChartContext } from './job-context.ts';
-import { mustSucceed, readObject } from './job-context.ts';
+import {
+  PASSWORD_KEY_ANNOTATION,
+  publishedPasswordOf,
+  ROOT_PASSWORD_KEY,
+  withEntries,
+} from '../resources/published-password.ts';
+import { isUnformed } from './check-change.ts';
+import { ChartError, chartNamesOf, hasTls, keptMetadataOf } from './config.ts';
+import { type ChartContext, readObject } from './job-context.ts';
+import type { ReleaseFacts } from './observe-release.ts';
+import { readOwn, store, type WriteMode } from './own-secrets.ts';
+import { writeCertificates } from './write-certificates.ts';
 
-/** The chart has no controller that could rotate its CA or renew certificates. */
-const LIFE_MS = 10 * 365 * 86_400_000;
-
-/** Set if the values contain the root password. */
+/** Set in the hook if the values contain the root password, because Helm creates that Secret after the hook. */
 const PASSWORD_VARIABLE = 'QUORATE_ROOT_PASSWORD';
 
-/** The limit of bcrypt, which etcd uses to hash passwords. */
-const PASSWORD_BYTES_MAX = 72;
-
-/** Returns the certificates of a release. The client certificate has no common name, so that gateway clients can use it. */
-export function chartLeavesOf({
-  name,
-  namespace,
-  clusterDomain,
-  extraSANs,
-}: Pick<ChartConfig, 'name' | 'namespace' | 'clusterDomain' | 'extraSANs'>): readonly DesiredLeaf[] {
-  return desiredLeavesOf(chartNamesOf(name), namespace, [clusterDomain], { extraSANs }).map((leaf) =>
-    leaf.name === 'client' ? { ...leaf, request: { ...leaf.request, commonName: '' } } : leaf,
-  );
-}
-
-/** `areCertificatesInUse` says whether Pods are running with the certificates of the current CA. */
+/** Returns a sentence if a Secret of the user is missing or unusable. Everything else is written nevertheless. */
 export async function writeSecrets(
   context: ChartContext,
-  areCertificatesInUse: boolean,
+  release: ReleaseFacts,
+  mode: WriteMode,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string | undefined> {
   const { config } = context;
   const names = chartNamesOf(config.name);
-  const issues = config.security !== 'none' && config.security !== 'tls-cert-manager';
-  const client = issues ? await writeCertificates(context, areCertificatesInUse, signal) : undefined;
-  const password = await writeRootPassword(context, signal);
+  const before = await readOwn(context, names.connectionSecret, signal);
+  const published = publishedPasswordOf(before, config);
+  await replaceRetiredPassword(context, release, published, signal);
+  await ensurePasswordSecret(context, release, signal);
+  const desired = await readDesiredPassword(context, signal);
+  const certificateProblem = await writeCertificates(context, release, mode, signal);
+  const missing = certificateProblem ?? desired.why;
+  // An application must not start with a connection Secret that lacks its credentials.
+  if (missing !== undefined && before === undefined) {
+    return missing;
+  }
+  const hasOwnFiles = hasTls(config) && config.security !== 'tls-cert-manager';
+  const client = hasOwnFiles ? await readOwn(context, names.clientSecret, signal) : undefined;
+  const password = published ?? (isUnformed(release) ? desired.password : undefined);
   const connection: Connection = {
     ...{ ...config, names, size: Math.max(1, config.size), scheme: hasTls(config) ? 'https' : 'http' },
     ...(password === undefined ? {} : { username: ROOT, password }),
-    tlsFiles: hasTls(config) ? client : undefined,
+    tlsFiles: client && dataIn(client),
   };
-  const secret = connectionSecret(
-    keptMetadataOf(config, names.connectionSecret),
-    connection,
-    config.connectionKeys,
-  );
-  await store(context, await readOwn(context, names.connectionSecret, signal), secret, signal);
+  const kept = keptMetadataOf(config, names.connectionSecret);
+  const key = connectionKeysOf(config.connectionKeys).password;
+  const metadata = { ...kept, annotations: { ...kept.annotations, [PASSWORD_KEY_ANNOTATION]: key } };
+  await store(context, before, connectionSecret(metadata, connection, config.connectionKeys), mode, signal);
+  return missing;
 }
 
-/** Returns the files of the client certificate. */
-async function writeCertificates(
+/** Returns neither field if authentication is disabled. */
+export async function readDesiredPassword(
   context: ChartContext,
-  isInUse: boolean,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, string>> {
-  const { config } = context;
-  const providedCa = config.security === 'tls-secret' ? await readProvidedCa(context, signal) : '';
-  const ca = await ensureCa(context, isInUse, signal);
-  let files = new Map<string, string>();
-  for (const { name, secret, request } of chartLeavesOf(config)) {
-    const before = await readOwn(context, secret, signal);
-    const stored = pairOf(before);
-    const facts = readCertificate(stored?.certificate ?? '');
-    const isUsable =
-      stored !== undefined &&
-      isSignedBy(stored.certificate, ca.certificate) &&
-      request.dnsNames.every((host) => facts?.dnsNames.includes(host)) &&
-      request.ipAddresses.every(
-        (address) => new X509Certificate(stored.certificate).checkIP(address) !== undefined,
-      );
-    const pair = isUsable ? stored : await lazyIssuer.leaf(ca, { ...request, lifeMs: LIFE_MS }, Date.now());
-    const trust = name === 'server' || name === 'client' ? `${ca.certificate}${providedCa}` : ca.certificate;
-    await store(context, before, leafSecret(keptMetadataOf(config, secret), pair, trust), signal);
-    if (name === 'client') {
-      files = new Map([
-        [TLS_FILES.ca, trust],
-        [TLS_FILES.certificate, pair.certificate],
-        [TLS_FILES.key, pair.key],
-      ]);
-    }
-  }
-  return files;
-}
-
-async function ensureCa(context: ChartContext, isInUse: boolean, signal: AbortSignal): Promise<KeyPair> {
-  const { name, namespace } = context.config;
-  const { caSecret } = chartNamesOf(name);
-  const before = await readOwn(context, caSecret, signal);
-  const stored = pairOf(before);
-  if (stored !== undefined) {
-    return stored;
-  }
-  if (isInUse) {
-    throw new ChartError(
-      `The CA in the Secret ${caSecret} is missing, and the running members would not trust a new CA. Restore that Secret. Otherwise, stop all members with \`kubectl --namespace ${namespace} scale statefulset ${name} --replicas=0\`, and upgrade again.`,
-    );
-  }
-  const ca = await lazyIssuer.ca('etcd-ca', Date.now(), LIFE_MS);
-  await store(
-    context,
-    before,
-    leafSecret(keptMetadataOf(context.config, caSecret), ca, ca.certificate),
-    signal,
-  );
-  return ca;
-}
-
-/** Checks the user's server certificate, and returns its CAs. */
-async function readProvidedCa(context: ChartContext, signal: AbortSignal): Promise<string> {
-  const { config } = context;
-  const secret = await readObject(context, SECRET, config.tlsSecret, signal);
-  const pair = pairOf(secret);
-  const ca = certificatesIn((secret && dataIn(secret).get(TLS_FILES.ca)) ?? '').join('');
-  if (pair === undefined || ca === '') {
-    throw new ChartError(
-      `tls.existingSecret must name a Secret with ca.crt and with a matching tls.crt and tls.key, but ${config.tlsSecret} is not such a Secret.`,
-    );
-  }
-  const hosts = ordinalsOf(config.size).map((ordinal) =>
-    memberHostIn(config, podNameOf(config.name, ordinal)),
-  );
-  const missing = hosts.filter((host) => new X509Certificate(pair.certificate).checkHost(host) === undefined);
-  if (missing.length > 0) {
-    throw new ChartError(
-      `The certificate in the Secret ${config.tlsSecret} is not valid for ${missing.join(', ')}. Add the name ${memberHostIn(config, '*')}.`,
-    );
-  }
-  return ca;
-}
-
-/** Returns the password, or undefined without authentication. A generated password is never replaced. */
-async function writeRootPassword(context: ChartContext, signal: AbortSignal): Promise<string | undefined> {
+): Promise<{ readonly password?: string; readonly why?: string }> {
   const { config, environment } = context;
-  if (config.rootPasswordSecret === null) {
-    return undefined;
+  const value = environment[PASSWORD_VARIABLE];
+  if (value !== undefined) {
+    const why = whyUnusable(Buffer.from(value));
+    if (why !== undefined) {
+      throw new ChartError(`auth.rbac.rootPassword ${why}.`);
+    }
+    return { password: value };
+  }
+  if (config.desiredPassword === null) {
+    return {};
+  }
+  const { name, key } = config.desiredPassword;
+  const found = passwordIn(await readObject(context, SECRET, name, signal), `The Secret ${name}`, key);
+  return typeof found === 'string'
+    ? { password: found }
+    : { why: `${found.message}. It must hold the root password.` };
+}
+
+/** Creates the Secret that has the name of the release. A password in it is never replaced here. */
+async function ensurePasswordSecret(
+  context: ChartContext,
+  release: ReleaseFacts,
+  signal: AbortSignal,
+): Promise<void> {
+  const { config } = context;
+  if (config.rootPasswordSecret === null || config.isPasswordProvided) {
+    return;
   }
   const { name, key } = config.rootPasswordSecret;
   const before = await readObject(context, SECRET, name, signal);
-  const entries = before === undefined ? {} : Object.fromEntries(dataIn(before));
-  const password = config.isPasswordProvided
-    ? entries[key]
-    : (environment[PASSWORD_VARIABLE] ?? entries[key] ?? newPassword());
-  if (password === undefined || password === '' || Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
-    throw new ChartError(
-      `The root password (key ${key} of the Secret ${name}, or auth.rbac.rootPassword) must exist and have 1 to ${PASSWORD_BYTES_MAX} bytes.`,
-    );
-  }
-  if (!config.isPasswordProvided) {
-    // The Bitnami chart has a Secret with this name. The new annotations stop Helm from deleting it during the switch.
-    const secret = opaqueSecret(keptMetadataOf(config, name), { [key]: password });
-    await store(
-      context,
-      before,
-      { ...secret, data: { ...Object(before?.['data']), ...Object(secret['data']) } },
-      signal,
-    );
-  }
-  return password;
+  const fromValues =
+    config.desiredPassword?.name === name ? undefined : await readDesiredPassword(context, signal);
+  const first = isUnformed(release) ? fromValues?.password : undefined;
+  // The Bitnami chart has a Secret with this name. The new annotations stop Helm from deleting it during the switch.
+  const secret = opaqueSecret(keptMetadataOf(config, name), { [key]: fromValues ? first : newPassword() });
+  const data = { ...Object(secret['data']), ...Object(before?.['data']) };
+  await store(context, before, { ...secret, data }, 'update', signal);
 }
 
-async function readOwn(
+/** The chart of commit d8f18d8e left the earlier password in its own Secret when the values named another Secret. */
+async function replaceRetiredPassword(
   context: ChartContext,
-  name: string,
-  signal: AbortSignal,
-): Promise<LiveObject | undefined> {
-  const secret = await readObject(context, SECRET, name, signal);
-  if (secret !== undefined && secret.metadata.labels?.[CLUSTER_LABEL] !== context.config.name) {
-    throw new ChartError(
-      `The chart needs the name of the Secret ${name}, which belongs to another owner. Rename that Secret, or set fullnameOverride.`,
-    );
-  }
-  return secret;
-}
-
-async function store(
-  { api }: ChartContext,
-  before: LiveObject | undefined,
-  secret: KubeObject,
+  { annotation }: ReleaseFacts,
+  published: string | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  const what = `write Secret ${secret.metadata.name}`;
-  if (before === undefined) {
-    mustSucceed(what, await api.create(SECRET, secret, signal));
+  const { name, rootPasswordSecret } = context.config;
+  const source = annotation?.setupJob === '' ? annotation.rootPasswordSecret : null;
+  if (source === null || source.name === name || published === undefined) {
     return;
   }
-  const labels = { ...before.metadata.labels, ...secret.metadata.labels };
-  const annotations = { ...before.metadata.annotations, ...secret.metadata.annotations };
-  const after = { ...before, metadata: { ...before.metadata, labels, annotations }, data: secret['data'] };
-  if (!isDeepStrictEqual(before, after)) {
-    mustSucceed(what, await api.update(SECRET, after, signal));
+  const own = await readObject(context, SECRET, name, signal);
+  if (own?.metadata.labels?.[CLUSTER_LABEL] === name) {
+    const keys = [...dataIn(own).keys()].filter(
+      (key) => key === ROOT_PASSWORD_KEY || key === rootPasswordSecret?.key,
+    );
+    await store(
+      context,
+      own,
+      withEntries(own, Object.fromEntries(keys.map((key) => [key, published]))),
+      'update',
+      signal,
+    );
   }
 }

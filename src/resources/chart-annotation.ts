@@ -1,4 +1,7 @@
-/** The annotation with which the etcd chart describes a release on its StatefulSet. */
+/**
+ * The current desired state of a release of the etcd chart. It is an annotation of the StatefulSet, which every
+ * install, upgrade, rollback and sync overwrites.
+ */
 
 import * as v from 'valibot';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
@@ -14,16 +17,28 @@ export const chartSecuritySchema = v.picklist([
   'tls-cert-manager',
 ]);
 
+const text = v.string();
+const secretKeySchema = v.object({ name: text, key: text });
+
+/** The fields with a default are absent in the annotation of commit d8f18d8e. */
 export const chartAnnotationSchema = v.object({
   security: chartSecuritySchema,
   /** Changes whenever the Pods must be replaced. */
-  templateDigest: v.string(),
+  templateDigest: text,
   /** Changes with the immutable template of the PVCs. */
-  claimDigest: v.string(),
-  /** Null if authentication is disabled. */
-  rootPasswordSecret: v.nullable(v.object({ name: v.string(), key: v.string() })),
+  claimDigest: text,
+  /** Where users find the root password. Null if authentication is disabled. */
+  rootPasswordSecret: v.nullable(secretKeySchema),
+  /** The password that root should have. This is another Secret if the values contain the password. */
+  desiredPassword: v.nullish(secretKeySchema, null),
+  connectionKeys: v.optional(v.record(text, text), {}),
   /** The etcd flags that the values set. */
-  flags: v.record(v.string(), v.string()),
+  flags: v.record(text, text),
+  restore: v.nullish(v.object({ name: text, path: text, time: text, history: text, survivor: text }), null),
+  /** The name of the only setup Job that may write. */
+  setupJob: v.optional(text, ''),
+  /** The Helm revision that rendered these values. A rollback applies an earlier one again. */
+  revision: v.optional(v.number(), 0),
 });
 
 export type ChartSecurity = v.InferOutput<typeof chartSecuritySchema>;
@@ -33,7 +48,7 @@ export type ChartAnnotation = v.InferOutput<typeof chartAnnotationSchema>;
 export function readChartAnnotation(
   set: Pick<LiveObject, 'metadata'> | undefined,
 ): ChartAnnotation | undefined {
-  const text = set?.metadata.annotations?.[CHART_ANNOTATION];
-  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), chartAnnotationSchema), text);
+  const json = set?.metadata.annotations?.[CHART_ANNOTATION];
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), chartAnnotationSchema), json);
   return parsed.success ? parsed.output : undefined;
 }

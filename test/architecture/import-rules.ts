@@ -34,7 +34,14 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   '': ['agent', 'operator', 'jobs', 'chart', 'resources', 'runtime', 'runtime/cli'],
 
   'agent/decide': ['model'],
-  agent: [...BASE, 'agent/decide', 'runtime/cli', ...adapters('dns', 'etcd', 'pki', 'volume', 'transfer')],
+  'agent/password': [...BASE, 'resources', 'cluster', ...adapters('etcd', 'kube')],
+  agent: [
+    ...BASE,
+    'agent/decide',
+    'agent/password',
+    'runtime/cli',
+    ...adapters('dns', 'etcd', 'pki', 'volume', 'transfer'),
+  ],
 
   // In the operator, data flows from observation through planning and reconciliation to status.
   'operator/objects': KUBERNETES,

@@ -12,4 +12,5 @@ export const CHART_CONFIG: ChartConfig = {
   ...{ security: 'none', templateDigest: 'pod', claimDigest: 'claim', rootPasswordSecret: null, flags: {} },
   ...{ volumeSize: '8Gi', isPasswordProvided: false, tlsSecret: '', extraSANs: [], connectionKeys: {} },
   ...{ skipsHealthChecks: false, backup: null, restore: null },
+  ...{ desiredPassword: null, setupJob: 'demo-setup-000002', revision: 2 },
 };

@@ -1,72 +1,119 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import type { CurrentRelease } from '../../src/chart/check-change.ts';
 import { checkChange } from '../../src/chart/check-change.ts';
 import type { ChartConfig } from '../../src/chart/config.ts';
+import type { ReleaseFacts } from '../../src/chart/observe-release.ts';
+import { NO_RESTORES, withdrawRestores } from '../../src/chart/restore-requests.ts';
 import { type AnObservedCluster, anObservedCluster } from '../support/observed-cluster-fixture.ts';
 import { CHART_CONFIG } from './chart-config-fixture.ts';
 
-const running = (cluster: AnObservedCluster): CurrentRelease => ({
-  ...cluster.observed,
-  annotation: CHART_CONFIG,
-  lastHealthy: CHART_CONFIG,
+const LIVE = { ...CHART_CONFIG, setupJob: 'demo-setup-000001', revision: 1 };
+const release = (cluster: AnObservedCluster, size = 3, fields: Partial<ReleaseFacts> = {}): ReleaseFacts => ({
+  ...{ ...cluster.observed, annotation: LIVE, recorded: { ...CHART_CONFIG, size }, restores: NO_RESTORES },
+  ...fields,
 });
-const THREE = anObservedCluster();
-const unready = (size: number, ...ordinals: number[]) =>
-  running(
-    ordinals.reduce((cluster, ordinal) => cluster.pod(ordinal, { ready: false }), anObservedCluster(size)),
+const [ONE, THREE, FIVE] = [anObservedCluster(1), anObservedCluster(3), anObservedCluster(5)];
+const down = (size: number, ...ordinals: number[]) =>
+  release(
+    ordinals.reduce((cluster, ordinal) => cluster.stuck(ordinal, 'Unschedulable'), anObservedCluster(size)),
+    size,
   );
-const UNINSTALLED = {
-  ...running(THREE.withoutPods().withoutSet().withClaims(0, 1, 2)),
+const labelled = (cluster: AnObservedCluster, ordinal: number, minor: number) =>
+  cluster.stuck(ordinal, 'ErrImagePull').pod(ordinal, { version: { major: 3, minor, patch: 20 } });
+const UNINSTALLED = release(THREE.withoutPods().withoutSet().withClaims(0, 1, 2), 3, {
   annotation: undefined,
-};
+});
 const NO_VOLUMES = { ...UNINSTALLED, claims: [] };
+const GROWING = ONE.set({ replicas: 5 }).starting(1, 2, 3, 4);
 const RESTART = { templateDigest: 'other' };
+const SKIP = { skipsHealthChecks: true };
 const RESTORE = { name: 'x', path: '', time: '', history: '', survivor: '' };
+const EARLIER = { restore: { ...RESTORE, time: '2026-01-01T00:00:00Z' } };
+const USED = { restores: withdrawRestores(null, RESTORE, NO_RESTORES, 0) };
+const USED_BY_FORMAT_1 = {
+  restores: { ...NO_RESTORES, history: USED.restores.history.map((each) => ({ ...each, specDigest: '' })) },
+};
+const RAN_3_5 = { recorded: { ...CHART_CONFIG, size: 1, version: '3.5.35' } };
+const WITH_PASSWORD = { recorded: { ...CHART_CONFIG, security: 'password' } } as const;
 
-const CASES: readonly (readonly [string, Partial<ChartConfig>, CurrentRelease, RegExp | undefined])[] = [
-  ['an unchanged release', {}, running(THREE), undefined],
-  ['the next minor version', { version: '3.7.3', ...RESTART }, running(THREE), undefined],
-  ['a downgrade', { version: '3.5.35' }, running(THREE), /cannot be downgraded/],
-  ['a downgrade while uninstalled', { version: '3.5.35' }, UNINSTALLED, /cannot be downgraded/],
+const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, RegExp?])[] = [
+  ['an unchanged release', {}, release(THREE)],
+  ['the next minor version', { version: '3.7.3', ...RESTART }, release(THREE)],
+  ['a downgrade', { version: '3.5.35' }, release(THREE), /^refuse.*cannot be downgraded/],
+  ['a downgrade while uninstalled', { version: '3.5.35' }, UNINSTALLED, /^refuse.*cannot be downgraded/],
+  ['the rollback of a stuck upgrade', RESTART, release(labelled(THREE, 2, 7))],
+  ['the rollback of a version that never ran', { size: 1, ...RESTART }, release(labelled(ONE, 0, 7), 1)],
   [
-    'the rollback of a stuck upgrade',
-    RESTART,
-    running(THREE.pod(2, { ready: false, version: { major: 3, minor: 7, patch: 3 } })),
-    undefined,
+    'skipping a version that never ran',
+    { size: 1, version: '3.7.3' },
+    release(labelled(ONE, 0, 6), 1, RAN_3_5),
+    /^refuse.*must not skip/,
   ],
   [
-    'a restart while a lower ordinal is down',
-    RESTART,
-    unready(3, 0),
-    /Restarting demo-2 would lose the quorum.*demo-0/,
+    'a downgrade before the new version is recorded',
+    { size: 1, version: '3.5.35' },
+    release(ONE, 1, RAN_3_5),
+    /^refuse/,
   ],
-  ['the same with skipHealthChecks', { ...RESTART, skipsHealthChecks: true }, unready(3, 0), undefined],
-  ['a restart with a spare voter', { ...RESTART, size: 5 }, unready(5, 0), undefined],
-  ['a restart without any ready member', RESTART, unready(3, 0, 1, 2), undefined],
-  ['a scale-down by two', {}, unready(5), undefined],
-  ['a scale-down by four', { size: 1 }, unready(5), /Set replicaCount=3 first/],
-  ['a scale-down with a restart', RESTART, unready(5), /separate upgrade/],
+  ['a restart while a lower ordinal is down', RESTART, down(3, 0), /^risk.*Restarting demo-2 .*demo-0/],
+  ['the same with skipHealthChecks', { ...RESTART, ...SKIP }, down(3, 0)],
+  ['a restart with a spare voter', { ...RESTART, size: 5 }, down(5, 0)],
+  ['a restart without any ready member', RESTART, down(3, 0, 1, 2)],
+  ['a restart while voters are leaving', RESTART, release(FIVE.set({ replicas: 3 })), /^risk.*still leaving/],
+  ['a scale-down from 5 to 3', {}, release(FIVE, 5)],
+  ['a scale-down from 5 to 1', { size: 1 }, release(FIVE, 5), /^scale 3/],
+  ['a scale-down from 3 to 1', { size: 1 }, release(THREE), /^scale 2/],
+  ['the same with skipHealthChecks', { size: 1, ...SKIP }, release(THREE), /^scale 2/],
   [
-    'a scale-down while a remaining member is down',
-    {},
-    unready(5, 1),
-    /not ready or are still leaving: demo-1/,
+    'the next step before a voter has left',
+    { size: 1, ...SKIP },
+    release(THREE.set({ replicas: 2 })),
+    /^wait/,
   ],
-  ['the rollback of a stuck scale-up', {}, unready(5, 3, 4), undefined],
-  ['hibernation', { size: 0 }, unready(5, 1), undefined],
-  ['a reinstall', {}, UNINSTALLED, undefined],
-  ['a smaller reinstall', { size: 1 }, UNINSTALLED, /Set replicaCount=3 first/],
-  ['a reinstall without the volumes', {}, NO_VOLUMES, /delete configmap demo-formation/],
-  ['the same with a restore', { restore: RESTORE }, NO_VOLUMES, undefined],
-  ['enabling the password', { security: 'password' }, running(THREE), undefined],
-  ['enabling TLS', { security: 'tls-generated' }, running(THREE), /cannot change the security/],
-  ['another volume size', { claimDigest: 'other' }, running(THREE), /--cascade=orphan/],
-  ['an invalid etcd option', { options: { heartbeatIntervalMs: 500 } }, running(THREE), /electionTimeoutMs/],
+  [
+    'a scale-down from 3 to 1 while member 1 is on a lost node',
+    { size: 1 },
+    release(THREE.withUnreachableAgents(1).pod(1, { ready: false, nodeName: 'lost' })),
+    /^wait.*demo-1 would stay in the member list/,
+  ],
+  ['a scale-down with a restart', RESTART, release(FIVE, 5), /^scale 3/],
+  ['a scale-down while a remaining member is down', {}, down(5, 1), /^wait.*demo-1 .*skipHealthChecks/],
+  ['the same with skipHealthChecks', SKIP, down(5, 1)],
+  ['the rollback of a stuck scale-up with new resources', { size: 1, ...RESTART }, release(GROWING, 1)],
+  ['the same during an outage', { size: 1, ...RESTART }, release(GROWING.stuck(0, 'Unschedulable'), 1)],
+  ['hibernation', { size: 0 }, down(5, 1)],
+  ['a reinstall', {}, UNINSTALLED],
+  ['a smaller reinstall', { size: 1 }, UNINSTALLED, /^refuse.*Set replicaCount=3 first/],
+  ['a reinstall without the volumes', {}, NO_VOLUMES, /^refuse.*delete configmap demo-formation/],
+  ['the same with a restore', { restore: RESTORE }, NO_VOLUMES],
+  [
+    'the same with a used name',
+    { restore: RESTORE },
+    { ...NO_VOLUMES, ...USED },
+    /^refuse.*used restore.name x/,
+  ],
+  ['a used name that stays in the values', { restore: RESTORE }, release(THREE, 3, USED)],
+  ['a used name with another time', EARLIER, release(THREE, 3, USED), /^refuse.*other parameters/],
+  [
+    'a requested name with another time',
+    EARLIER,
+    release(THREE, 3, { annotation: { ...LIVE, restore: RESTORE } }),
+    /^refuse.*other parameters/,
+  ],
+  ['a name whose parameters were not recorded', EARLIER, release(THREE, 3, USED_BY_FORMAT_1)],
+  ['enabling the password', { security: 'password' }, release(THREE)],
+  ['disabling the password', {}, release(THREE, 3, WITH_PASSWORD)],
+  ['enabling TLS', { security: 'tls-generated' }, release(THREE), /^refuse.*cannot change the security/],
+  ['another volume size', { claimDigest: 'other' }, release(THREE), /^refuse.*--cascade=orphan/],
+  ['an invalid etcd option', { options: { heartbeatIntervalMs: 500 } }, release(THREE), /electionTimeoutMs/],
 ];
 
 for (const [title, change, current, expected] of CASES) {
-  it(`the chart ${expected ? 'refuses' : 'allows'} ${title}`, () => {
-    assert.match(checkChange({ ...CHART_CONFIG, ...change }, current)?.message ?? '', expected ?? /^$/);
+  it(`the chart ${expected ? 'objects to' : 'allows'} ${title}`, () => {
+    const objection = checkChange({ ...CHART_CONFIG, ...change }, current);
+    assert.match(
+      objection ? [objection.kind, Object(objection).replicas, objection.message].join(' ') : '',
+      expected ?? /^$/,
+    );
   });
 }

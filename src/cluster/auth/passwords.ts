@@ -46,7 +46,7 @@ export function passwordIn(
   return why === undefined ? bytes.toString() : { reason: 'PasswordUnusable', message: `${what} ${why}` };
 }
 
-function whyUnusable(bytes: Buffer): string | undefined {
+export function whyUnusable(bytes: Buffer): string | undefined {
   if (bytes.length === 0) {
     return 'has an empty password';
   }

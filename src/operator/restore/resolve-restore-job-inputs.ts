@@ -8,16 +8,18 @@ import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules
 import { freshStatus } from '../../cluster/members/member-health.ts';
 import { quotaFitting } from '../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
-import { podNameOf } from '../../model/member-names-and-urls.ts';
 import type { Transaction } from '../../model/restore-progress-record.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
-import { memberHostOf, objectNamesOf } from '../../resources/object-names.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
-import { PORTS } from '../../resources/ports.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
-import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
+import {
+  type RestoreTarget,
+  restoreInputsOf,
+  survivorPickOf,
+} from '../../resources/restore/restore-job-inputs.ts';
 import { specForVersion } from '../../resources/spec-for-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
@@ -62,8 +64,14 @@ export function resolveRestore({
   if ('reason' in resolved) {
     return resolved.message;
   }
-  const memberName = 'survivor' in chosen ? chosen.survivor : podNameOf(name, 0);
-  const host = memberHostOf(objectNamesOf(name), memberName, namespace, settings.clusterDomain);
+  const target: RestoreTarget = {
+    ...{ names: objectNamesOf(name), namespace, clusterDomain: settings.clusterDomain, tls },
+    version: targetVersion,
+    volumeSize: String(volumeSizeOf(storage)),
+    quotaBytes: Math.max(quotaBytesOf(cluster.spec), retainedQuotaOf(observed)),
+    missingAuth: missingAuthOf(spec, cluster.spec),
+  };
+  const options = { bumpsRevision: spec.bumpRevision ?? true, skipsHashCheck: spec.skipHashCheck ?? false };
   const inherited = 'survivor' in chosen ? undefined : chosen.inherited;
   return {
     restore: { name: restoreName, namespace, uid: restoreUid, generation },
@@ -71,40 +79,21 @@ export function resolveRestore({
       ? {
           store: undefined,
           encryption: undefined,
-          pick: {
-            kind: 'survivor',
-            member: memberName,
-            maxLearners: chosen.maxLearners,
-            url:
-              tls.client === 'plain'
-                ? `http://${host}:${PORTS.agent}/data`
-                : `https://${host}:${PORTS.agentTls}/data`,
-          },
+          pick: survivorPickOf(target, chosen.survivor, chosen.maxLearners),
         }
       : chosen),
     serviceAccountName: spec.serviceAccountName ?? inherited?.serviceAccountName,
     templates: [cluster.spec.jobPodTemplate, inherited?.podTemplate, spec.podTemplate],
-    snapshot: snapshotRulesOf(spec, cluster.spec),
     isReplacing: spec.restoreType === 'Replace',
     resources: spec.resources,
-    pinned: active.selection,
-    target: {
-      version: targetVersion,
-      memberName,
-      peerUrl: `${tls.peer === 'tls' ? 'https' : 'http'}://${host}:${PORTS.peer}`,
-      // The token is unique to each restore, so that no two restores produce the same cluster ID.
-      token: restoreUid,
-      revisionFloor: active.revisionFloor,
-      quotaBytes: Math.max(quotaBytesOf(cluster.spec), retainedQuotaOf(observed)),
-      bumpsRevision: spec.bumpRevision ?? true,
-    },
+    ...restoreInputsOf(target, active, options),
     cluster: {
       name,
       image: resolved.image,
       tls,
       podTemplate,
       resources: cluster.spec.resources,
-      volumeSize: String(volumeSizeOf(storage)),
+      volumeSize: target.volumeSize,
       storageClassName: storageClassOf(storage),
     },
     settings,
@@ -118,19 +107,11 @@ function retainedQuotaOf(observed: ClusterObservation): number {
   return Math.max(0, ...quotas.filter((quota) => quota > fitting));
 }
 
-function snapshotRulesOf(
-  { skipHashCheck = false, restoreType }: EtcdRestoreSpec,
-  { storage, security }: EtcdClusterSpec,
-): RestoreJobConfig['snapshot'] {
+function missingAuthOf({ restoreType }: EtcdRestoreSpec, { security }: EtcdClusterSpec): string | undefined {
   const missing = missingAuthSettings(security);
   const field =
     restoreType === 'Replace'
       ? 'spec.security.auth of the EtcdCluster'
       : 'spec.clusterTemplate.security.auth';
-  return {
-    skipsHashCheck: skipHashCheck,
-    // A larger database would exceed the quota that fits the volume.
-    bytesMax: quotaFitting(parseQuantity(volumeSizeOf(storage)) ?? 0),
-    ...(missing === undefined ? {} : { missingAuth: `add ${JSON.stringify(missing)} to ${field}` }),
-  };
+  return missing === undefined ? undefined : `add ${JSON.stringify(missing)} to ${field}`;
 }

@@ -1134,6 +1134,74 @@ jobs:
             emptyDir:
               medium: "Memory"
               sizeLimit: "1Mi"
+  prepare:
+    backoffLimit: 6
+    activeDeadlineSeconds: 300
+    podFailurePolicy:
+      rules:
+        - action: "FailJob"
+          onExitCodes:
+            containerName: "job"
+            operator: "In"
+            values:
+              - 3
+    template:
+      metadata:
+        labels: {}
+      spec:
+        restartPolicy: "Never"
+        serviceAccountName: ""
+        automountServiceAccountToken: false
+        enableServiceLinks: false
+        securityContext:
+          runAsNonRoot: true
+          runAsUser: 65532
+          runAsGroup: 65532
+          fsGroup: 65532
+          fsGroupChangePolicy: "OnRootMismatch"
+          seccompProfile:
+            type: "RuntimeDefault"
+        containers:
+          - name: "job"
+            image: "set by the templates"
+            imagePullPolicy: "IfNotPresent"
+            command:
+              - "/usr/local/bin/node"
+              - "--max-semi-space-size=1"
+              - "--scavenger-max-new-space-capacity-mb=1"
+              - "--optimize-for-size"
+              - "/app/bin/backup.cjs"
+              - "job"
+            env: []
+            resources:
+              requests:
+                cpu: "50m"
+                memory: "128Mi"
+              limits:
+                memory: "256Mi"
+            volumeMounts:
+              - name: "api-access"
+                mountPath: "/var/run/secrets/kubernetes.io/serviceaccount"
+                readOnly: true
+            terminationMessagePolicy: "FallbackToLogsOnError"
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities:
+                drop:
+                  - "ALL"
+        volumes:
+          - name: "api-access"
+            projected:
+              sources:
+                - serviceAccountToken:
+                    path: "token"
+                    expirationSeconds: 3607
+                - configMap:
+                    name: "kube-root-ca.crt"
+                    items:
+                      - key: "ca.crt"
+                        path: "ca.crt"
 tlsVolumes:
   - volume:
       name: "tls-agent"
@@ -1162,7 +1230,6 @@ tlsVolumes:
                   path: "ca.crt"
     mountPath: "/etc/quorate/tls/client"
 paths:
-  password: "/etc/quorate/root"
   storeSecrets: "/etc/quorate/store"
   backups: "/backups"
 storeSecrets:
@@ -1269,6 +1336,17 @@ rules:
         - "__NAME__-8"
       verbs:
         - "get"
+  password:
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      resourceNames:
+        - "__NAME__"
+        - "__NAME__-connection"
+      verbs:
+        - "get"
+        - "update"
   prepare:
     - apiGroups:
         - ""
@@ -1300,6 +1378,35 @@ rules:
         - "__NAME__-formation"
       verbs:
         - "get"
+        - "update"
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      verbs:
+        - "create"
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      resourceNames:
+        - "__NAME__"
+        - "__NAME__-ca"
+        - "__NAME__-server-tls"
+        - "__NAME__-peer-tls"
+        - "__NAME__-agent-tls"
+        - "__NAME__-client-tls"
+        - "__NAME__-connection"
+      verbs:
+        - "get"
+        - "update"
+    - apiGroups:
+        - "batch"
+      resources:
+        - "jobs"
+      verbs:
+        - "list"
+        - "delete"
     - apiGroups:
         - "apps"
       resources:
@@ -1308,6 +1415,7 @@ rules:
         - "__NAME__"
       verbs:
         - "get"
+        - "update"
         - "delete"
     - apiGroups:
         - ""
@@ -1326,27 +1434,6 @@ rules:
       verbs:
         - "get"
         - "patch"
-    - apiGroups:
-        - ""
-      resources:
-        - "secrets"
-      resourceNames:
-        - "__NAME__"
-        - "__NAME__-ca"
-        - "__NAME__-server-tls"
-        - "__NAME__-peer-tls"
-        - "__NAME__-agent-tls"
-        - "__NAME__-client-tls"
-        - "__NAME__-connection"
-      verbs:
-        - "get"
-        - "update"
-    - apiGroups:
-        - ""
-      resources:
-        - "secrets"
-      verbs:
-        - "create"
   setup:
     - apiGroups:
         - ""
@@ -1376,6 +1463,27 @@ rules:
         - "configmaps"
       resourceNames:
         - "__NAME__-formation"
+      verbs:
+        - "get"
+        - "update"
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      verbs:
+        - "create"
+    - apiGroups:
+        - ""
+      resources:
+        - "secrets"
+      resourceNames:
+        - "__NAME__"
+        - "__NAME__-ca"
+        - "__NAME__-server-tls"
+        - "__NAME__-peer-tls"
+        - "__NAME__-agent-tls"
+        - "__NAME__-client-tls"
+        - "__NAME__-connection"
       verbs:
         - "get"
         - "update"

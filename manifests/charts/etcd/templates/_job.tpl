@@ -1,14 +1,16 @@
-{{/* The spec of a Job. Takes `root`, and `task`, which is prepare, setup or backup. */}}
+{{/* The spec of a Job. Takes `root`, `task`, which is prepare, setup or backup, and optionally `revision`. */}}
 {{- define "etcd.job" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $name := include "etcd.fullname" $root -}}
 {{- $parts := include "etcd.parts" $root | fromYaml -}}
 {{- $restores := and (eq .task "setup") (not (empty $values.restore.name)) -}}
-{{- $job := get $parts.jobs ($restores | ternary "restore" "plain") -}}
+{{- $job := get $parts.jobs ($restores | ternary "restore" (eq .task "prepare" | ternary "prepare" "plain")) -}}
 {{- $spec := $job.template.spec -}}
 {{- $container := first $spec.containers -}}
+{{- with $values.jobs.resources }}{{ $_ := set $container "resources" . }}{{ end -}}
 {{- include "etcd.applyCommonValues" (dict "root" $root "spec" $spec) -}}
+{{- if eq .task "prepare" }}{{ include "etcd.adaptHook" (dict "root" $root "job" $job) }}{{ end -}}
 {{- $usesStore := and (or $restores (eq .task "backup")) (include "etcd.store" $root) -}}
 
 {{- /* The labels differ from those of the operator's Jobs, because an operator would clean up such Pods. */ -}}
@@ -17,8 +19,7 @@
 {{- $account := printf "%s-%s" $name .task -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}
 {{- $_ := set $container "command" (append (initial $container.command) (printf "chart-%s" .task)) -}}
-{{- with $values.jobs.resources }}{{ $_ := set $container "resources" . }}{{ end -}}
-{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "etcd.config" $root)) -}}
+{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "etcd.config" (dict "root" $root "revision" .revision))) -}}
 
 {{- $mounted := list -}}
 {{- if eq .task "prepare" -}}
@@ -27,10 +28,8 @@
 {{- end -}}
 {{- else if ne (include "etcd.security" $root) "none" -}}
 {{- $mounted = $parts.tlsVolumes -}}
-{{- end -}}
-{{- if and (eq .task "setup") (include "etcd.hasAuth" $root) -}}
-{{- $secret := dict "secretName" (include "etcd.secretName" $root) "defaultMode" 288 "items" (list (dict "key" (include "etcd.secretPasswordKey" $root) "path" "password")) -}}
-{{- $mounted = append $mounted (dict "mountPath" $parts.paths.password "volume" (dict "name" "root" "secret" $secret)) -}}
+{{- /* The setup Job may have to create these Secrets first. */ -}}
+{{- if eq .task "setup" }}{{ range $mounted }}{{ range .volume.projected.sources }}{{ $_ := set .secret "optional" true }}{{ end }}{{ end }}{{ end -}}
 {{- end -}}
 {{- if $usesStore -}}
 {{- $sources := list -}}
@@ -59,12 +58,48 @@
 {{- toYaml $job -}}
 {{- end -}}
 
-{{/* A ServiceAccount with its Role. Takes `root`, `task`, and optionally `annotations`, `readsSecrets` and `otherAccount`. */}}
+{{/* Makes the hook start each image of the members before it runs. Takes `root`, and the `job`, which it modifies. */}}
+{{- define "etcd.adaptHook" -}}
+{{- $root := .root -}}
+{{- $job := .job -}}
+{{- $spec := $job.template.spec -}}
+{{- /* Helm creates a PriorityClass of the same release after the hook. */ -}}
+{{- if $root.Release.IsInstall }}{{ $_ := unset $spec "priorityClassName" }}{{ end -}}
+{{- if not $root.Values.skipHealthChecks -}}
+{{- $members := (include "etcd.pod" $root | fromYaml).spec -}}
+{{- $commands := dict "etcd" (list "etcd" "--version") "volume-permissions" (list "true") -}}
+{{- $checks := list -}}
+{{- $rules := $job.podFailurePolicy.rules -}}
+{{- range $member := concat $members.initContainers $members.containers -}}
+{{- with get $commands .name -}}
+{{- $check := merge (dict "command" .) (pick $member "name" "image" "imagePullPolicy") (pick (first $spec.containers) "resources" "securityContext" "terminationMessagePolicy") -}}
+{{- $checks = append $checks $check -}}
+{{- $rules = append $rules (dict "action" "FailJob" "onExitCodes" (dict "containerName" $member.name "operator" "NotIn" "values" (list 0))) -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set $spec "initContainers" $checks -}}
+{{- $_ := set $job.podFailurePolicy "rules" $rules -}}
+{{- /* The nodes of the members have the current images, even if the registry is down. */ -}}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "etcd.selector" $root | fromYaml)) -}}
+{{- $_ := set $spec "affinity" (dict "podAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)))) -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A ServiceAccount with its Role. Takes `root`, `task`, and optionally `annotations` and `otherAccount`. */}}
 {{- define "etcd.account" -}}
 {{- $name := printf "%s-%s" (include "etcd.fullname" .root) .task -}}
 {{- $metadata := include "etcd.metadata" (dict "root" .root "suffix" (printf "-%s" .task) "annotations" .annotations) -}}
-{{- $rules := get (include "etcd.parts" .root | fromYaml).rules .task -}}
-{{- with .readsSecrets -}}
+{{- $all := (include "etcd.parts" .root | fromYaml).rules -}}
+{{- $rules := get $all .task -}}
+{{- $secrets := list (include "etcd.desiredPassword" .root | fromJson).name -}}
+{{- if eq .task "backup" -}}
+{{- $secrets = list -}}
+{{- else if ne .task "agent" -}}
+{{- $secrets = append $secrets .root.Values.tls.existingSecret -}}
+{{- else if ne (include "etcd.security" .root) "none" -}}
+{{- $rules = concat $rules $all.password -}}
+{{- end -}}
+{{- with compact $secrets -}}
 {{- $rules = append $rules (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" . "verbs" (list "get")) -}}
 {{- end -}}
 apiVersion: v1
@@ -89,6 +124,11 @@ subjects:
 
 {{/* A Job is immutable, so each revision has its own setup Job. `helm template` always renders revision 1. */}}
 {{- define "etcd.setupJob" -}}
-{{- $inputs := printf "%d %s %s" .Release.Revision (include "etcd.job" (dict "root" . "task" "setup")) .Values.auth.rbac.rootPassword -}}
+{{- $inputs := printf "%d %s" .Release.Revision (include "etcd.job" (dict "root" . "task" "setup")) -}}
 {{- printf "%s-setup-%s" (include "etcd.fullname" .) (sha256sum $inputs | trunc 6) -}}
+{{- end -}}
+
+{{/* The fields of the annotation that identify this revision, as JSON. */}}
+{{- define "etcd.revision" -}}
+{{- dict "setupJob" (include "etcd.setupJob" .) "revision" .Release.Revision | toJson -}}
 {{- end -}}

@@ -1,3 +1,13 @@
+{{/* The image pull Secrets, as JSON. */}}
+{{- define "etcd.pullSecrets" -}}
+{{- $global := .Values.global | default dict -}}
+{{- $secrets := list -}}
+{{- range concat ($global.imagePullSecrets | default list) .Values.image.pullSecrets (dig "image" "pullSecrets" list .Values.volumePermissions) -}}
+{{- $secrets = append $secrets (kindIs "string" . | ternary (dict "name" .) .) -}}
+{{- end -}}
+{{- uniq $secrets | toJson -}}
+{{- end -}}
+
 {{/* Applies the values that all Pods share. Takes `root`, and the Pod's `spec`, which it modifies. */}}
 {{- define "etcd.applyCommonValues" -}}
 {{- $root := .root -}}
@@ -7,11 +17,7 @@
 {{- range $field := list "nodeSelector" "tolerations" "priorityClassName" "schedulerName" "runtimeClassName" -}}
 {{- with get $values $field }}{{ $_ := set $spec $field . }}{{ end -}}
 {{- end -}}
-{{- $secrets := list -}}
-{{- range concat ($global.imagePullSecrets | default list) $values.image.pullSecrets (dig "image" "pullSecrets" list $values.volumePermissions) -}}
-{{- $secrets = append $secrets (kindIs "string" . | ternary (dict "name" .) .) -}}
-{{- end -}}
-{{- with $secrets }}{{ $_ := set $spec "imagePullSecrets" (uniq .) }}{{ end -}}
+{{- with include "etcd.pullSecrets" $root | fromJsonArray }}{{ $_ := set $spec "imagePullSecrets" . }}{{ end -}}
 {{- /* All containers of a Pod use the same files, so they must run as the same user. */ -}}
 {{- $adapt := dig "compatibility" "openshift" "adaptSecurityContext" "auto" $global -}}
 {{- $isOpenShift := or (eq $adapt "force") (and (eq $adapt "auto") ($root.Capabilities.APIVersions.Has "security.openshift.io/v1")) -}}
@@ -52,6 +58,7 @@
 {{- $_ := set $spec "terminationGracePeriodSeconds" $grace -}}
 {{- $settings := dict "QUORATE_ETCD_VERSION" $version "QUORATE_ETCD_OPTIONS" (include "etcd.options" . | replace "$" "\\u0024") "QUORATE_GRACE_SECONDS" (toString $grace) -}}
 {{- range $agent.env }}{{ if hasKey $settings .name }}{{ $_ := set . "value" (get $settings .name) }}{{ end }}{{ end -}}
+{{- if ne $security "none" }}{{ $_ := set $agent "env" (append $agent.env (dict "name" "QUORATE_SYNC_PASSWORD" "value" "true")) }}{{ end -}}
 {{- with $values.agent.resources }}{{ $_ := set $agent "resources" . }}{{ end -}}
 {{- with $values.resources }}{{ $_ := set $etcd "resources" . }}{{ end -}}
 {{- $env := list -}}

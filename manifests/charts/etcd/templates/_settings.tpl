@@ -104,20 +104,34 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* See `chartAnnotationSchema` in src/resources/chart-annotation.ts. */}}
+{{/* The Secret and the key with the password that root should have, as JSON. */}}
+{{- define "etcd.desiredPassword" -}}
+{{- if not (include "etcd.hasAuth" .) -}} {}
+{{- else if .Values.auth.rbac.rootPassword -}}
+{{- dict "name" (printf "%s-desired-password" (include "etcd.fullname" .)) "key" "password" | toJson -}}
+{{- else -}}
+{{- dict "name" (include "etcd.secretName" .) "key" (include "etcd.secretPasswordKey" .) | toJson -}}
+{{- end -}}
+{{- end -}}
+
+{{/* See `chartAnnotationSchema` in src/resources/chart-annotation.ts. `etcd.revision` has the other fields. */}}
 {{- define "etcd.annotation" -}}
 {{- $security := include "etcd.security" . -}}
 {{- $name := include "etcd.fullname" . -}}
 {{- $url := printf "%s://POD.%s-headless.%s.svc.%s:2379" (hasPrefix "tls-" $security | ternary "https" "http") $name .Release.Namespace .Values.clusterDomain -}}
 {{- $password := include "etcd.hasAuth" . | empty | ternary nil (dict "name" (include "etcd.secretName" .) "key" (include "etcd.secretPasswordKey" .)) -}}
-{{- dict "security" $security "rootPasswordSecret" $password "templateDigest" (include "etcd.pod" . | sha256sum | trunc 16) "claimDigest" (include "etcd.claim" . | sha256sum | trunc 16) "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "etcd.flags" . | fromJson)) | toJson -}}
+{{- $desired := empty $password | ternary nil (include "etcd.desiredPassword" . | fromJson) -}}
+{{- $restore := empty .Values.restore.name | ternary nil .Values.restore -}}
+{{- dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "etcd.pod" . | sha256sum | trunc 16) "claimDigest" (include "etcd.claim" . | sha256sum | trunc 16) "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "etcd.flags" . | fromJson)) | toJson -}}
 {{- end -}}
 
-{{/* See src/chart/config.ts. */}}
+{{/* See src/chart/config.ts. Takes `root`, and optionally `revision`. */}}
 {{- define "etcd.config" -}}
+{{- $revision := .revision | default "{}" | fromJson -}}
+{{- with .root -}}
 {{- $values := .Values -}}
-{{- $config := include "etcd.annotation" . | fromJson -}}
-{{- range $field, $value := dict "name" (include "etcd.fullname" .) "namespace" .Release.Namespace "clusterDomain" $values.clusterDomain "size" (int $values.replicaCount) "version" (include "etcd.version" .) "options" (include "etcd.options" . | fromJson) "volumeSize" $values.persistence.size "isPasswordProvided" (not (empty $values.auth.rbac.existingSecret)) "tlsSecret" $values.tls.existingSecret "extraSANs" $values.tls.extraSANs "connectionKeys" $values.connectionSecret.keys "skipsHealthChecks" $values.skipHealthChecks "backup" nil "restore" nil -}}
+{{- $config := merge (include "etcd.annotation" . | fromJson) $revision -}}
+{{- range $field, $value := dict "name" (include "etcd.fullname" .) "namespace" .Release.Namespace "clusterDomain" $values.clusterDomain "size" (int $values.replicaCount) "version" (include "etcd.version" .) "options" (include "etcd.options" . | fromJson) "volumeSize" $values.persistence.size "isPasswordProvided" (not (empty $values.auth.rbac.existingSecret)) "tlsSecret" $values.tls.existingSecret "extraSANs" $values.tls.extraSANs "skipsHealthChecks" $values.skipHealthChecks "backup" nil -}}
 {{- $_ := set $config $field $value -}}
 {{- end -}}
 {{- with include "etcd.store" . -}}
@@ -131,11 +145,10 @@ true
 {{- fail "restore.survivor cannot be combined with restore.path, restore.time or restore.history." -}}
 {{- else if and $restore.time $restore.path (not (hasSuffix "/" $restore.path)) -}}
 {{- fail "restore.time cannot be combined with a file in restore.path." -}}
-{{- else if $restore.name -}}
-{{- $_ := set $config "restore" $restore -}}
-{{- else if or $restore.survivor $restore.path $restore.time $restore.history -}}
+{{- else if and (not $restore.name) (or $restore.survivor $restore.path $restore.time $restore.history) -}}
 {{- fail "The other restore values need restore.name." -}}
 {{- end -}}
 {{- /* The kubelet would expand $(NAME) and $$ in a variable. */ -}}
 {{- toJson $config | replace "$" "\\u0024" -}}
+{{- end -}}
 {{- end -}}

@@ -5,4 +5,4 @@
 apiVersion: batch/v1
 kind: Job
 metadata: {{- include "etcd.metadata" (dict "root" . "suffix" (include "etcd.setupJob" . | trimPrefix $name)) | nindent 2 }}
-spec: {{- include "etcd.job" (dict "root" . "task" "setup") | nindent 2 }}
+spec: {{- include "etcd.job" (dict "root" . "task" "setup" "revision" (include "etcd.revision" .)) | nindent 2 }}

@@ -1,8 +1,16 @@
 {{ include "etcd.account" (dict "root" . "task" "agent") }}
+{{- with .Values.auth.rbac.rootPassword }}
+---
+apiVersion: v1
+kind: Secret
+metadata: {{- include "etcd.metadata" (dict "root" $ "suffix" "-desired-password") | nindent 2 }}
+data:
+  password: {{ b64enc . | quote }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "etcd.metadata" (dict "root" . "annotations" (dict "etcd.etcd.io/chart" (include "etcd.annotation" .))) | nindent 2 }}
+metadata: {{- include "etcd.metadata" (dict "root" . "annotations" (dict "etcd.etcd.io/chart" (merge (include "etcd.annotation" . | fromJson) (include "etcd.revision" . | fromJson) | toJson))) | nindent 2 }}
 spec:
   replicas: {{ int .Values.replicaCount }}
   serviceName: {{ include "etcd.fullname" . }}-headless

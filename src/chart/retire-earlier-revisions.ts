@@ -1,0 +1,70 @@
+/** Makes sure that no earlier revision can start a restore, or hold a volume or a quota that the new revision needs. */
+
+import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
+import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import { applyStateChange } from '../model/restore/config-map-state.ts';
+import { isOutagePlanned } from '../model/restore-progress-record.ts';
+import { JOB } from '../resources/kubernetes-resource-kinds.ts';
+import { CLUSTER_LABEL } from '../resources/labels.ts';
+import type { ChartContext } from './job-context.ts';
+import { type ObservedRelease, writeRecordData } from './observe-release.ts';
+import { withdrawRestores } from './restore-requests.ts';
+
+const JOBS_PER_PAGE = 100;
+
+/** Returns false if the release must be observed again. */
+export async function retireEarlierRevisions(
+  context: ChartContext,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { api, config, logger } = context;
+  const { annotation, data, nowMs } = observed;
+  const restores = withdrawRestores(config.restore, annotation?.restore ?? null, observed.restores, nowMs);
+  if (restores !== observed.restores) {
+    logger.info(`Cancelling the restore ${restores.history.at(-1)?.name}, which is no longer in the values.`);
+    await writeRecordData(context, observed, applyStateChange(data, { restores }), signal);
+    return false;
+  }
+  // If Helm fails after this hook, only the current Job can start the members that its restore has stopped.
+  const isCurrentNeeded = annotation?.setupJob === config.setupJob || isOutagePlanned(restores.active);
+  for (const job of await listSetupJobs(context, signal)) {
+    const { name, uid } = job.metadata;
+    // A finished Job is deleted even if this revision has the same one, so that each sync runs the setup again.
+    if (name !== annotation?.setupJob || !isCurrentNeeded || isFinished(job)) {
+      const options = { uid, propagation: 'Background' } as const;
+      valueOrRetry(
+        `Job ${name}`,
+        await api.remove(JOB, { namespace: config.namespace, name }, options, signal),
+      );
+    }
+  }
+  return true;
+}
+
+async function listSetupJobs({ api, config }: ChartContext, signal: AbortSignal): Promise<LiveObject[]> {
+  const query = {
+    namespace: config.namespace,
+    labelSelector: `${CLUSTER_LABEL}=${config.name}`,
+    limit: JOBS_PER_PAGE,
+  };
+  const pattern = new RegExp(`^${config.name}-setup-[0-9a-f]{6}$`);
+  const jobs: LiveObject[] = [];
+  let continueToken: string | undefined;
+  do {
+    const page = await api.list(JOB, { ...query, continueToken }, signal);
+    if (page.kind !== 'done') {
+      throw new Error(`failed to list the Jobs: ${failureText(page)}`);
+    }
+    jobs.push(...page.value.items.filter(({ metadata }) => pattern.test(metadata.name)));
+    continueToken = page.value.continueToken;
+  } while (continueToken !== undefined);
+  return jobs;
+}
+
+function isFinished(job: LiveObject): boolean {
+  const { conditions = [] }: { conditions?: readonly { type: string; status: string }[] } = Object(
+    job['status'],
+  );
+  return conditions.some(({ status, type }) => status === 'True' && type !== 'Suspended');
+}
