@@ -21,6 +21,9 @@ export type OwnGoTool = {
 /** Renders the chart, from which install.yaml is generated. */
 export const HELM: GoTool = { name: 'helm', package: 'helm.sh/helm/v4/cmd/helm', version: 'v4.3.1' };
 
+/** The previous major version of Helm, which applies objects and waits for them differently. */
+export const HELM_3: GoTool = { name: 'helm', package: 'helm.sh/helm/v3/cmd/helm', version: 'v3.22.1' };
+
 /** Validates objects against the Kubernetes API schemas. */
 export const KUBECONFORM: GoTool = {
   name: 'kubeconform',

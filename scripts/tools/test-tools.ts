@@ -19,6 +19,7 @@ import {
   GO_CLIENT,
   type GoTool,
   HELM,
+  HELM_3,
   LINEARIZABILITY,
   PROMETHEUS,
   PROMTOOL,
@@ -42,6 +43,7 @@ const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
   goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
   goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*}'),
+  goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),
   goTool(
     PROMTOOL,
     'test/{integration/{alerts,etcd-chart-values,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',
