@@ -119,6 +119,24 @@ function e2eShard(name: string, description: string, files: readonly string[], e
   return shard(name, description, { suite: 'e2e', files, env });
 }
 
+function chartShards(helm: string, suffix: string): readonly TestGroup[] {
+  const env = { ...PLAIN, QUORATE_E2E_HELM: helm };
+  return [
+    e2eShard(
+      `e2e-chart${suffix}`,
+      `the etcd chart with Helm ${helm}: its lifecycle, the switch from Bitnami, and the move to the operator`,
+      ['exclusive/chart-lifecycle', 'exclusive/chart-switching'],
+      env,
+    ),
+    e2eShard(
+      `e2e-chart-faults${suffix}`,
+      `the etcd chart with Helm ${helm}: incidents, reverts, late Secrets, and the upgrade from its first release`,
+      ['exclusive/chart-incidents', 'exclusive/chart-reverts'],
+      env,
+    ),
+  ];
+}
+
 /** Only the `random` shard differs from run to run. Its output shows the seed of each step. */
 const SEED = String(1 + (Date.now() % 1_000_000));
 
@@ -221,12 +239,8 @@ export const SHARDS: readonly TestGroup[] = [
     ...['waiting/changing-users', 'waiting/expired-certificates', 'waiting/replacing-ca'],
     ...['waiting/turning-tls', 'waiting/unusable-certificates'],
   ]),
-  e2eShard(
-    'e2e-chart',
-    'the etcd chart: its lifecycle, the switch from Bitnami, and the move to the operator',
-    ['exclusive/chart-lifecycle', 'exclusive/chart-switching'],
-    PLAIN,
-  ),
+  ...chartShards('4', ''),
+  ...chartShards('3', '-helm-3'),
   e2eShard(
     'e2e-applications',
     'the application recipes; needs micromamba, and a route to Service addresses',

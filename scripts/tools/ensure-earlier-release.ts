@@ -11,6 +11,8 @@ import { assertPrepared } from './prepared-tools.ts';
 export const FORMAT_1_COMMIT = '604ccd6';
 /** This commit defines format 1 of backups, change segments and restore records. */
 export const RESTORE_FORMAT_1_COMMIT = 'c71bb81';
+/** This commit defines the first release of the etcd chart, and format 1 of its entry in the formation ConfigMap. */
+export const CHART_FORMAT_1_COMMIT = 'd8f18d8e';
 
 const root = join(import.meta.dirname, '..', '..');
 /** The build includes the installation of the commit's npm packages. */

@@ -5,6 +5,7 @@ import { join, matchesGlob } from 'node:path';
 import { ensureApplications } from './ensure-applications.ts';
 import { ensureMinio } from './ensure-conda-tool.ts';
 import {
+  CHART_FORMAT_1_COMMIT,
   ensureEarlierRelease,
   FORMAT_1_COMMIT,
   RESTORE_FORMAT_1_COMMIT,
@@ -78,6 +79,7 @@ const TOOLS: readonly TestTool[] = [
   },
   earlierRelease(FORMAT_1_COMMIT, 'test/e2e/exclusive/earlier-release.test.ts'),
   earlierRelease(RESTORE_FORMAT_1_COMMIT, 'test/e2e/exclusive/format-1-restores.test.ts'),
+  earlierRelease(CHART_FORMAT_1_COMMIT, 'test/e2e/exclusive/chart-incidents.test.ts'),
 ];
 
 /**

@@ -36,6 +36,11 @@ e2eTest('a parent chart scales, heals, upgrades and restores its etcd', { minute
   });
   assert.equal((await release.etcdctl('endpoint', 'status', '--cluster')).match(/, 3\.6\.16,/g)?.length, 3);
   await release.assertRefused({ version: '3.5.35' }, /cannot be downgraded/);
+  await writer.section('from 3 to 1 with a restart');
+  await release.apply({ replicaCount: 1, logLevel: 'warn' });
+  await release.untilReady(1);
+  assert.equal((await release.etcdctl('member', 'list')).trim().split('\n').length, 1);
+  await release.apply({ replicaCount: 3 });
   await writer.untilMore(20);
   const { acknowledged } = await writer.finish();
 
