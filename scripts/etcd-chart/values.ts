@@ -86,7 +86,7 @@ const CLUSTER = {
   }),
   skipHealthChecks: value(
     false,
-    'Allows an upgrade that could lose the quorum because members are not ready.',
+    'Skips the checks of images and certificates, and allows an upgrade that could lose the quorum.',
   ),
 };
 

@@ -67,7 +67,7 @@ persistence:
   # Annotations for the PVCs.
   annotations: {}
 
-# Allows an upgrade that could lose the quorum because members are not ready.
+# Skips the checks of images and certificates, and allows an upgrade that could lose the quorum.
 skipHealthChecks: false
 
 # etcd authentication.

@@ -28,7 +28,7 @@ import {
 import { isPlain, TLS_ANNOTATION, tlsModeIn } from '../../resources/tls-mode.ts';
 import type { Log } from '../../runtime/logger.ts';
 
-export type PasswordSyncDeps = {
+type PasswordSyncDeps = {
   readonly api: Pick<RecordClient, 'read' | 'update'>;
   readonly auth: AuthApi;
   readonly cluster: string;

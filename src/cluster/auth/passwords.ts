@@ -20,7 +20,7 @@ export const PASSWORD_KEY = 'password';
 export const PASSWORD_BYTES_MAX = 72;
 
 /** 24 bytes encode to 32 characters. */
-export const RANDOM_BYTES = 24;
+const RANDOM_BYTES = 24;
 
 /** Generates a random password. */
 export function newPassword(): string {

@@ -114,7 +114,7 @@ function namesOf({ cluster, backup, members }: ClusterAddress): ClusterNames {
  * Loads the agents' client certificate, which has full access to etcd, and the CA that signed etcd's server
  * certificates.
  */
-export async function readTlsMaterial(): Promise<TlsMaterial> {
+async function readTlsMaterial(): Promise<TlsMaterial> {
   const [certificate = '', key = '', ca = ''] = await Promise.all(
     [
       join(TLS_PATH, 'agent', TLS_FILES.certificate),
