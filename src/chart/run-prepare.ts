@@ -10,7 +10,7 @@ import type { Environment } from '../jobs/job-runtime/create-job-status-writer.t
 import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { checkChange, isRollback, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
-import { ChartError } from './config.ts';
+import { type ChartConfig, ChartError } from './config.ts';
 import type { ChartContext, Step } from './job-context.ts';
 import { FIELD_MANAGER, openChartContext, repeatUntilDone } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease } from './observe-release.ts';
@@ -23,6 +23,9 @@ import { writeSecrets } from './write-secrets.ts';
 const WAIT_MS_MAX = 2 * 60_000;
 /** Enough for a member that is restarting. A refused rollback would leave the release in the state pending-rollback. */
 const ROLLBACK_WAIT_MS_MAX = 45_000;
+
+/** The update strategy with which Kubernetes replaces no Pod. */
+const PAUSED = 'OnDelete';
 
 export async function runPrepare(
   environment: Environment,
@@ -42,9 +45,14 @@ export function createPrepareStep(context: ChartContext): Step {
     const observed = await agents.addTo(await observeRelease(context, 'always', signal), signal);
     const { liveSet, nowMs } = observed;
     const objection = await findObjection(context, observed, signal);
+    if (objection?.kind !== 'refuse' && liveSet !== undefined && isRolloutToPause(config, observed)) {
+      logger.info('Pausing the rollout that this rollback reverts.');
+      await changeSpec(context, liveSet, { updateStrategy: { type: PAUSED } }, signal);
+      return { kind: 'again' };
+    }
     if (objection?.kind === 'scale' && liveSet !== undefined) {
       logger.info(objection.message);
-      await scale(context, liveSet, objection.replicas, signal);
+      await changeSpec(context, liveSet, { replicas: objection.replicas }, signal);
       sinceMs = nowMs;
       return { kind: 'again' };
     }
@@ -61,7 +69,7 @@ export function createPrepareStep(context: ChartContext): Step {
       logger.info(`The setup Job will wait for a Secret. ${missing}`);
     }
     const isDone =
-      (await releaseReplicas(context, liveSet, signal)) &&
+      (await releaseFields(context, liveSet, signal)) &&
       (await retireEarlierRevisions(context, observed, signal));
     return { kind: isDone ? 'done' : 'again' };
   };
@@ -114,19 +122,30 @@ async function switchFromOldChart(
   return { kind: 'wait', message: `Waiting for the old StatefulSet ${config.name} to release its Pods.` };
 }
 
-/** After a conflict, the next observation decides again. */
-async function scale(
-  context: ChartContext,
-  set: LiveObject,
-  replicas: number,
-  signal: AbortSignal,
-): Promise<void> {
-  const scaled = await updateSet(context, { ...set, spec: { ...Object(set['spec']), replicas } }, signal);
-  await releaseReplicas(context, scaled, signal);
+/** Otherwise the rollout could finish while the hook waits, and a finished upgrade of the version cannot be reverted. */
+function isRolloutToPause(config: ChartConfig, observed: ObservedRelease): boolean {
+  const { liveSet, statefulSet, annotation, pods } = observed;
+  return (
+    isRollback(config, observed) &&
+    annotation?.templateDigest !== config.templateDigest &&
+    Object(liveSet?.['spec']).updateStrategy?.type !== PAUSED &&
+    pods.some(({ revision, deleting }) => revision !== statefulSet?.updateRevision && !deleting)
+  );
 }
 
-/** Gives up the ownership of `spec.replicas`, which would make Helm's server-side apply fail. Returns false on a conflict. */
-async function releaseReplicas(
+/** Changes fields that Helm then sets again. After a conflict, the next observation decides again. */
+async function changeSpec(
+  context: ChartContext,
+  set: LiveObject,
+  fields: object,
+  signal: AbortSignal,
+): Promise<void> {
+  const changed = await updateSet(context, { ...set, spec: { ...Object(set['spec']), ...fields } }, signal);
+  await releaseFields(context, changed, signal);
+}
+
+/** Gives up the ownership of fields, which would make Helm's server-side apply fail. Returns false on a conflict. */
+async function releaseFields(
   context: ChartContext,
   set: LiveObject | undefined,
   signal: AbortSignal,

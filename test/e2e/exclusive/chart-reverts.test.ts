@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { applySecret, membersLeaf, newCa } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { ATOMIC, NAME, openRelease } from '../support/helm-release.ts';
+import { startWriter } from '../support/writer.ts';
 
 const ROLLED_BACK = /has been rolled back/;
 
@@ -90,3 +91,22 @@ e2eTest(
     await release.assertRefused({}, /certificate in Secret late is valid only/);
   },
 );
+
+e2eTest('a minor upgrade is rolled back while it is still progressing', { minutes: 10 }, async (testbed) => {
+  const { view } = testbed.space;
+  const release = await openRelease(testbed);
+  await release.apply({ version: '3.5.35' });
+  const writer = await startWriter({ testbed, space: testbed.space, name: NAME }, [], `${NAME}-connection`);
+  const [first, second] = [0, 1].map((ordinal) => view.pod(`${NAME}-${ordinal}`)?.uid);
+  await release.assertRefused(
+    { version: '3.6.16', readinessProbe: { initialDelaySeconds: 30 } },
+    /deadline exceeded|timed out/,
+    '--timeout=25s',
+  );
+  await view.until('the second Pod is being replaced', () => view.pod(`${NAME}-1`)?.uid !== second);
+  await release.helm('rollback', release.release, '1', '--wait', '--wait-for-jobs');
+  await release.untilReady(3);
+  assert.equal((await release.etcdctl('endpoint', 'status', '--cluster')).match(/, 3\.5\.35,/g)?.length, 3);
+  assert.equal(view.pod(`${NAME}-0`)?.uid, first);
+  await writer.finish();
+});
