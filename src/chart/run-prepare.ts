@@ -45,14 +45,10 @@ export function createPrepareStep(context: ChartContext): Step {
     const observed = await agents.addTo(await observeRelease(context, 'always', signal), signal);
     const { liveSet, nowMs } = observed;
     const objection = await findObjection(context, observed, signal);
-    if (objection?.kind !== 'refuse' && liveSet !== undefined && isRolloutToPause(config, observed)) {
-      logger.info('Pausing the rollout that this rollback reverts.');
-      await changeSpec(context, liveSet, { updateStrategy: { type: PAUSED } }, signal);
-      return { kind: 'again' };
-    }
-    if (objection?.kind === 'scale' && liveSet !== undefined) {
-      logger.info(objection.message);
-      await changeSpec(context, liveSet, { replicas: objection.replicas }, signal);
+    const first = changeToMakeFirst(config, observed, objection);
+    if (first !== undefined && liveSet !== undefined) {
+      logger.info(first.message);
+      await changeSpec(context, liveSet, first.fields, signal);
       sinceMs = nowMs;
       return { kind: 'again' };
     }
@@ -120,6 +116,22 @@ async function switchFromOldChart(
   await writeSecrets(context, observed, 'create', signal);
   await handOverPods(context, surveyed, old.clusterId, signal);
   return { kind: 'wait', message: `Waiting for the old StatefulSet ${config.name} to release its Pods.` };
+}
+
+function changeToMakeFirst(
+  config: ChartConfig,
+  observed: ObservedRelease,
+  objection: Objection | undefined,
+): { readonly message: string; readonly fields: object } | undefined {
+  if (objection?.kind !== 'refuse' && isRolloutToPause(config, observed)) {
+    return {
+      message: 'Pausing the rollout that this rollback reverts.',
+      fields: { updateStrategy: { type: PAUSED } },
+    };
+  }
+  return objection?.kind === 'scale'
+    ? { message: objection.message, fields: { replicas: objection.replicas } }
+    : undefined;
 }
 
 /** Otherwise the rollout could finish while the hook waits, and a finished upgrade of the version cannot be reverted. */
