@@ -3,7 +3,6 @@
 import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import { applyStateChange } from '../model/restore/config-map-state.ts';
-import { isOutagePlanned } from '../model/restore-progress-record.ts';
 import { JOB } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { ChartContext } from './job-context.ts';
@@ -26,8 +25,8 @@ export async function retireEarlierRevisions(
     await writeRecordData(context, observed, applyStateChange(data, { restores }), signal);
     return false;
   }
-  // If Helm fails after this hook, only the current Job can start the members that its restore has stopped.
-  const isCurrentNeeded = annotation?.setupJob === config.setupJob || isOutagePlanned(restores.active);
+  // Helm may fail after this hook, or may have timed out already. Only the current Job can then finish its restore.
+  const isCurrentNeeded = annotation?.setupJob === config.setupJob || restores.active !== undefined;
   for (const job of await listSetupJobs(context, signal)) {
     const { name, uid } = job.metadata;
     // A finished Job is deleted even if this revision has the same one, so that each sync runs the setup again.
