@@ -13,7 +13,8 @@ import { checkChange, isRollback, type Objection, TO_SKIP_CHECKS } from './check
 import { type ChartConfig, ChartError } from './config.ts';
 import type { ChartContext, Step } from './job-context.ts';
 import { FIELD_MANAGER, openChartContext, repeatUntilDone } from './job-context.ts';
-import { AgentReports, type ObservedRelease, observeRelease } from './observe-release.ts';
+import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
+import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
 import { checkOldStatefulSet, handOverPods, surveyOldCluster } from './switch-from-bitnami.ts';
 import { findLastingCertificateProblem } from './write-certificates.ts';
@@ -66,9 +67,28 @@ export function createPrepareStep(context: ChartContext): Step {
     }
     const isDone =
       (await releaseFields(context, liveSet, signal)) &&
+      (await recordServedState(context, observed, signal)) &&
       (await retireEarlierRevisions(context, observed, signal));
     return { kind: isDone ? 'done' : 'again' };
   };
+}
+
+/**
+ * Records what serves now, because the last setup Job may have ended before the rollout did, and this change may stop
+ * the members. Returns false if the release must be observed again.
+ */
+async function recordServedState(
+  context: ChartContext,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { recorded, data } = observed;
+  const state = recorded && servedStateOf(observed, recorded.security);
+  if (state === undefined || (state.size === recorded?.size && state.version === recorded.version)) {
+    return true;
+  }
+  await writeRecordData(context, observed, { ...data, ...recordedStateEntry(state) }, signal);
+  return false;
 }
 
 async function findObjection(
