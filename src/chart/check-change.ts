@@ -9,6 +9,7 @@ import { parseEtcdOptions } from '../model/etcd-options.ts';
 import { isSupported, parseEtcdVersion } from '../model/etcd-version.ts';
 import { quorumOf } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
+import { isOutagePlanned } from '../model/restore-progress-record.ts';
 import { type ChartConfig, hasTls } from './config.ts';
 import type { ReleaseFacts } from './observe-release.ts';
 import { joinedSizeOf, oldestVersionRun } from './recorded-state.ts';
@@ -95,10 +96,11 @@ function checkSecurity({ security }: ChartConfig, release: ReleaseFacts): string
 }
 
 /** Returns whether no member has started yet. */
-export function isUnformed({ record, pods }: ReleaseFacts): boolean {
+export function isUnformed({ record, pods, restores }: ReleaseFacts): boolean {
   const isEmpty =
     record.kind === 'absent' || (record.kind === 'present' && record.record.phase === 'Unformed');
-  return isEmpty && !pods.some(({ ready }) => ready);
+  // A restore that replaces data resets the record, and can still return to that data.
+  return isEmpty && restores.active?.from === undefined && !pods.some(({ ready }) => ready);
 }
 
 function checkVersion({ version }: ChartConfig, release: ReleaseFacts): string | undefined {
@@ -128,6 +130,11 @@ function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection |
   // Pods that never became voters can go at any time, so a scale-up that is stuck can always be reverted.
   if (size === 0 || size >= current || isUnformed(release) || (joinedSizeOf(release) ?? current) <= size) {
     return undefined;
+  }
+  const { active } = release.restores;
+  if (isOutagePlanned(active) && !skipsHealthChecks) {
+    const message = `The restore ${active?.name} can still return to the earlier data, which needs its members. Scale down after the restore has ended. ${TO_SKIP_CHECKS}`;
+    return { kind: 'wait', message };
   }
   const { replicas, blocked } = planShrink(release, current, size);
   if (blocked !== undefined && replicas === current) {
