@@ -34,7 +34,7 @@ export function checkChange(config: ChartConfig, release: ReleaseFacts): Objecti
   const message =
     checkCompatibility(config, release) ?? checkVolumes(config, release) ?? checkStoppedSize(config, release);
   return message === undefined
-    ? (checkScaleDown(config, release) ?? checkRestart(config, release))
+    ? (checkScaleDown(config, release) ?? checkDisabling(config, release) ?? checkRestart(config, release))
     : { kind: 'refuse', message };
 }
 
@@ -146,6 +146,18 @@ function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection |
   // Kubernetes would restart a remaining member while the others leave.
   return blocked !== undefined || changesTemplate(config, release)
     ? { kind: 'scale', replicas, message: blocked?.message ?? `Scaling down to ${size} before the restart.` }
+    : undefined;
+}
+
+/** Restored data has the password of its backup, and only an agent with a certificate can replace that password. */
+function checkDisabling(
+  { security, skipsHealthChecks }: ChartConfig,
+  { annotation, restores: { active } }: ReleaseFacts,
+): Objection | undefined {
+  const message = `Authentication cannot be disabled until the restore ${active?.name} has ended. ${TO_SKIP_CHECKS}`;
+  const isDisabling = security === 'none' && annotation?.security === 'password';
+  return isDisabling && active?.cutover !== undefined && !skipsHealthChecks
+    ? { kind: 'risk', message }
     : undefined;
 }
 
