@@ -23,6 +23,7 @@ import type { ObservedRelease } from './observe-release.ts';
 import { AgentReports, observeRelease, writeRecordData } from './observe-release.ts';
 import { planFirstRecord } from './plan-first-record.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
+import { replaceStuckPods } from './replace-stuck-pods.ts';
 import { RestoreDataServer } from './restore-data-server.ts';
 import { RestoreDriver, type RestoreEffects } from './restore-driver.ts';
 import { takeChartBackup } from './take-backup.ts';
@@ -128,10 +129,10 @@ async function advance(
   if (incompatible !== undefined && observed.restores.active === undefined) {
     throw new ChartError(incompatible);
   }
+  const replacing = incompatible ?? (await replaceStuckPods(deps, observed, signal));
   if (observed.record.kind === 'absent') {
-    return missing !== undefined || config.size === 0
-      ? finishUnless(deps, missing)
-      : createRecord(deps, observed, signal);
+    // The cluster must not start on the version or the security of earlier values.
+    return createRecord(deps, observed, missing ?? replacing, signal);
   }
   const state = incompatible === undefined ? servedStateOf(observed, config.security) : undefined;
   const entries = { [JOB_KEY]: config.setupJob, ...(state && recordedStateEntry(state)) };
@@ -170,8 +171,12 @@ function finishUnless({ config, logger }: ChartContext, why: string | undefined)
 async function createRecord(
   deps: SetupDeps,
   observed: ObservedRelease,
+  obstacle: string | undefined,
   signal: AbortSignal,
 ): Promise<Progress> {
+  if (obstacle !== undefined || deps.config.size === 0) {
+    return finishUnless(deps, obstacle);
+  }
   const record = planFirstRecord(observed, randomUUID());
   if (typeof record === 'string') {
     return { kind: 'again', why: record };
