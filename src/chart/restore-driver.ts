@@ -128,7 +128,16 @@ export class RestoreDriver {
 /** Returns the state of the request while no restore is running. */
 function resultOf(facts: RestoreFacts): Progress {
   const [request] = facts.requests;
-  const { restores } = facts.stored;
+  const { restores, formation, source } = facts.stored;
+  // The state machine keeps such a cluster from ever forming, so that it cannot start empty.
+  if (source !== undefined && formation.phase !== 'Formed' && source.replaces === undefined) {
+    const { name } = facts.cluster;
+    const reason = restores?.history.find(({ uid }) => uid === source.by)?.reason;
+    throw new ChartError(
+      `The restore that was creating ${name} was aborted (${reason}), and so this cluster cannot start. It has never served data. Uninstall the release, delete its PVCs and the ConfigMap ${name}-formation, and install again.`,
+      'CHART_RESTORE_FAILED',
+    );
+  }
   if (request === undefined || restores === undefined) {
     return { kind: 'done' };
   }
