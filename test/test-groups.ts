@@ -70,7 +70,12 @@ export const GATE: readonly TestGroup[] = [
       { suite: 'contract', except: ['old-etcd-patches', 'minio', ...STORE_CONTRACTS], env: etcd('3.6') },
       {
         suite: 'simulation',
-        except: ['operator/million-steps', 'operator/planted-bugs', 'migration/planted-bugs'],
+        except: [
+          'operator/million-steps',
+          'operator/planted-bugs',
+          'migration/planted-bugs',
+          'chart/planted-bugs',
+        ],
       },
       { suite: 'scenario', files: CORE_SCENARIOS, env: etcd('3.6') },
       smokeTest('3.5'),
@@ -233,6 +238,11 @@ export const SHARDS: readonly TestGroup[] = [
     suite: 'simulation',
     files: ['migration/migrations', 'migration/planted-bugs'],
     env: { SIM_MIGRATION_FACTOR: '10' },
+  }),
+  shard('chart-simulation', 'more simulated releases of the etcd chart, and their planted bugs', {
+    suite: 'simulation',
+    files: ['chart/releases', 'chart/planted-bugs'],
+    env: { SIM_CHART_FACTOR: '4' },
   }),
   e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [
     ...['tls', 'auth', 'withheld-secrets', 'bad-input', 'related-objects', 'standalone', 'compaction'],

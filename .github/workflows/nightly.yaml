@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        shard: [scenarios, etcd-3.5, etcd-3.7, slow, random, restore-simulation, migration-simulation]
+        shard: [scenarios, etcd-3.5, etcd-3.7, slow, random, restore-simulation, migration-simulation, chart-simulation]
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/setup

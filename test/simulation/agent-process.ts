@@ -122,7 +122,7 @@ function configOf(world: World, { ordinal, uid, clusterUid, address }: Pod): Age
     names: NAMES,
     ordinal,
     podUid: uid,
-    clusterUid,
+    clusterUid: world.kube.hasClusterUid ? clusterUid : undefined,
     formCommand: undefined,
     podAddresses: [String(address)],
     listenAddress: '0.0.0.0',

@@ -96,6 +96,12 @@ export type KubeModel = {
   isSyncArmed: boolean;
   /** Whether a forced deletion lets the new Pod start on the same volume while the old Pod still runs. */
   isVolumeShared: boolean;
+  /** Whether agents know the UID of their cluster. In a release of the etcd chart, they do not. */
+  hasClusterUid: boolean;
+  /** Returns whether the Pod has a node, its images and its Secrets. */
+  canStart: (pod: Pod) => boolean;
+  /** Pods whose deletion cannot finish, because their node is lost. */
+  readonly stranded: Set<Pod>;
   isApiDown: boolean;
   /** For each ordinal, the time until which etcd has too little memory to start with its data, in ms. */
   readonly starvedUntilMs: Map<number, number>;
@@ -138,6 +144,9 @@ export function createKubeModel(replicas: number, record: FormationRecord): Kube
     nextKey: 1,
     isSyncArmed: false,
     isVolumeShared: false,
+    hasClusterUid: true,
+    canStart: () => true,
+    stranded: new Set(),
     isApiDown: false,
     starvedUntilMs: new Map(),
     apiCutFrom: new Set(),

@@ -25,7 +25,7 @@ export function startPod(world: World, pod: Pod): void {
       return;
     }
     const holder = world.kube.pods.find((other) => other !== pod && other.volume === pod.volume);
-    if (holder !== undefined && !world.kube.isVolumeShared) {
+    if ((holder !== undefined && !world.kube.isVolumeShared) || !world.kube.canStart(pod)) {
       schedule(world, DETACH_POLL_MS, 'attach', () => startPod(world, pod));
       return;
     }
@@ -154,6 +154,10 @@ export function terminatePod(world: World, pod: Pod, onGone: () => void): void {
   schedule(world, world.random.between(20, 500), `kubelet stops m${pod.ordinal}`, () => {
     if (pod.stage === 'gone') {
       onGone();
+      return;
+    }
+    if (world.kube.stranded.has(pod)) {
+      terminatePod(world, pod, onGone);
       return;
     }
     pod.onGone = onGone;

@@ -7,6 +7,8 @@ import { addressOf } from './member-objects.ts';
 import type { Json } from './object-store.ts';
 import { type Stage, sleep } from './stage.ts';
 
+const { ca, leaf } = lazyIssuer;
+
 /** Returns the real issuer. Virtual time stands still while it works, so that a run stays repeatable. */
 export function issuerOf(stage: Stage): Issuer {
   const track = <T>(work: Promise<T>): Promise<T> => {
@@ -14,8 +16,8 @@ export function issuerOf(stage: Stage): Issuer {
     return stage.realWork.then(() => sleep(stage, 1)).then(() => work);
   };
   return {
-    ca: (...args) => track(lazyIssuer.ca(...args)),
-    leaf: (...args) => track(lazyIssuer.leaf(...args)),
+    ca: (...args) => track(ca(...args)),
+    leaf: (...args) => track(leaf(...args)),
   };
 }
 

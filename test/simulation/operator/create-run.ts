@@ -38,7 +38,19 @@ export type Run = {
   readonly until: (minutes: number, isOver?: () => boolean) => Promise<boolean>;
 };
 
-export function createRun(seed: number, focus: Focus, trace: ((line: string) => void) | undefined): Run {
+type Trace = ((line: string) => void) | undefined;
+
+export function createRun(seed: number, focus: Focus, trace: Trace): Run {
+  const stage = createStage(seed, { onFact: (fact) => checker.onFact(fact), ...focus }, trace);
+  const checker = new InvariantChecker(stage);
+  const until = startStepping(stage, () => focus.onFact === undefined && checker.afterStep());
+  runControllers(stage);
+  startOperator(stage);
+  return { focus, stage, checker, until, seen: recordEvents(stage) };
+}
+
+/** Creates a world and an API server that have no cluster yet. */
+export function createStage(seed: number, focus: Focus, trace: Trace): Stage {
   const { isEphemeral = seed % 4 === 0 } = focus;
   const world = createWorld({
     ...{
@@ -51,7 +63,7 @@ export function createRun(seed: number, focus: Focus, trace: ((line: string) => 
       canStopEtcd: isEphemeral,
     },
     wrapAdapters: (ports, _world, agent) => connectAgent(stage, ports, agent),
-    onFact: focus.onFact ?? ((fact) => checker.onFact(fact)),
+    onFact: (fact) => focus.onFact?.(fact),
     // The other invariants of the agents assume that no restore replaces the cluster.
     checkedInvariants: ['newOnlyBySeed', 'noEmptyUnderOldId', 'writesSurvive'],
     ...(trace === undefined ? {} : { trace }),
@@ -71,11 +83,13 @@ export function createRun(seed: number, focus: Focus, trace: ((line: string) => 
     ...{ hasTls: focus.hasTls === true, withAuth: new Set(), realWork: undefined },
     killOperator: () => undefined,
   };
-  const checker = new InvariantChecker(stage);
+  return stage;
+}
+
+export function startStepping(stage: Stage, afterStep: () => unknown): Run['until'] {
+  const { world } = stage;
   const mirror = mirrorMembers(stage);
-  runControllers(stage);
-  startOperator(stage);
-  const until: Run['until'] = async (minutes, isOver = () => false) => {
+  return async (minutes, isOver = () => false) => {
     for (const endMs = world.nowMs + minutes * 60_000; world.nowMs < endMs; ) {
       step(world);
       mirror();
@@ -89,9 +103,7 @@ export function createRun(seed: number, focus: Focus, trace: ((line: string) => 
       if (world.etcd.isDisturbed) {
         armTimers(world);
       }
-      if (focus.onFact === undefined) {
-        checker.afterStep();
-      }
+      afterStep();
       if (world.failure !== undefined) {
         throw world.failure;
       }
@@ -101,7 +113,6 @@ export function createRun(seed: number, focus: Focus, trace: ((line: string) => 
     }
     return false;
   };
-  return { focus, stage, checker, until, seen: recordEvents(stage) };
 }
 
 function recordEvents(stage: Stage): Set<string> {

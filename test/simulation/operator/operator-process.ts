@@ -12,7 +12,7 @@ import { type Connection, objectApiOf } from './object-api.ts';
 import type { Json } from './object-store.ts';
 import { later, type Stage, sleep, traceLine } from './stage.ts';
 
-const NEVER = (): Promise<never> => new Promise(() => undefined);
+export const NEVER = (): Promise<never> => new Promise(() => undefined);
 const metrics = createOperatorMetrics(() => 0);
 
 export function startOperator(stage: Stage): void {
@@ -85,7 +85,7 @@ function lagOf({ world: { random }, faults }: Stage): number {
   return random.between(1, random.chance(0.3) ? 20 + faults.lagMs : 20);
 }
 
-function agentClientOf(stage: Stage, dead: AbortSignal): HttpClient {
+export function agentClientOf(stage: Stage, dead: AbortSignal): HttpClient {
   return {
     close: async () => undefined,
     send: async ({ url, timeoutMs }, signal) => {

@@ -3,10 +3,12 @@ import type { MigrationInvariant } from '../migration/source-cluster.ts';
 import type { Focus } from './create-run.ts';
 import type { Invariant } from './invariant-checker.ts';
 
+/** The file below `src/`, the text to replace, and its replacement. */
+export type Edit = readonly [file: string, text: string, replacement: string];
+
 export type PlantedBug = {
   readonly name: string;
-  /** The file below `src/`, the text to replace, and its replacement. */
-  readonly edit: readonly [file: string, text: string, replacement: string];
+  readonly edit: Edit;
   readonly breaks: Invariant | MigrationInvariant;
   readonly focus?: Focus;
 };

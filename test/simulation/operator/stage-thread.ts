@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
+import type { Story } from '../chart/actions.ts';
+import type { ChartBug } from '../chart/planted-bugs.ts';
 import type { Focus } from './create-run.ts';
 import type { PlantedBug } from './planted-bugs.ts';
 import type { RunResult } from './run-stage.ts';
@@ -14,14 +16,15 @@ export type Batch = {
 
   /** Runs migrations in one of the two simulators, instead of restores. */
   readonly migration?: 'agents' | 'operator';
-  readonly bug?: PlantedBug;
+  /** Runs a release of the etcd chart instead. The runs take these stories in turn. */
+  readonly stories?: readonly Story[];
+  readonly bug?: PlantedBug | ChartBug;
   readonly focus?: Focus;
 };
 export type SeedResult = RunResult & { readonly seed: number };
 
-const { firstSeed, runs, migration, bug, focus = bug?.focus }: Batch = workerData;
-if (bug !== undefined) {
-  const [file, text, replacement] = bug.edit;
+const { firstSeed, runs, migration, stories, bug, focus }: Batch = workerData;
+for (const [file, text, replacement] of bug === undefined ? [] : 'edits' in bug ? bug.edits : [bug.edit]) {
   assert.ok(existsSync(new URL(`../../../src/${file}`, import.meta.url)), `src/${file} does not exist`);
   registerHooks({
     load: (url, context, nextLoad) => {
@@ -38,12 +41,20 @@ if (bug !== undefined) {
 const { runStage } = await import('./run-stage.ts');
 const { runAgentMigration } = await import('../migration/run-agents.ts');
 const { runOperatorMigration } = await import('../migration/run-operator.ts');
+const { runRelease } = await import('../chart/run-release.ts');
 const runMigration = migration === 'agents' ? runAgentMigration : runOperatorMigration;
+function run(seed: number): Promise<Omit<RunResult, 'commits'>> {
+  if (stories !== undefined) {
+    return runRelease(seed, stories[(seed - firstSeed) % stories.length]);
+  }
+  return migration === undefined
+    ? runStage(seed, focus ?? (bug && 'focus' in bug ? bug.focus : {}))
+    : runMigration(seed);
+}
 const results: SeedResult[] = [];
 for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
-  const result =
-    migration === undefined ? await runStage(seed, focus) : { commits: 0, ...(await runMigration(seed)) };
-  results.push({ ...result, seed });
+  const result = await run(seed);
+  results.push({ commits: 0, ...result, seed });
   if (bug !== undefined && result.violation?.invariant === bug.breaks) {
     break;
   }
