@@ -50,7 +50,8 @@ const EXPECTED_DENIALS: PermissionExceptions = {
 /** The names of all clusters are normalized to this name, so that one Role represents them all. */
 const CLUSTER = 'demo';
 
-export function checkRunPermissions(run: AuditedRun): PermissionReport {
+export function checkRunPermissions(audited: AuditedRun): PermissionReport {
+  const run = { ...audited, calls: audited.calls.filter((call) => !isPasswordSyncCall(call)) };
   const { calls, isTestNamespace, operator, isFullRun } = run;
   const agentCalls = calls.flatMap((call) => asAgentCall(call, isTestNamespace) ?? []);
   const reports = [
@@ -189,6 +190,11 @@ function agentPermissions(): readonly Permission[] {
 
 /** The Roles of the etcd chart's Jobs are not compared with their calls. A denied call still fails the run. */
 const CHART_JOB_ACCOUNT = /-etcd-(prepare|setup|backup)$/;
+
+/** The values of a release decide which Secrets its agents may use, and a rollback revokes that while the agents run. */
+function isPasswordSyncCall({ account, resource }: AuditedCall): boolean {
+  return account.endsWith(':shop-etcd-agent') && resource === 'secrets';
+}
 
 /** Placeholder settings, because no Role depends on them. */
 const NO_SETTINGS: ResourceSettings = {
