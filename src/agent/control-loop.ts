@@ -7,7 +7,7 @@ import type { ActionResult } from './act/action-result.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import type { Rules } from './decide/decision-functions.ts';
 import { shouldKeepComparing } from './decide/running/leader-maintenance-tasks.ts';
-import { emptyHistory } from './decide/update-decision-history.ts';
+import { emptyHistory, recordSuccess } from './decide/update-decision-history.ts';
 import type { Observer } from './observe/collect-observations.ts';
 import type { HashComparison } from './observe/hash-comparison.ts';
 import { pauseAfterRejection, pollIntervalOf } from './poll-interval.ts';
@@ -38,6 +38,8 @@ type CycleDeps = {
  * that raft dropped has already taken this long, so the loop continues immediately.
  */
 const FAILED_PAUSE_MS = 1_000;
+/** Keeps a wait whose cause alternates from flooding the log. */
+const RELOG_MS_MIN = 10_000;
 
 /**
  * The agent's only control loop: observe, decide, perform at most one action, repeat. The rest of the process can only
@@ -49,6 +51,7 @@ export class Cycle {
   #toConfirm: Decision | undefined;
   #failing: PersistentFailure | undefined;
   #current: { readonly decision: Decision; readonly sinceMs: number } | undefined;
+  #logged = { words: '', atMs: 0 };
 
   constructor(deps: CycleDeps) {
     this.#deps = deps;
@@ -126,6 +129,7 @@ export class Cycle {
     this.#failing = trackPersistentFailure(this.#failing, decision, result, clock.nowMs());
     switch (result.kind) {
       case 'done':
+        this.#history = recordSuccess(this.#history, decision);
         return 0;
       case 'answered-gate':
         this.#deps.onGateAnswered();
@@ -147,15 +151,23 @@ export class Cycle {
     }
   }
 
-  /**
-   * Publishes the decision. Logs and counts it only if it changed; a changing number in its message is not a change.
-   */
+  /** Publishes the decision. Counts it only if it changed, and logs it if it changed or a wait has a new cause. */
   #publishDecision(view: MemberView, decision: Decision): void {
     const { logger, metrics, onDecision } = this.#deps;
     const before = this.#current?.decision;
-    if (before === undefined || !isSameDecision(before, decision)) {
+    const isNew = before === undefined || !isSameDecision(before, decision);
+    if (isNew) {
       this.#current = { decision, sinceMs: view.nowMs };
       metrics.recordDecision(decision);
+    }
+    // A changing number in a message is not a new cause.
+    const words = decision.message.replaceAll(/\d+/g, '');
+    const hasNewCause =
+      decision.kind === 'wait' &&
+      words !== this.#logged.words &&
+      view.nowMs - this.#logged.atMs >= RELOG_MS_MIN;
+    if (isNew || hasNewCause) {
+      this.#logged = { words, atMs: view.nowMs };
       logger.info(
         { decision: decision.kind, reason: decision.reason, stage: decision.stage },
         decision.message,

@@ -106,7 +106,12 @@ export type Decision = DecisionBase &
         readonly membershipKey: string;
         readonly clientUrls: readonly string[];
       }
-    | { readonly kind: 'defragment'; readonly clientUrl: string }
+    | {
+        readonly kind: 'defragment';
+        readonly clientUrl: string;
+        /** The revision of the last compaction, if the member is known to have finished that compaction. */
+        readonly compactRevision?: number;
+      }
     | { readonly kind: 'hand-over'; readonly target: EtcdId; readonly leaderUrl: string }
     | { readonly kind: 'raise-space-alarm'; readonly memberId: EtcdId }
     /** Proposes no-op raft entries, which bring the next raft snapshot forward. */

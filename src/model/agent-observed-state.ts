@@ -117,6 +117,16 @@ export type History = {
   readonly leadingSinceMs: number | null;
   /** Since when etcd has reported the CORRUPT alarm. Null if there is no alarm. */
   readonly corruptSinceMs: number | null;
+  /**
+   * The voters that this agent has defragmented during the current NOSPACE alarm, by client URL. The value is the
+   * revision of the last compaction before the defragmentation.
+   */
+  readonly defragmented: ReadonlyMap<string, number>;
+};
+
+export type VoterStatus = EtcdStatus & {
+  /** Why the voter did not confirm that its compaction has finished. Its size in use may then be outdated. */
+  readonly flushError?: string;
 };
 
 /** The input of `decide`: what one agent observed, and when. `decide` has no clock and makes no queries. */
@@ -163,7 +173,7 @@ export type MemberView = {
    * The etcd status of each voter. Queried only while space is low, and before a join on a small volume. Otherwise
    * empty.
    */
-  readonly voterStatuses: ReadonlyMap<EtcdId, EtcdStatus>;
+  readonly voterStatuses: ReadonlyMap<EtcdId, VoterStatus>;
   readonly history: History;
 };
 

@@ -28,9 +28,10 @@ export type LocalEtcd =
   | { readonly kind: 'gate-unusable'; readonly why: string }
   /**
    * etcd has served and its process exists, but it no longer responds. It is stopping or stuck, unless `isDenied` is
-   * set: etcd then responds, but requires credentials that the agent does not have.
+   * set: etcd then responds, but requires credentials that the agent does not have. `error` is why the status
+   * request failed, unless it timed out.
    */
-  | { readonly kind: 'unresponsive'; readonly isDenied?: true }
+  | { readonly kind: 'unresponsive'; readonly isDenied?: true; readonly error?: string }
   /** etcd waits at the gate. No etcd runs on this volume until the agent sends the configuration. */
   | {
       readonly kind: 'at-gate';
@@ -48,6 +49,8 @@ export type LocalEtcd =
       readonly sinceMs: number;
       readonly alive: boolean;
       readonly hasLeader: boolean;
+      /** Why the status request failed, unless it timed out. Set only if `alive` is set. */
+      readonly error?: string;
     }
   | { readonly kind: 'running'; readonly sinceMs: number; readonly status: EtcdStatus };
 

@@ -42,6 +42,22 @@ describe('the loop of an agent', () => {
     assert.deepEqual(seen.performed, ['claim-seed']);
   });
 
+  it('logs a new cause of the same wait, unless the last line is very recent', async (t) => {
+    const agent = aFirstMember();
+    agent.cluster.fail('unreachable');
+    const seen = await runLoop(t, agent, {
+      turns: 4,
+      after: (number) => {
+        agent.cluster.fail(number === 2 ? 'unreachable' : 'unavailable');
+        agent.clock.advance(number === 3 ? 10_000 : 0);
+      },
+    });
+    assert.deepEqual(
+      seen.lines.map((line) => /refusing|503/.exec(String(line['msg']))?.[0]),
+      ['refusing', '503'],
+    );
+  });
+
   it('performs at most one action per iteration, and then observes again immediately', async (t) => {
     const agent = aFirstMember();
     agent.volume.putMarkerText('garbled');

@@ -182,6 +182,13 @@ export function etcdApiContract(label: string, start: (t: TestContext) => Promis
       assert.equal(future.kind, 'unknown', 'a future revision has no hash');
     });
 
+    it('flushes a compaction without compacting', async (t) => {
+      const { maintenance, clientUrl } = await start(t);
+      assert.equal((await maintenance.flushCompaction(clientUrl(0), t.signal)).kind, 'answered');
+      const hash = await maintenance.hashKv(clientUrl(0), 0n, t.signal);
+      assert.equal(hash.kind === 'answered' && hash.value.compactRevision, -1n);
+    });
+
     it('defragments', async (t) => {
       const etcd = await start(t);
       assert.equal((await etcd.maintenance.defragment(etcd.clientUrl(0), t.signal)).kind, 'answered');

@@ -31,6 +31,21 @@ describe('a real etcd', () => {
       const again = await etcd.maintenance.disarmAlarms(etcd.clientUrl(0), 'NOSPACE', t.signal);
       assert.equal(again.kind, 'answered', 'disarming succeeds if there is no alarm');
     });
+
+    it(`${version} counts the space that a compaction freed when the compaction is flushed`, async (t) => {
+      const etcd = await startRealEtcd(t, version);
+      const client = new Etcd3({ hosts: etcd.clientUrl(0) });
+      t.after(() => client.close());
+      for (let count = 0; count < 20; count++) {
+        await client.put('big').value('x'.repeat(500_000));
+      }
+      await client.kv.compact({ revision: 21 });
+      await until(async () => {
+        await etcd.maintenance.flushCompaction(etcd.clientUrl(0), t.signal);
+        const { dbSizeBytes, dbSizeInUseBytes } = await statusOf(t, etcd, 0);
+        return dbSizeBytes > 10_000_000 && dbSizeInUseBytes < 1_000_000;
+      });
+    });
   }
 
   it('rejects the removal of a started voter if the other voter never started', async (t) => {

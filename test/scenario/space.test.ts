@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { dataDirectoryOf } from '../../src/adapters/volume/move-data-directory.ts';
 import { readWalBacklog } from '../../src/adapters/volume/read-wal-backlog.ts';
 import { LOG_SEGMENT_BYTES, quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/disk-space-budget.ts';
-import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
+import { PORTS, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
@@ -14,6 +14,8 @@ import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /** Close to the maximum size of a request. */
 const LARGE = 'x'.repeat(930_000);
+const SMALL = Buffer.alloc(200, 'x');
+const MEBIBYTE = 1024 ** 2;
 const FORMED = { add: 2, promote: 2 } as const;
 const NOSPACE = /database space exceeded/;
 
@@ -62,6 +64,54 @@ for (const version of TRIED_ETCD_VERSIONS) {
     }
     await waitUntilHealthy(scenario, 1);
     await assertInvariants(scenario, { voters: 1, calls: { add: 0, promote: 0 } });
+  });
+
+  test(`F63: a large database of etcd ${version} accepts writes again after a compaction, and is not defragmented repeatedly before`, async (t) => {
+    const etcdOptions = { quotaBackendBytes: 270 * MEBIBYTE };
+    const scenario = await startCluster(t, { size: 1, version, etcdOptions });
+    await waitUntilHealthy(scenario, 1);
+    const client = scenario.clients.of(scenario.clientUrl(0));
+    await fillUntilAlarmStays(scenario, () => client.put('large').value(LARGE).exec());
+    const defragmentations = await countDefragmentations(scenario);
+    // During the alarm, each observation of the agent adds one raft entry.
+    const raftIndex = async () => Number((await client.maintenance.status()).raftIndex);
+    for (const later = (await raftIndex()) + 3; (await raftIndex()) < later; t.signal.throwIfAborted()) {
+      await scenario.journal.next(100, t.signal);
+    }
+    assert.ok(defragmentations > 0);
+    assert.equal(await countDefragmentations(scenario), defragmentations);
+    await compactAndAssertWritable(scenario);
+  });
+
+  test(`F63: three members of etcd ${version} accept writes again after an agent restart and a compaction that frees no complete page`, async (t) => {
+    const etcdOptions = { quotaBackendBytes: 8 * MEBIBYTE };
+    const scenario = await startCluster(t, { size: 3, version, etcdOptions });
+    await waitUntilHealthy(scenario, 3);
+    const client = scenario.clients.of(scenario.clientUrl(0));
+    // Every second revision is overwritten later, so the compaction leaves each page half full.
+    await fillUntilAlarmStays(scenario, (batch) => {
+      const keys = Array.from({ length: 100 }, (_, at) => (at % 2 ? `hot/${at}` : `cold/${batch}/${at}`));
+      const success = keys.map((key) => ({ request_put: { key: Buffer.from(key), value: SMALL } }));
+      return client.kv.txn({ success });
+    });
+    for (const ordinal of scenario.pods()) {
+      scenario.kill(ordinal, 'agent');
+    }
+    await compactAndAssertWritable(scenario);
+    await assertInvariants(scenario, { voters: 3, calls: FORMED });
+  });
+
+  test(`F63: etcd ${version} accepts writes again after an automatic compaction`, async (t) => {
+    const etcdOptions = {
+      quotaBackendBytes: 16 * MEBIBYTE,
+      autoCompactionMode: 'periodic',
+      autoCompactionRetention: '15s',
+    };
+    const scenario = await startCluster(t, { size: 1, version, etcdOptions });
+    await waitUntilHealthy(scenario, 1);
+    const client = scenario.clients.of(scenario.clientUrl(0));
+    await fillUntilAlarmStays(scenario, () => client.put('large').value(LARGE).exec());
+    await assertWritable(scenario, scenario.journal.lines.length);
   });
 }
 
@@ -137,9 +187,9 @@ async function deleteAndCompact({ clients, clientUrl, journal, t }: Scenario): P
  * Asserts that the agents disarm the alarm automatically, and that every member then accepts writes. An agent with an
  * older observation may raise the alarm again, so each write is retried.
  */
-async function assertWritable(scenario: Scenario): Promise<void> {
+async function assertWritable(scenario: Scenario, fromLine = 0): Promise<void> {
   const { journal, t } = scenario;
-  await journal.waitForLine(undefined, { decision: 'disarm-space-alarm' }, 0);
+  await journal.waitForLine(undefined, { decision: 'disarm-space-alarm' }, fromLine);
   for (const ordinal of scenario.pods()) {
     const client = scenario.clients.of(scenario.clientUrl(ordinal));
     for (let isAcknowledged = false; !isAcknowledged; ) {
@@ -170,4 +220,32 @@ async function overwriteUntilRejected(scenario: Scenario): Promise<string> {
     }
   }
   throw new Error('etcd did not reject any write');
+}
+
+/** Repeats a write until the leader reports that defragmentation does not help. It can help at the first alarm. */
+async function fillUntilAlarmStays(
+  { journal, t }: Scenario,
+  write: (number: number) => Promise<unknown>,
+): Promise<void> {
+  const isFull = () =>
+    [...journal.statuses.values()].some(({ decision }) => /cannot reclaim/.test(decision.message));
+  for (let number = 0; !isFull(); number++) {
+    t.signal.throwIfAborted();
+    await write(number).catch(() => journal.next(100, t.signal));
+  }
+}
+
+async function countDefragmentations({ clientUrl, t }: Scenario): Promise<number> {
+  const url = `http://${new URL(clientUrl(0)).hostname}:${PORTS.metrics}/metrics`;
+  const metrics = await (await fetch(url, { signal: t.signal })).text();
+  return Number(/^etcd_disk_backend_defrag_duration_seconds_count (\d+)/m.exec(metrics)?.[1]);
+}
+
+/** Compacts as `etcdctl compact` does. With `physical`, etcd would also update the size in use. */
+async function compactAndAssertWritable(scenario: Scenario): Promise<void> {
+  const fromLine = scenario.journal.lines.length;
+  const client = scenario.clients.of(scenario.clientUrl(0));
+  const { header } = await client.maintenance.status();
+  await client.kv.compact({ revision: header.revision });
+  await assertWritable(scenario, fromLine);
 }

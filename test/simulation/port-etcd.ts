@@ -83,6 +83,7 @@ export function createMaintenanceApi(world: World, agent: Agent): MaintenanceApi
     revision: (url, signal) => call(url, signal, HASH_MS_MAX, () => 1n),
     hashKv: (url, _revision, signal) =>
       call(url, signal, HASH_MS_MAX, () => ({ hash: 1, revision: 1n, compactRevision: 1n })),
+    flushCompaction: (url, signal) => call(url, signal, HASH_MS_MAX, () => undefined),
     defragment: (url, signal) => call(url, signal, HASH_MS_MAX, () => undefined),
     raiseSpaceAlarm: (url, _memberId, signal) => call(url, signal, HASH_MS_MAX, () => undefined),
     disarmAlarms: (url, _alarm, signal) => call(url, signal, HASH_MS_MAX, () => undefined),

@@ -164,6 +164,7 @@ export function ledBy(leader: () => number): MaintenanceApi {
     },
     revision: never,
     hashKv: never,
+    flushCompaction: never,
     defragment: never,
     raiseSpaceAlarm: never,
     disarmAlarms: never,

@@ -207,6 +207,8 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
           ? { kind: 'unknown', why: 'etcdserver: mvcc: required revision is a future revision' }
           : { kind: 'answered', value: { hash: 4711, revision: 1n, compactRevision: -1n } },
       ),
+    flushCompaction: async (url, signal) =>
+      ask('flush compaction', url, signal, () => ({ kind: 'answered', value: undefined })),
     defragment: async (url, signal) =>
       ask('defragment', url, signal, () => ({ kind: 'answered', value: undefined })),
     raiseSpaceAlarm: async (url, memberId, signal) =>

@@ -60,3 +60,21 @@ export function isAccessDenied(text: string): boolean {
 export function isAuthDisabled(text: string): boolean {
   return text.includes('authentication is not enabled');
 }
+
+/** Returns whether etcd rejected a call because its revision is already compacted. */
+export function isAlreadyCompacted(text: string): boolean {
+  return text.includes('required revision has been compacted');
+}
+
+/**
+ * Returns the cause in the error message of a failed call, without gRPC's codes, timestamps and durations. Returns
+ * undefined if the call only timed out or was aborted.
+ */
+export function causeOfFailure(text: string): string | undefined {
+  const connectionError =
+    /Last error: (?:Error: )?(.*?)(?: \(\d{4}-[^)]*\))?\.?(?: Resolution note:.*)?$/s.exec(text);
+  if (connectionError === null && /deadline.exceeded|aborted|call cancelled|timed out|timeout/i.test(text)) {
+    return undefined;
+  }
+  return (connectionError?.[1] ?? text.replace(/^\d+ [A-Z_]+: /, '')).trim();
+}

@@ -2,6 +2,7 @@ import type { CallOptions } from '@grpc/grpc-js';
 import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { decimalOf, etcdIdOfDecimal } from '../../model/member.ts';
+import { isAlreadyCompacted } from './classify-error.ts';
 import { type CallResult, callOnce } from './etcd3-call.ts';
 import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer, HashKv, MaintenanceApi } from './member-api.ts';
@@ -14,6 +15,10 @@ const REVISION_DEADLINE_MS = 60_000;
 const FULL_SCAN_DEADLINE_MS = DEFRAG_BLOCKED_SECONDS_MAX * 1_000;
 /** Raising or disarming an alarm is one raft proposal. */
 const ALARM_DEADLINE_MS = 5_000;
+/** One raft proposal and one commit. It takes longer only during a compaction, and the caller then tries again. */
+const FLUSH_DEADLINE_MS = 1_500;
+/** The compacted revision of a database that was never compacted. No request for it can compact anything. */
+const REVISION_NONE = -1;
 
 /** `AlarmRequest.AlarmAction` and `AlarmType` of etcd's rpc.proto. */
 const ALARM_GET = 0;
@@ -38,6 +43,7 @@ export function createEtcd3MaintenanceApi(
     status: (clientUrl, signal) => readStatus(requesterFor(clientUrl), statusDeadlineMs, signal),
     revision: (clientUrl, signal) => readRevision(requesterFor(clientUrl), signal),
     hashKv: (clientUrl, revision, signal) => readHash(requesterFor(clientUrl), revision, signal),
+    flushCompaction: (clientUrl, signal) => flushCompaction(requesterFor(clientUrl), signal),
     defragment: async (clientUrl, signal) =>
       answerOf(
         await requesterFor(clientUrl)(
@@ -129,6 +135,21 @@ async function disarmAlarms(request: Requester, alarm: number, signal: AbortSign
     }
   }
   return { kind: 'answered', value: undefined };
+}
+
+/**
+ * Requests a physical compaction of a revision that is always compacted already. etcd rejects the request, but first
+ * waits for earlier compactions and commits its database (3.5–3.7). The NOSPACE alarm does not block the request.
+ */
+async function flushCompaction(request: Requester, signal: AbortSignal): Promise<Answer<void>> {
+  const result = await request(
+    (client, options) => client.kv.compact({ revision: REVISION_NONE, physical: true }, options),
+    FLUSH_DEADLINE_MS,
+    signal,
+  );
+  return result.ok || isAlreadyCompacted(result.text)
+    ? { kind: 'answered', value: undefined }
+    : { kind: 'unknown', why: result.text };
 }
 
 async function readRevision(request: Requester, signal: AbortSignal): Promise<Answer<bigint>> {

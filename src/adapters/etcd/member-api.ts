@@ -73,7 +73,7 @@ export type MemberApi = {
 /** The members' data differs (`CORRUPT`), or the storage quota is exhausted (`NOSPACE`). */
 type Alarm = 'NOSPACE' | 'CORRUPT';
 
-/** Maintenance calls to a single member. Only the alarm calls need a quorum. */
+/** Maintenance calls to a single member. Only the alarm calls and `flushCompaction` need a quorum. */
 export type MaintenanceApi = {
   status(clientUrl: string, signal: AbortSignal): Promise<Answer<EtcdStatus>>;
   /** Returns the latest revision that the member has applied. */
@@ -83,6 +83,11 @@ export type MaintenanceApi = {
    * entire database, and serves no clients during that time.
    */
   hashKv(clientUrl: string, revision: bigint, signal: AbortSignal): Promise<Answer<HashKv>>;
+  /**
+   * Waits until the member has finished every compaction that was requested so far, and makes it update the size in use
+   * that its status reports. etcd otherwise updates that size only at a later write. Needs a quorum, and changes no data.
+   */
+  flushCompaction(clientUrl: string, signal: AbortSignal): Promise<Answer<void>>;
   defragment(clientUrl: string, signal: AbortSignal): Promise<Answer<void>>;
   /** Raises NOSPACE for this member. From then on, every member rejects writes. */
   raiseSpaceAlarm(clientUrl: string, memberId: EtcdId, signal: AbortSignal): Promise<Answer<void>>;

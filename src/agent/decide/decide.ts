@@ -36,7 +36,7 @@ import { decideForming, decideUnformed } from './startup/form-new-cluster.ts';
 import { decideJoining } from './startup/join-existing-cluster.ts';
 import { decideUnreadableData, decideWithData } from './startup/start-with-existing-data.ts';
 import { isMarkedAsFormed, markerOf } from './startup/volume-data-ownership.ts';
-import { decideStarting } from './startup/wait-while-etcd-starts.ts';
+import { decideStarting, describeQueryError } from './startup/wait-while-etcd-starts.ts';
 import { stayOut, wait } from './wait-decisions.ts';
 
 /** Returns the agent's next decision for `view`. */
@@ -80,7 +80,7 @@ export function decide(view: MemberView): Decision {
   );
 }
 
-function waitForResponse({ isDenied }: Extract<LocalEtcd, { kind: 'unresponsive' }>): Decision {
+function waitForResponse({ isDenied, error }: Extract<LocalEtcd, { kind: 'unresponsive' }>): Decision {
   return isDenied
     ? wait(
         'gated',
@@ -90,7 +90,9 @@ function waitForResponse({ isDenied }: Extract<LocalEtcd, { kind: 'unresponsive'
     : wait(
         'gated',
         'EtcdUnresponsive',
-        'etcd is running, but no longer responds to its agent. It may be busy, stopping or stuck.',
+        error === undefined
+          ? 'etcd is running, but no longer responds to its agent. It may be busy, stopping or stuck.'
+          : `etcd is running, but ${describeQueryError(error)}`,
       );
 }
 

@@ -4,6 +4,7 @@ import { type EtcdId, isStarted } from '../../model/member.ts';
 import type { ContactedMember } from '../../model/member-list-query-result.ts';
 import { hasSourceMark } from '../../model/migration/source-members.ts';
 import { isCorrupt, membershipKeyOf } from './data/inconsistent-data.ts';
+import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
 import { isFirstStartAfter } from './startup/wait-while-etcd-starts.ts';
 
@@ -20,6 +21,7 @@ export function emptyHistory(nowMs: number): History {
     registeringSinceMs: null,
     leadingSinceMs: null,
     corruptSinceMs: null,
+    defragmented: new Map(),
   };
 }
 
@@ -42,7 +44,19 @@ export function updateHistory(view: MemberView, decision: Decision): History {
       decision.kind === 'disarm-corrupt-alarm'
         ? null
         : trueSince(view, hasCorruptAlarm(view), history.corruptSinceMs),
+    defragmented:
+      view.etcd.kind === 'running' && !isSpaceExhausted(view.etcd.status) ? new Map() : history.defragmented,
   };
+}
+
+/** Returns the history after the action of `decision` has succeeded. */
+export function recordSuccess(history: History, decision: Decision): History {
+  return decision.kind === 'defragment' && decision.compactRevision !== undefined
+    ? {
+        ...history,
+        defragmented: new Map(history.defragmented).set(decision.clientUrl, decision.compactRevision),
+      }
+    : history;
 }
 
 function unhashedStart(view: MemberView, decision: Decision): History['unhashedStart'] {

@@ -188,6 +188,6 @@ async function raftIndexesOf(
   voters: VotersReport,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<EtcdId, bigint>> {
-  const statuses = await statusesOfVoters(deps, voters, signal);
+  const statuses = await statusesOfVoters(deps, voters, false, signal);
   return new Map([...statuses].map(([id, status]) => [id, status.raftIndex]));
 }

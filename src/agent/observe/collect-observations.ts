@@ -178,7 +178,7 @@ export class Observer {
     ]);
     const siblings = await this.#querySiblings(view, voters, queries, signal);
     const voterStatuses = queries.voterStatuses
-      ? await statusesOfVoters(this.#deps, voters, signal)
+      ? await statusesOfVoters(this.#deps, voters, view.etcd.kind === 'running', signal)
       : view.voterStatuses;
     return { ...view, voters, ownName, siblings, voterStatuses, nowMs: this.#deps.clock.nowMs() };
   }

@@ -1,4 +1,4 @@
-import { isAccessDenied } from '../../adapters/etcd/classify-error.ts';
+import { causeOfFailure, isAccessDenied } from '../../adapters/etcd/classify-error.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { EtcdGate } from '../../adapters/etcd/startup-gate-interface.ts';
 import type { BootStatus, BootStatusApi } from '../../adapters/etcd/startup-status-reader.ts';
@@ -22,6 +22,7 @@ type ProbeResult = {
   readonly status: EtcdStatus | undefined;
   readonly boot: BootStatus | undefined;
   readonly isDenied?: true;
+  readonly error?: string | undefined;
 };
 type AtGate = Extract<LocalEtcd, { kind: 'at-gate' }>;
 
@@ -66,7 +67,7 @@ export class LocalEtcdProbe {
     if (before !== undefined) {
       return this.#withTakenPort(before);
     }
-    const { status, boot, isDenied } = await this.#query(signal);
+    const { status, boot, isDenied, error } = await this.#query(signal);
     // etcd may have exited and returned to the gate during the request.
     const after = this.#atGate();
     if (after !== undefined) {
@@ -82,7 +83,7 @@ export class LocalEtcdProbe {
       return { kind: 'unresponsive', isDenied };
     }
     this.#wasLearnerNotServing = boot?.kind === 'learner';
-    return boot?.kind === 'learner' ? this.#running(boot.status) : this.#notServing(boot);
+    return boot?.kind === 'learner' ? this.#running(boot.status) : this.#notServing(boot, error);
   }
 
   /**
@@ -110,7 +111,11 @@ export class LocalEtcdProbe {
       // Report a promotion immediately, even if the client port is not open yet.
       const isPromoted = this.#wasLearnerNotServing && boot.kind === 'alive';
       if (answer !== undefined || boot.kind === 'learner' || isPromoted || signal.aborted) {
-        return { status: undefined, boot };
+        return {
+          status: undefined,
+          boot,
+          error: answer?.kind === 'unknown' ? causeOfFailure(answer.why) : undefined,
+        };
       }
     }
   }
@@ -122,12 +127,14 @@ export class LocalEtcdProbe {
     return { kind: 'running', sinceMs: this.#runningSinceMs, status };
   }
 
-  #notServing(boot: BootStatus | undefined): LocalEtcd {
+  #notServing(boot: BootStatus | undefined, error: string | undefined): LocalEtcd {
     this.#runningSinceMs = undefined;
     const nowMs = this.#deps.clock.nowMs();
     const listens = boot !== undefined && boot.kind !== 'silent';
+    const alive = listens && boot.kind !== 'late';
+    const failure = error === undefined ? {} : { error };
     if (listens && this.#served) {
-      return { kind: 'unresponsive' };
+      return { kind: 'unresponsive', ...failure };
     }
     if (listens) {
       this.#answeredAtMs ??= nowMs;
@@ -136,8 +143,9 @@ export class LocalEtcdProbe {
       ? {
           kind: 'starting',
           sinceMs: this.#answeredAtMs,
-          alive: listens && boot.kind !== 'late',
+          alive,
           hasLeader: boot?.kind === 'alive' && boot.hasLeader,
+          ...(alive ? failure : {}),
         }
       : this.#notDetected();
   }

@@ -1,25 +1,35 @@
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
-import type { EtcdStatus } from '../../model/local-etcd-state.ts';
+import type { VoterStatus } from '../../model/agent-observed-state.ts';
 import { type EtcdId, votersOf } from '../../model/member.ts';
 import type { VotersReport } from '../../model/member-list-query-result.ts';
 
-/** Returns the status of each responding voter. Skips voters whose peer port does not respond. */
+/**
+ * Returns the status of each responding voter. Skips voters whose peer port does not respond. With `flushes`, each
+ * voter first finishes its compaction and updates its size in use.
+ */
 export async function statusesOfVoters(
-  deps: { readonly maintenance: MaintenanceApi },
+  { maintenance }: { readonly maintenance: MaintenanceApi },
   voters: VotersReport,
+  flushes: boolean,
   signal: AbortSignal,
-): Promise<ReadonlyMap<EtcdId, EtcdStatus>> {
-  const statuses = new Map<EtcdId, EtcdStatus>();
+): Promise<ReadonlyMap<EtcdId, VoterStatus>> {
+  const statuses = new Map<EtcdId, VoterStatus>();
   if (voters.kind !== 'linearizable') {
     return statuses;
   }
   const answering = votersOf(voters.members).filter((voter) => voter.contact.kind === 'answers');
   await Promise.all(
-    answering.map(async (voter) => {
-      const clientUrl = voter.clientUrls[0];
-      const answer = clientUrl === undefined ? undefined : await deps.maintenance.status(clientUrl, signal);
-      if (answer?.kind === 'answered') {
-        statuses.set(voter.id, answer.value);
+    answering.map(async ({ id, clientUrls: [clientUrl] }) => {
+      if (clientUrl === undefined) {
+        return;
+      }
+      const flush = flushes ? await maintenance.flushCompaction(clientUrl, signal) : undefined;
+      const answer = await maintenance.status(clientUrl, signal);
+      if (answer.kind === 'answered') {
+        statuses.set(id, {
+          ...answer.value,
+          ...(flush?.kind === 'unknown' ? { flushError: flush.why } : {}),
+        });
       }
     }),
   );

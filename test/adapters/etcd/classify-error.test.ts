@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { refusalIn } from '../../../src/adapters/etcd/classify-error.ts';
+import { causeOfFailure, refusalIn } from '../../../src/adapters/etcd/classify-error.ts';
 import { REFUSALS, type Refusal } from '../../../src/adapters/etcd/member-api.ts';
 import { keysOf } from '../../support/keys-of.ts';
 
@@ -57,4 +57,17 @@ describe('error classification', () => {
   it('is tested with a message for every kind of rejection', () => {
     assert.deepEqual(keysOf(MESSAGES).toSorted(), REFUSALS.toSorted());
   });
+});
+
+it('the cause of a failed call has no part that changes between attempts', () => {
+  const prefix = '14 UNAVAILABLE: No connection established. Last error:';
+  assert.deepEqual(
+    [
+      `${prefix} Error: certificate has expired. Resolution note: `,
+      `${prefix} connect ECONNREFUSED 127.0.0.1:2379 (2026-01-02T03:04:05.678Z)`,
+      '14 UNAVAILABLE: read ECONNRESET',
+      '4 DEADLINE_EXCEEDED: Deadline exceeded after 0.501s,Waiting for LB pick',
+    ].map(causeOfFailure),
+    ['certificate has expired', 'connect ECONNREFUSED 127.0.0.1:2379', 'read ECONNRESET', undefined],
+  );
 });

@@ -99,6 +99,7 @@ describe('the state of the local etcd', () => {
       sinceMs: 1_000_000,
       alive: true,
       hasLeader: false,
+      error: '14 UNAVAILABLE',
     });
   });
 
@@ -110,6 +111,7 @@ describe('the state of the local etcd', () => {
       sinceMs: 1_000_000,
       alive: true,
       hasLeader: false,
+      error: '14 UNAVAILABLE',
     });
   });
 

@@ -1,5 +1,5 @@
 import type { Decision } from '../../../model/agent-decision.ts';
-import type { MemberView } from '../../../model/agent-observed-state.ts';
+import type { MemberView, VoterStatus } from '../../../model/agent-observed-state.ts';
 import { LOG_SEGMENT_BYTES } from '../../../model/disk-space-budget.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { votersOf } from '../../../model/member.ts';
@@ -20,13 +20,6 @@ import {
 const ALARM_NOSPACE = 'NOSPACE';
 /** Defragmentation blocks the member, so it must reclaim at least this share of the database. */
 const RECLAIM_SHARE_MIN = 0.1;
-/**
- * etcd counts the space that the last compaction freed only at the next write, and the alarm blocks all writes (seen on
- * 3.5 and 3.7). A database that is small enough to defragment quickly is therefore defragmented for almost any apparent
- * gain. A defragmented database has 8 KiB free.
- */
-const QUICK_BYTES_MAX = 256 * 1024 ** 2;
-const RECLAIM_BYTES_MIN = 64 * 1024;
 /**
  * The alarm is disarmed when every database is below this share of its quota. Closer to the quota, it would be raised
  * again immediately.
@@ -78,15 +71,28 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
       'Defragmentation has not started, because some voters have not reported their database size.',
     );
   }
-  const fragmented = known
-    .filter((report) => isWorthDefragmenting(view, report) && hasSpaceForCopy(view, report))
-    .map(({ voter }) => voter);
-  const follower = fragmented.find((voter) => voter.id !== status.memberId);
-  if (follower !== undefined) {
-    return defragment(follower);
+  const due = known.filter(
+    (report) => isWorthDefragmenting(view, report, known) && hasSpaceForCopy(view, report),
+  );
+  const followers = known.filter(({ voter }) => voter.id !== status.memberId);
+  // A single member has no successor, so it is defragmented although it leads.
+  const candidates = followers.length > 0 ? followers : known;
+  const next = candidates.find((report) => due.includes(report)) ?? chooseTrial(view, candidates, known, due);
+  if (next !== undefined) {
+    return defragment(view, next);
   }
-  if (fragmented.length > 0) {
-    return defragmentLeader(voters, status, quorum);
+  // Leadership moves only to a smaller database, so that it cannot move back and forth.
+  const [successor] = followers.toSorted((a, b) => a.reported.dbSizeBytes - b.reported.dbSizeBytes);
+  if (
+    successor !== undefined &&
+    due.some(({ reported }) => reported.dbSizeBytes > successor.reported.dbSizeBytes)
+  ) {
+    return decideLeadershipTransfer(
+      quorum,
+      successor.voter.id,
+      'SpaceExhausted',
+      `etcd raised the NOSPACE alarm, and only the leader still needs defragmentation. Transferring leadership to member ${successor.voter.id} first.`,
+    );
   }
   const short = findLowVolume(view, voters);
   return short !== undefined && known.every((voter) => isWellBelowQuota(view, voter))
@@ -95,7 +101,7 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
         'VolumeFilling',
         `${describeFreeSpace(view, short)}, so writes are rejected (NOSPACE alarm). etcd purges old WAL segments within 30 s. If that does not free enough space, increase the volume size.`,
       )
-    : waitWithSpaceAlarm(status, 'Defragmentation cannot reclaim more space.');
+    : waitWithSpaceAlarm(status, explainNoDefragmentation(view, known));
 }
 
 /** Returns an early warning if the database is close to its quota. */
@@ -106,33 +112,68 @@ export function describeLowSpace(view: MemberView, { dbSizeBytes }: EtcdStatus):
     : `The database uses more than ${QUOTA_SHARE_WARNING * 100}% of its quota of ${megabytes(quotaBytes)}. etcd rejects writes when the quota is reached. Delete keys, compact and defragment, or increase the volume size and the quota.`;
 }
 
-function defragmentLeader(voters: readonly ContactedMember[], status: EtcdStatus, quorum: Quorum): Decision {
-  const self = voters.find((voter) => voter.id === status.memberId);
-  const successor = voters.find((voter) => voter.id !== status.memberId);
-  if (successor === undefined || self === undefined) {
-    return self === undefined
-      ? waitWithSpaceAlarm(
-          status,
-          'This member cannot be defragmented, because it is not in the member list.',
-        )
-      : defragment(self);
-  }
-  return decideLeadershipTransfer(
-    quorum,
-    successor.id,
-    'SpaceExhausted',
-    `etcd raised the NOSPACE alarm, and only the leader still needs defragmentation. Transferring leadership to member ${successor.id} first.`,
+/**
+ * Returns the voter to defragment although its sizes promise no gain. The size in use counts partly filled pages in
+ * full, so only a defragmentation shows what a compaction has freed. One voter is enough, because all have the same
+ * data, and an agent tries once for each compaction.
+ */
+function chooseTrial(
+  view: MemberView,
+  candidates: readonly VoterReport[],
+  known: readonly VoterReport[],
+  due: readonly VoterReport[],
+): VoterReport | undefined {
+  const isNeeded =
+    due.length === 0 &&
+    known.some((report) => !isWellBelowQuota(view, report)) &&
+    !known.some((report) => isDefragmented(view, report));
+  return isNeeded
+    ? candidates.find(
+        (report) => compactRevisionOf(view, report) !== undefined && hasSpaceForCopy(view, report),
+      )
+    : undefined;
+}
+
+/** Returns the revision of the last compaction, if the voter is known to have finished that compaction. */
+function compactRevisionOf({ keyHistory }: MemberView, { reported }: VoterReport): number | undefined {
+  return reported.flushError === undefined ? keyHistory?.compactRevision : undefined;
+}
+
+/** Returns whether this agent has defragmented the voter since the last compaction. */
+function isDefragmented({ history, keyHistory }: MemberView, { voter }: VoterReport): boolean {
+  return (
+    keyHistory !== undefined && history.defragmented.get(clientUrlOf(voter)) === keyHistory.compactRevision
   );
 }
 
-function defragment(voter: ContactedMember): Decision {
+function clientUrlOf(voter: ContactedMember): string {
+  return voter.clientUrls[0] ?? '';
+}
+
+function defragment(view: MemberView, report: VoterReport): Decision {
+  const compactRevision = compactRevisionOf(view, report);
   return {
     kind: 'defragment',
     stage: 'serving',
     reason: 'SpaceExhausted',
-    message: `etcd raised the NOSPACE alarm. Defragmenting ${voter.name} to reclaim the space that compaction freed.`,
-    clientUrl: voter.clientUrls[0] ?? '',
+    message: `etcd raised the NOSPACE alarm. Defragmenting ${report.voter.name} to reclaim the space that compaction freed.`,
+    clientUrl: clientUrlOf(report.voter),
+    ...(compactRevision === undefined ? {} : { compactRevision }),
   };
+}
+
+function explainNoDefragmentation(view: MemberView, known: readonly VoterReport[]): string {
+  const cramped = known.find((report) => !isWellBelowQuota(view, report) && !hasSpaceForCopy(view, report));
+  if (cramped !== undefined) {
+    return `${cramped.voter.name} cannot be defragmented, because its volume has no space for a copy of the database.`;
+  }
+  const busy = known.find(({ reported }) => reported.flushError !== undefined);
+  if (busy !== undefined) {
+    return `Defragmentation waits until ${busy.voter.name} confirms that no compaction is running (${busy.reported.flushError}).`;
+  }
+  return known.some((report) => isDefragmented(view, report))
+    ? `Defragmentation cannot reclaim enough space: the database must shrink below ${QUOTA_SHARE_MAX * 100}% of its quota. The agent tries again after the next compaction.`
+    : 'Defragmentation has not started, because etcd has not reported its last compaction in its metrics.';
 }
 
 function waitWithSpaceAlarm(status: EtcdStatus, detail: string): Decision {
@@ -144,7 +185,7 @@ function waitWithSpaceAlarm(status: EtcdStatus, detail: string): Decision {
 }
 
 /** A voter and the status that its etcd reported. */
-type VoterReport = { readonly voter: ContactedMember; readonly reported: EtcdStatus };
+type VoterReport = { readonly voter: ContactedMember; readonly reported: VoterStatus };
 
 function reportsOf(view: MemberView, voters: readonly ContactedMember[]): readonly VoterReport[] {
   return voters.flatMap((voter) => {
@@ -155,22 +196,30 @@ function reportsOf(view: MemberView, voters: readonly ContactedMember[]): readon
 
 /** Returns whether a database is well below the quota that its etcd was started with. */
 function isWellBelowQuota(view: MemberView, { voter, reported }: VoterReport): boolean {
+  return reported.dbSizeBytes < disarmBytesOf(view, voter);
+}
+
+/** Returns the size below which the voter's database must be before the alarm is disarmed. */
+function disarmBytesOf(view: MemberView, voter: ContactedMember): number {
   const free = freeSpaceOfVoter(view, voter);
   const { quotaBytes = view.self.quotaBytes } = (free === 'silent' ? reportedFreeSpace(view) : free) ?? {};
-  return reported.dbSizeBytes < quotaBytes * QUOTA_SHARE_MAX;
+  return quotaBytes * QUOTA_SHARE_MAX;
 }
 
 /**
- * Returns whether defragmentation would reclaim enough space. A database well below its quota is defragmented only to
- * free space on its volume.
+ * Returns whether defragmentation is known to reclaim enough space, from the voter's own sizes or because the same data
+ * fits on another voter. A database well below its quota is defragmented only to free space on its volume.
  */
-function isWorthDefragmenting(view: MemberView, report: VoterReport): boolean {
+function isWorthDefragmenting(view: MemberView, report: VoterReport, known: readonly VoterReport[]): boolean {
   const { dbSizeBytes, dbSizeInUseBytes } = report.reported;
   const reclaimed = dbSizeBytes - dbSizeInUseBytes;
-  if (isWellBelowQuota(view, report)) {
-    return reclaimed >= LOG_SEGMENT_BYTES;
+  if (isDefragmented(view, report)) {
+    return false;
   }
-  return reclaimed >= (dbSizeBytes <= QUICK_BYTES_MAX ? RECLAIM_BYTES_MIN : dbSizeBytes * RECLAIM_SHARE_MIN);
+  return isWellBelowQuota(view, report)
+    ? reclaimed >= LOG_SEGMENT_BYTES
+    : reclaimed >= dbSizeBytes * RECLAIM_SHARE_MIN ||
+        known.some(({ reported }) => reported.dbSizeBytes < disarmBytesOf(view, report.voter));
 }
 
 /**

@@ -15,7 +15,9 @@ export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind
     return wait(
       'starting',
       'ClientPortShut',
-      'etcd has joined the cluster and follows the leader. It opens its client port when it has caught up.',
+      etcd.error === undefined
+        ? 'etcd has joined the cluster and follows the leader. It opens its client port when it has caught up.'
+        : `etcd has joined the cluster and has a leader, but ${describeQueryError(etcd.error)}`,
     );
   }
   return view.history.isFirstStart && view.nowMs - etcd.sinceMs < TIMEOUTS_MS.firstLeader
@@ -23,8 +25,16 @@ export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind
     : wait(
         'starting',
         'QuorumLost',
-        'etcd has started, but has no leader. Waiting for a quorum of the voters to be reachable.',
+        `etcd has started, but has no leader. Waiting for a quorum of the voters to be reachable.${etcd.error === undefined ? '' : ` In addition, ${describeQueryError(etcd.error)}`}`,
       );
+}
+
+/** Returns the end of a sentence that quotes the error of the agent's status request, and advice for a TLS error. */
+export function describeQueryError(error: string): string {
+  const advice = /certificate/i.test(error)
+    ? ' Check the TLS certificates of this member, and renew those that have expired.'
+    : '';
+  return `the agent cannot query its client port: ${error}.${advice}`;
 }
 
 /**

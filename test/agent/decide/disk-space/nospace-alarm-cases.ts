@@ -20,9 +20,9 @@ const NOSPACE = { errors: ['memberID:161 alarm:NOSPACE '] } as const;
 type Fill = { readonly dbSizeBytes: number; readonly dbSizeInUseBytes: number };
 export const FULL: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 999_000 };
 export const FRAGMENTED: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 300_000 };
-/** What etcd reports until the next write, although a compaction has freed nearly all of the database. */
+/** A database that is over its quota, and seems to gain less than a tenth. */
 const UNCOUNTED: Fill = { dbSizeBytes: 1_000_000, dbSizeInUseBytes: 920_000 };
-const LARGE: Fill = { dbSizeBytes: 2_000_000_000, dbSizeInUseBytes: 1_900_000_000 };
+export const LARGE: Fill = { dbSizeBytes: 2_000_000_000, dbSizeInUseBytes: 1_900_000_000 };
 export const LOW: Fill = { dbSizeBytes: 300_000, dbSizeInUseBytes: 299_000 };
 
 /** Returns ordinal 1 as the leader during a NOSPACE alarm. `fills` has the database sizes by ordinal. */
@@ -50,6 +50,11 @@ function statusOf(ordinal: number, fill: Fill): EtcdStatus {
     throw new Error('expected a running etcd');
   }
   return etcd.status;
+}
+
+/** Returns `view` with `compactRevision` as the last compaction that the agent has measured. */
+export function afterCompaction(view: MemberView, compactRevision: number): MemberView {
+  return { ...view, keyHistory: { compactRevision, keys: 1, unchangedForMs: 0 } };
 }
 
 function aFollower(fill: Fill): MemberView {
@@ -97,13 +102,12 @@ export const SPACE_CASES: readonly DecisionCase[] = [
     expected: 'disarm-space-alarm SpaceReclaimed',
   },
   {
-    behaviour: 'keeps the alarm if one database is full of live data',
-    view: anExhaustedView([LOW, LOW, FULL]),
+    behaviour: 'keeps the alarm if the databases are full of live data',
+    view: anExhaustedView([FULL, FULL, FULL]),
     expected: 'wait SpaceExhausted',
   },
   {
-    behaviour:
-      'defragments a small database that seems to gain little, since etcd may not have counted it yet',
+    behaviour: 'defragments a database that seems to gain little, if the same data fits on another voter',
     view: anExhaustedView([LOW, LOW, UNCOUNTED]),
     expected: 'defragment SpaceExhausted',
   },
@@ -118,9 +122,9 @@ export const SPACE_CASES: readonly DecisionCase[] = [
     expected: 'settled Serving',
   },
   {
-    behaviour: 'does not defragment a large database for a small gain, because that blocks its member',
-    view: anExhaustedView([LOW, LOW, LARGE]),
-    expected: 'wait SpaceExhausted',
+    behaviour: 'defragments a large database after a compaction, although it seems to gain little',
+    view: afterCompaction(anExhaustedView([LARGE, LARGE, LARGE]), 7),
+    expected: 'defragment SpaceExhausted',
   },
   {
     behaviour: 'does not defragment while a voter does not report its database size',
