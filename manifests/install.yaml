@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:0f1aec9ed77951e9b1d390101d0a471f8b26bb6a5987c90fd81fcc2f2776c1c5
+# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
 #
 #   kubectl apply --server-side -f install.yaml
 ---

@@ -18,7 +18,7 @@ groups:
           severity: critical
         annotations:
           summary: etcd cluster has no leader
-          description: Members of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are running, but none of them has a leader, so writes fail. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
+          description: No member of cluster {{ $labels.namespace }}/{{ $labels.cluster }} has a leader, so writes fail. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
           runbook_url: docs/runbooks/EtcdNoLeader.md
       - alert: EtcdQuorumAtRisk
         expr: (min by (cluster, namespace) (quorate_cluster_spare_voters) or min by (cluster, namespace) (last_over_time(quorate_cluster_spare_voters[4m]))) == 0 and (max by (cluster, namespace) (quorate_cluster_members_wanted) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_wanted[4m]))) >= 3 and (max by (cluster, namespace) (etcd_cluster_health) or max by (cluster, namespace) (last_over_time(etcd_cluster_health[4m]))) == 1

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:0f1aec9ed77951e9b1d390101d0a471f8b26bb6a5987c90fd81fcc2f2776c1c5
+# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---
@@ -112,7 +112,7 @@ spec:
             severity: critical
           annotations:
             summary: etcd cluster has no leader
-            description: Members of cluster {{ $labels.namespace }}/{{ $labels.cluster }} are running, but none of them has a leader, so writes fail. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
+            description: No member of cluster {{ $labels.namespace }}/{{ $labels.cluster }} has a leader, so writes fail. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
             runbook_url: docs/runbooks/EtcdNoLeader.md
         - alert: EtcdQuorumAtRisk
           expr: (min by (cluster, namespace) (quorate_cluster_spare_voters) or min by (cluster, namespace) (last_over_time(quorate_cluster_spare_voters[4m]))) == 0 and (max by (cluster, namespace) (quorate_cluster_members_wanted) or max by (cluster, namespace) (last_over_time(quorate_cluster_members_wanted[4m]))) >= 3 and (max by (cluster, namespace) (etcd_cluster_health) or max by (cluster, namespace) (last_over_time(etcd_cluster_health[4m]))) == 1

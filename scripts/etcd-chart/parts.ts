@@ -26,7 +26,7 @@ import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { POD_ADDRESS_VARIABLE, RESTORE_PORT } from '../../src/resources/restore/restore-job-config.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
 import { resolveStandaloneSpec } from '../generate-standalone.ts';
-import { chartAlerts } from './alerts.ts';
+import { chartAlerts } from '../monitoring/rule-file.ts';
 
 const NAME = '__NAME__';
 const NAMESPACE = '__NAMESPACE__';
@@ -55,7 +55,7 @@ export function chartParts(): object {
     ),
     rules: { agent: agentRole(plain).rules, ...chartRules() },
     certificates: certificates(),
-    alerts: chartAlerts(`cluster="${NAME}",namespace="${NAMESPACE}"`),
+    alerts: chartAlerts({ name: NAME, namespace: NAMESPACE }),
   };
 }
 

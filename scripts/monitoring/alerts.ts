@@ -1,13 +1,18 @@
 /**
- * Defines the Prometheus alerts. The chart's rules and `manifests/monitoring` are generated from this list. Each alert
- * has a runbook in docs/runbooks.
+ * Defines the Prometheus alerts. The rules of both charts and `manifests/monitoring` are generated from this list. Each
+ * alert has a runbook in docs/runbooks.
  */
+
+/** A release of the etcd chart. `name` is the name of its StatefulSet. */
+export type Release = { readonly name: string; readonly namespace: string };
 
 export type Alert = {
   /** The name of the alert and of its runbook. */
   readonly name: string;
   /** The PromQL expression. */
   readonly expression: string;
+  /** The expression for a release of the etcd chart, which has no operator. Absent if the chart lacks the alert. */
+  readonly chartExpression?: (release: Release) => string;
   /** How long the expression must be true before the alert fires. */
   readonly for: string;
   /** `critical` pages the on-call engineer. `warning` should be handled within a day, and `info` within a week. */
@@ -56,6 +61,50 @@ function aggregatePerCluster(
 /** Only the chart's PodMonitor sets these labels, so the rules ignore any other etcd, such as that of the control plane. */
 const MANAGED_MEMBERS = '{cluster!="",member!=""}';
 
+/** Returns the selector for the members or the agents of a release, as the etcd chart's PodMonitor labels them. */
+function scrapedFrom({ name, namespace }: Release, job: 'member' | 'agent' = 'member'): string {
+  return `{cluster="${name}",namespace="${namespace}",job="quorate-${job}"}`;
+}
+
+/** Returns PromQL that is 1 for each member that has a leader, and 0 for the others, including those that are down. */
+function hasLeader(release: Release): string {
+  return `etcd_server_has_leader${scrapedFrom(release)} or 0 * up${scrapedFrom(release)}`;
+}
+
+function slowDisk(members: string): string {
+  return `histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket${members}[5m]))) > 0.5`;
+}
+
+function frequentLeaderChanges(members: string): string {
+  return `max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total${members}[15m])) >= 4`;
+}
+
+/**
+ * Returns PromQL on the metrics of kube-state-metrics. It matches if no backup has succeeded since a Job failed, if the
+ * last scheduled backup has not succeeded within an hour, or if a Job is an hour late. Hibernation suspends the CronJob.
+ */
+function staleChartBackup({ name, namespace }: Release): string {
+  const cronJob = (metric: string): string =>
+    `max by (namespace) (kube_cronjob_${metric}{namespace="${namespace}",cronjob="${name}-backup"})`;
+  const jobs = `namespace="${namespace}",job_name=~"${name}-backup-[0-9]+"`;
+  const failed = `max by (namespace) (kube_job_created{${jobs}} and on (job_name) kube_job_failed{${jobs},condition="true"} == 1)`;
+  const withoutSuccessSince = (time: string): string =>
+    `(${time} unless ${cronJob('status_last_successful_time')} >= ${time})`;
+  const stale = [
+    withoutSuccessSince(failed),
+    `time() - ${withoutSuccessSince(cronJob('status_last_schedule_time'))} > 3600`,
+    `time() - ${cronJob('next_schedule_time')} > 3600`,
+  ].join(' or ');
+  const active = `(${stale}) unless ${cronJob('spec_suspend')} == 1`;
+  return `label_replace(label_replace(${active}, "cluster", "${name}", "", ""), "backup", "${name}-backup", "", "")`;
+}
+
+/** The agents label a certificate by its use. The certificate for the side `client` is the server certificate. */
+function expiringChartCertificate(release: Release): string {
+  const bySide = `label_replace(quorate_certificate_expiry_seconds${scrapedFrom(release, 'agent')}, "certificate", "$1", "side", "(.+)")`;
+  return `min by (cluster, namespace, certificate) (label_replace(${bySide}, "certificate", "server", "side", "client")) < 7 * 86400`;
+}
+
 export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdClusterDown',
@@ -69,10 +118,11 @@ export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdNoLeader',
     expression: `max by (cluster, namespace) (etcd_server_has_leader${MANAGED_MEMBERS}) == 0`,
+    chartExpression: (release) => `max by (cluster, namespace) (${hasLeader(release)}) == 0`,
     for: '1m',
     severity: 'critical',
     summary: 'etcd cluster has no leader',
-    description: `Members of cluster ${CLUSTER} are running, but none of them has a leader, so writes fail. ${FIND_CAUSE}`,
+    description: `No member of cluster ${CLUSTER} has a leader, so writes fail. ${FIND_CAUSE}`,
   },
   {
     name: 'EtcdQuorumAtRisk',
@@ -85,6 +135,7 @@ export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdMemberDown',
     expression: `${minPerCluster('quorate_member_serving', 'member')} == 0 unless on (cluster, namespace, member) quorate_member_learner_since_timestamp_seconds`,
+    chartExpression: (release) => `min by (cluster, namespace, member) (${hasLeader(release)}) == 0`,
     for: '10m',
     severity: 'warning',
     summary: 'etcd member is down',
@@ -143,6 +194,8 @@ export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdDatabaseNearQuota',
     expression: `${maxPerCluster('quorate_cluster_database_size_bytes')} / ${maxPerCluster('quorate_cluster_database_quota_bytes')} > 0.8`,
+    chartExpression: (release) =>
+      `max by (cluster, namespace) (etcd_mvcc_db_total_size_in_bytes${scrapedFrom(release)} / etcd_server_quota_backend_bytes${scrapedFrom(release)}) > 0.8`,
     for: '10m',
     severity: 'warning',
     summary: 'etcd database is close to its quota',
@@ -150,7 +203,8 @@ export const ALERTS: readonly Alert[] = [
   },
   {
     name: 'EtcdDiskSlow',
-    expression: `histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket${MANAGED_MEMBERS}[5m]))) > 0.5`,
+    expression: slowDisk(MANAGED_MEMBERS),
+    chartExpression: (release) => slowDisk(scrapedFrom(release)),
     for: '10m',
     severity: 'warning',
     summary: 'Disk of an etcd member is slow',
@@ -158,7 +212,8 @@ export const ALERTS: readonly Alert[] = [
   },
   {
     name: 'EtcdLeaderFlapping',
-    expression: `max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total${MANAGED_MEMBERS}[15m])) >= 4`,
+    expression: frequentLeaderChanges(MANAGED_MEMBERS),
+    chartExpression: (release) => frequentLeaderChanges(scrapedFrom(release)),
     for: '5m',
     severity: 'warning',
     summary: 'etcd cluster has frequent leader changes',
@@ -167,6 +222,7 @@ export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdBackupStale',
     expression: `${maxPerCluster('quorate_backup_late', 'backup')} == 1`,
+    chartExpression: staleChartBackup,
     for: '5m',
     severity: 'warning',
     summary: 'Scheduled backup of an etcd cluster is overdue or failing',
@@ -191,6 +247,7 @@ export const ALERTS: readonly Alert[] = [
   {
     name: 'EtcdCertificateExpiring',
     expression: `${minPerCluster('quorate_certificate_expiry_seconds{certificate!=""}', 'certificate')} < 7 * 86400`,
+    chartExpression: expiringChartCertificate,
     for: '1h',
     severity: 'warning',
     summary: 'Certificate of an etcd cluster is about to expire',

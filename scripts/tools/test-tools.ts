@@ -47,7 +47,7 @@ const TOOLS: readonly TestTool[] = [
   goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),
   goTool(
     PROMTOOL,
-    'test/{integration/{alerts,etcd-chart-values,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',
+    'test/{integration/{alerts,etcd-chart-*,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',
   ),
   goTool(PROMETHEUS, 'test/e2e/on-call/*'),
   {

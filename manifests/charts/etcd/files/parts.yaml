@@ -1646,32 +1646,60 @@ alerts:
     labels:
       severity: "critical"
     annotations:
-      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: no member has a leader, so the cluster is unavailable. Check the logs of the container agent."
+      summary: "etcd cluster has no leader"
+      description: "No member of cluster {{ $labels.namespace }}/{{ $labels.cluster }} has a leader, so writes fail. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause."
+      runbook_url: "docs/runbooks/EtcdNoLeader.md"
   - alert: "EtcdMemberDown"
-    expr: "min by (cluster, namespace, member) (up{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}) == 0"
+    expr: "min by (cluster, namespace, member) (etcd_server_has_leader{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"} or 0 * up{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}) == 0"
     for: "10m"
     labels:
       severity: "warning"
     annotations:
-      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: {{ $labels.member }} does not respond. Check the log of its container agent."
+      summary: "etcd member is down"
+      description: "Member {{ $labels.namespace }}/{{ $labels.member }} has not served clients for 10 minutes. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause."
+      runbook_url: "docs/runbooks/EtcdMemberDown.md"
   - alert: "EtcdDatabaseNearQuota"
     expr: "max by (cluster, namespace) (etcd_mvcc_db_total_size_in_bytes{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"} / etcd_server_quota_backend_bytes{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}) > 0.8"
     for: "10m"
     labels:
       severity: "warning"
     annotations:
-      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: the database uses more than 80% of its quota. Enable compaction, or raise quota-backend-bytes."
+      summary: "etcd database is close to its quota"
+      description: "The database of cluster {{ $labels.namespace }}/{{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its quota. At 100%, etcd rejects writes. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to see what to do."
+      runbook_url: "docs/runbooks/EtcdDatabaseNearQuota.md"
   - alert: "EtcdDiskSlow"
     expr: "histogram_quantile(0.99, sum by (cluster, namespace, member, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}[5m]))) > 0.5"
     for: "10m"
     labels:
       severity: "warning"
     annotations:
-      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: the disk of {{ $labels.member }} is slow. Use a faster StorageClass."
+      summary: "Disk of an etcd member is slow"
+      description: "The 99th percentile of WAL fsync latency on member {{ $labels.namespace }}/{{ $labels.member }} is {{ $value | humanizeDuration }}. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause."
+      runbook_url: "docs/runbooks/EtcdDiskSlow.md"
   - alert: "EtcdLeaderFlapping"
     expr: "max by (cluster, namespace) (increase(etcd_server_leader_changes_seen_total{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-member\"}[15m])) >= 4"
     for: "5m"
     labels:
       severity: "warning"
     annotations:
-      summary: "etcd cluster {{ $labels.namespace }}/{{ $labels.cluster }}: the leader changes often. Check the disks, the CPU and the network."
+      summary: "etcd cluster has frequent leader changes"
+      description: "Cluster {{ $labels.namespace }}/{{ $labels.cluster }} has had {{ $value | humanize }} leader changes in the last 15 minutes. Writes stall at each change. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to see the leader changes and related Events."
+      runbook_url: "docs/runbooks/EtcdLeaderFlapping.md"
+  - alert: "EtcdBackupStale"
+    expr: "label_replace(label_replace(((max by (namespace) (kube_job_created{namespace=\"__NAMESPACE__\",job_name=~\"__NAME__-backup-[0-9]+\"} and on (job_name) kube_job_failed{namespace=\"__NAMESPACE__\",job_name=~\"__NAME__-backup-[0-9]+\",condition=\"true\"} == 1) unless max by (namespace) (kube_cronjob_status_last_successful_time{namespace=\"__NAMESPACE__\",cronjob=\"__NAME__-backup\"}) >= max by (namespace) (kube_job_created{namespace=\"__NAMESPACE__\",job_name=~\"__NAME__-backup-[0-9]+\"} and on (job_name) kube_job_failed{namespace=\"__NAMESPACE__\",job_name=~\"__NAME__-backup-[0-9]+\",condition=\"true\"} == 1)) or time() - (max by (namespace) (kube_cronjob_status_last_schedule_time{namespace=\"__NAMESPACE__\",cronjob=\"__NAME__-backup\"}) unless max by (namespace) (kube_cronjob_status_last_successful_time{namespace=\"__NAMESPACE__\",cronjob=\"__NAME__-backup\"}) >= max by (namespace) (kube_cronjob_status_last_schedule_time{namespace=\"__NAMESPACE__\",cronjob=\"__NAME__-backup\"})) > 3600 or time() - max by (namespace) (kube_cronjob_next_schedule_time{namespace=\"__NAMESPACE__\",cronjob=\"__NAME__-backup\"}) > 3600) unless max by (namespace) (kube_cronjob_spec_suspend{namespace=\"__NAMESPACE__\",cronjob=\"__NAME__-backup\"}) == 1, \"cluster\", \"__NAME__\", \"\", \"\"), \"backup\", \"__NAME__-backup\", \"\", \"\")"
+    for: "5m"
+    labels:
+      severity: "warning"
+    annotations:
+      summary: "Scheduled backup of an etcd cluster is overdue or failing"
+      description: "Backup schedule {{ $labels.backup }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} is overdue or failing. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause."
+      runbook_url: "docs/runbooks/EtcdBackupStale.md"
+  - alert: "EtcdCertificateExpiring"
+    expr: "min by (cluster, namespace, certificate) (label_replace(label_replace(quorate_certificate_expiry_seconds{cluster=\"__NAME__\",namespace=\"__NAMESPACE__\",job=\"quorate-agent\"}, \"certificate\", \"$1\", \"side\", \"(.+)\"), \"certificate\", \"server\", \"side\", \"client\")) < 7 * 86400"
+    for: "1h"
+    labels:
+      severity: "warning"
+    annotations:
+      summary: "Certificate of an etcd cluster is about to expire"
+      description: "Certificate {{ $labels.certificate }} of cluster {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }} and has not been renewed. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause."
+      runbook_url: "docs/runbooks/EtcdCertificateExpiring.md"

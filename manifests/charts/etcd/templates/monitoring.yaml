@@ -29,6 +29,13 @@ spec:
 {{- end }}
 {{- $rule := .Values.metrics.prometheusRule }}
 {{- if $rule.enabled }}
+{{- $alerts := list }}
+{{- range (include "etcd.parts" . | fromYaml).alerts }}
+{{- if or $.Values.backup.schedule (ne .alert "EtcdBackupStale") }}
+{{- $_ := set .annotations "runbook_url" (replace "docs/runbooks" ($rule.runbooks | default "docs/runbooks") .annotations.runbook_url) }}
+{{- $alerts = append $alerts . }}
+{{- end }}
+{{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -36,5 +43,5 @@ metadata: {{- include "etcd.metadata" (dict "root" . "namespace" $rule.namespace
 spec:
   groups:
     - name: {{ quote $name }}
-      rules: {{- concat (include "etcd.parts" . | fromYaml).alerts $rule.rules | toYaml | nindent 8 }}
+      rules: {{- concat $alerts $rule.rules | toYaml | nindent 8 }}
 {{- end }}
