@@ -47,6 +47,9 @@ const EXPECTED_DENIALS: PermissionExceptions = {
     'a cluster requests TLS in a namespace that has not granted the operator access to Secrets (SecretsForbidden)',
 };
 
+/** A test runs the plugin with this ServiceAccount, in place of a user. */
+const PLUGIN_USER_ACCOUNT = /:plugin-user$/;
+
 /** The names of all clusters are normalized to this name, so that one Role represents them all. */
 const CLUSTER = 'demo';
 
@@ -61,6 +64,7 @@ export function checkRunPermissions(run: AuditedRun): PermissionReport {
   const known = (call: AuditedCall): boolean =>
     call.account === operator?.account ||
     CHART_JOB_ACCOUNT.test(call.account) ||
+    PLUGIN_USER_ACCOUNT.test(call.account) ||
     asAgentCall(call, isTestNamespace) !== undefined ||
     ofJob(call, isTestNamespace) !== undefined;
   const unknownCalls = calls.filter(

@@ -49,11 +49,11 @@ describe('kubectl etcd', () => {
       const server = await serveScriptedApi(t);
       const config = await kubeconfigOf(t, server.origin);
       const running = runProgram(PROGRAM, ['status', '--kubeconfig', config]);
-      for (let requests = 0; requests < 4; requests++) {
+      for (let requests = 0; requests < 5; requests++) {
         const visit = await server.next();
         if (visit.path.endsWith('/version')) {
           visit.answer(200, { major: '1', minor });
-        } else if (/\/(pods|deployments)$/.test(visit.path)) {
+        } else if (/\/(pods|deployments|statefulsets)$/.test(visit.path)) {
           visit.answer(200, { metadata: { resourceVersion: '1' }, items: [] });
         } else {
           visit.answer(404, '404 page not found');

@@ -11,10 +11,11 @@ import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { clusterNotFoundError, findClusters } from '../inspect/find-clusters.ts';
+import { clusterNotFoundError } from '../inspect/find-clusters.ts';
 import { findOperators } from '../inspect/find-operators.ts';
 import { type ClusterReport, clusterReportOf } from '../output/status-output-data.ts';
 import { renderCluster, renderClusters, type StatusRenderContext } from '../output/status-table.ts';
+import { findClustersAndReleases } from '../release/find-releases.ts';
 import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type StatusArguments = {
@@ -50,8 +51,12 @@ async function statusText(
   program: string,
   signal: AbortSignal,
 ): Promise<string> {
-  const [clusters, operators] = await Promise.all([
-    findClusters(access, allNamespaces ? undefined : access.namespace, signal),
+  const [{ clusters, names }, operators] = await Promise.all([
+    findClustersAndReleases(
+      access,
+      { namespace: allNamespaces ? undefined : access.namespace, name },
+      signal,
+    ),
     findOperators(access.api, signal),
   ]);
   const atMs = Date.now();
@@ -61,15 +66,10 @@ async function statusText(
     const result = { observedAt: timestampOf(atMs), clusters: reports };
     return resultText(output, result, listText(reports, allNamespaces, access, context));
   }
-  const matching = reports.filter((each) => each.name === name);
-  if (matching.length === 0) {
-    throw clusterNotFoundError(
-      access,
-      name,
-      reports.map((each) => each.name),
-    );
+  if (reports.length === 0) {
+    throw clusterNotFoundError(access, name, names);
   }
-  return matching
+  return reports
     .map((report) =>
       resultText(output, { observedAt: timestampOf(atMs), ...report }, renderCluster(report, context)),
     )

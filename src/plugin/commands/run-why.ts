@@ -9,6 +9,7 @@ import { explain } from '../diagnose/explain-cluster-problems.ts';
 import { observeCluster } from '../inspect/observe-cluster.ts';
 import { resolveMemberName } from '../inspect/resolve-member-name.ts';
 import { explanationText } from '../output/format-problem-explanation.ts';
+import { findClusterOrRelease } from '../release/find-releases.ts';
 import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
 type WhyArguments = {
@@ -20,7 +21,7 @@ type WhyArguments = {
 export function runWhy({ name, member, output }: WhyArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
     const observation = await showProgressIfSlow(`Inspecting ${name}`, () =>
-      observeCluster(access, name, signal),
+      observeCluster(access, name, signal, findClusterOrRelease),
     );
     const memberName = member === undefined ? undefined : resolveMemberName(observation, member);
     const explanation = explain(observation, memberName, commandPrefixesOf(command));

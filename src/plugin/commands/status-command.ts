@@ -13,7 +13,7 @@ Exit status: 0 the status was printed, 1 the status could not be read, 2 usage e
 export function statusCommand(): Command {
   return new Command('status')
     .description('list the clusters in a namespace, or show one cluster and its members')
-    .argument('[name]', 'name of an EtcdCluster')
+    .argument('[name]', 'name of an EtcdCluster, or of the StatefulSet of an etcd chart release')
     .option('-A, --all-namespaces', 'list the clusters in all namespaces', false)
     .option('-w, --watch', 'keep updating the output until Ctrl-C', false)
     .addOption(outputOption())

@@ -10,7 +10,7 @@ Exit status: 0 no problem was found, 1 a problem was found or the cluster could 
 export function whyCommand(): Command {
   return new Command('why')
     .description('explain what is wrong with a cluster or a member, and what to do next')
-    .argument('<name>', 'name of the EtcdCluster')
+    .argument('<name>', 'name of the EtcdCluster, or of the StatefulSet of an etcd chart release')
     .argument('[member]', 'member to explain, such as demo-2 or 2')
     .addOption(outputOption())
     .addHelpText('after', HELP)

@@ -73,7 +73,10 @@ function describeCluster(observation: Observation): string {
   if (progress !== undefined || activity !== undefined) {
     return `${name} is ${activity ?? `in phase ${cluster.status?.phase}, with a change in progress`}. ${progress?.message ?? ''}`.trim();
   }
-  if (!isStatusConfirmed(observation)) {
+  if (observation.release?.agentsUnread !== undefined) {
+    return `The Pods of ${name} show no problem, but the status of the agents could not be read.`;
+  }
+  if (observation.release === undefined && !isStatusConfirmed(observation)) {
     return `The status of ${name} reports no problem, but may be outdated: neither a member nor the operator's Lease could confirm that the status is current.`;
   }
   const serving = pods.filter(({ ready }) => ready).length;

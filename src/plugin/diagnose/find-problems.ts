@@ -32,6 +32,9 @@ export function findClusterProblems(observation: Observation, member?: string): 
     ...findMissingPods(observation),
     ...findBlockedAgents(observation),
   ];
+  if (observation.release !== undefined) {
+    return findReleaseProblems(observation, [...memberProblems, ...findWarnings(observation)], member);
+  }
   if (member !== undefined) {
     const own = [...memberProblems, ...findWarnings(observation)].filter((each) => each.member === member);
     return own.length > 0 ? own : findUnreadyMember(observation, member);
@@ -54,6 +57,26 @@ export function findClusterProblems(observation: Observation, member?: string): 
   ]);
 }
 
+/** The Pod of a member explains more than its agent does, but an expired certificate explains both. */
+function findReleaseProblems(
+  { release }: Observation,
+  known: readonly ClusterProblem[],
+  member: string | undefined,
+): readonly ClusterProblem[] {
+  const problems = release?.problems ?? [];
+  const expired = problems.filter(({ reason }) => reason === 'CertificateExpired');
+  const others = problems.filter(
+    (each) => each.member === undefined || known.every((it) => it.member !== each.member),
+  );
+  const all = distinct([...expired, ...known, ...others]);
+  return member === undefined ? all : all.filter((each) => each.member === member);
+}
+
+/** The advice of the diagnosis table names fields of an EtcdCluster, which a release does not have. */
+function adviserOf(release: Observation['release']): typeof withRemedy {
+  return release === undefined ? withRemedy : (text) => text.replace(/[^.!?]$/, '$&.');
+}
+
 function distinct(problems: readonly ClusterProblem[]): readonly ClusterProblem[] {
   return problems.filter(
     ({ reason, member, object }, index) =>
@@ -73,7 +96,7 @@ function findDataLoss({ cluster }: Observation): readonly ClusterProblem[] {
   return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];
 }
 
-function findStuckPods({ pods = [], atMs }: Observation): readonly ClusterProblem[] {
+function findStuckPods({ pods = [], atMs, release }: Observation): readonly ClusterProblem[] {
   return pods.flatMap((pod): readonly ClusterProblem[] => {
     const { name: member, problem } = pod;
     if (pod.isNodeLost) {
@@ -95,13 +118,18 @@ function findStuckPods({ pods = [], atMs }: Observation): readonly ClusterProble
             reason: asExternalReason(reason),
             member,
             container,
-            message: withRemedy(message, reason, container),
+            message: adviserOf(release)(message, reason, container),
           },
         ];
   });
 }
 
-function findUnboundPvcs({ claims, recentEvents: events, cluster }: Observation): readonly ClusterProblem[] {
+function findUnboundPvcs({
+  claims,
+  recentEvents: events,
+  cluster,
+  release,
+}: Observation): readonly ClusterProblem[] {
   return claims
     .filter(({ hasVolume, deleting }) => !hasVolume && !deleting)
     .flatMap(({ name, ordinal }): readonly ClusterProblem[] => {
@@ -112,7 +140,7 @@ function findUnboundPvcs({ claims, recentEvents: events, cluster }: Observation)
             {
               reason: asExternalReason(event.reason),
               member: `${cluster.metadata.name}-${ordinal}`,
-              message: withRemedy(`The PVC has no volume: ${event.message}`),
+              message: adviserOf(release)(`The PVC has no volume: ${event.message}`),
             },
           ];
     });
@@ -124,6 +152,7 @@ function findMissingPods({
   pods,
   replicas,
   recentEvents: events,
+  release,
 }: Observation): readonly ClusterProblem[] {
   const { name } = cluster.metadata;
   const { size = 0 } = cluster.status ?? {};
@@ -141,7 +170,7 @@ function findMissingPods({
           message: `${names}, and Kubernetes reports no reason.`,
         },
       ]
-    : [{ reason: asExternalReason(event.reason), message: `${names}: ${withRemedy(event.message)}` }];
+    : [{ reason: asExternalReason(event.reason), message: `${names}: ${adviserOf(release)(event.message)}` }];
 }
 
 /** Returns the failure that keeps the operator from creating the Pods of a cluster that has not lost quorum. */
@@ -166,10 +195,10 @@ function findHungMembers({ cluster }: Observation): readonly ClusterProblem[] {
 }
 
 /** Returns the members whose agents need manual intervention, according to the cluster's status. */
-function findBlockedAgents({ cluster }: Observation): readonly ClusterProblem[] {
+function findBlockedAgents({ cluster, release }: Observation): readonly ClusterProblem[] {
   return (cluster.status?.members ?? []).flatMap(({ name: member, reason = '', message = '' }) =>
     needsManualIntervention(reason)
-      ? [{ reason: asExternalReason(reason), member, message: withRemedy(message, reason) }]
+      ? [{ reason: asExternalReason(reason), member, message: adviserOf(release)(message, reason) }]
       : [],
   );
 }
@@ -222,12 +251,12 @@ function conditions(
 }
 
 /** Returns issues that do not affect availability yet, but need action. */
-function findWarnings({ cluster, backups }: Observation): readonly ClusterProblem[] {
+function findWarnings({ cluster, backups, release }: Observation): readonly ClusterProblem[] {
   const { members = [], conditions: all = [] } = cluster.status ?? {};
   return [
     ...members.flatMap(({ name: member, reason = '', message = '' }) =>
       isAgentWarningReason(reason)
-        ? [{ reason: asExternalReason(reason), member, message: withRemedy(message, reason) }]
+        ? [{ reason: asExternalReason(reason), member, message: adviserOf(release)(message, reason) }]
         : [],
     ),
     ...all.flatMap(({ type, status, reason, message }) =>

@@ -15,6 +15,7 @@ export function timelineOf(observation: Observation, member?: string): readonly 
     ...pods.flatMap(podEntries),
     ...clusterConditionEntries(observation),
     ...jobConditionEntries(observation),
+    ...releaseJobEntries(observation),
   ]
     .filter(({ atMs, subject }) => !Number.isNaN(atMs) && (member === undefined || subject.endsWith(member)))
     .filter(({ reason }) => !ROUTINE_REASONS.has(reason))
@@ -134,6 +135,20 @@ function jobConditionEntries({ backups, restores }: Observation): readonly Timel
       conditions.map((each) => conditionEntry(name, each, phase !== 'Pending' && phase !== 'Failed')),
     ),
   ];
+}
+
+/** A running backup of a release is no problem, so only the timeline shows its progress. */
+function releaseJobEntries({ release, atMs }: Observation): readonly TimelineEntry[] {
+  return (release?.jobs ?? [])
+    .filter(({ state }) => state === 'backing-up')
+    .map(({ name, detail }) => ({
+      atMs,
+      by: 'Job',
+      subject: name,
+      reason: 'Running',
+      message: detail,
+      isWarning: false,
+    }));
 }
 
 function conditionEntry(subject: string, condition: Condition, isExpected: boolean): TimelineEntry {

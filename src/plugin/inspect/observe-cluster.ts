@@ -26,13 +26,17 @@ import { probeMembers } from './probe-members.ts';
 /** An agent logs little except changes of its decision. */
 const LOG_LINES = 200;
 
-/** @throws CtlError if the cluster does not exist or cannot be read */
+/** @throws CtlError if `find` finds no cluster with this name */
 export async function observeCluster(
   access: Access,
   name: string,
   signal: AbortSignal,
+  find = findClusterByName,
 ): Promise<Observation> {
-  const unseen: string[] = [];
+  const inspected = await find(access, name, signal);
+  const { release } = inspected;
+  const unseen =
+    release?.agentsUnread === undefined ? [] : [`the status of the agents: ${release.agentsUnread}`];
   const list = async (type: ResourceType, labelSelector?: string): Promise<readonly LiveObject[]> => {
     const listed = await listAll(access.api, type, { namespace: access.namespace, labelSelector }, signal);
     if (listed.kind !== 'done') {
@@ -41,14 +45,13 @@ export async function observeCluster(
     }
     return listed.value;
   };
-  const [inspected, set, claims, events, backups, restores, operators] = await Promise.all([
-    findClusterByName(access, name, signal),
+  const [set, claims, events, backups, restores, operators] = await Promise.all([
     access.api.read(STATEFUL_SET, { namespace: access.namespace, name }, signal),
     list(CLAIM, `${CLUSTER_LABEL}=${name}`),
     list(EVENT),
-    list(ETCD_BACKUP),
-    list(ETCD_RESTORE),
-    findOperators(access.api, signal),
+    release ? [] : list(ETCD_BACKUP),
+    release ? [] : list(ETCD_RESTORE),
+    release ? [] : findOperators(access.api, signal),
   ]);
   const own = {
     backups: backups.map(readBackup).filter(({ spec }) => spec.clusterName === name),
@@ -56,10 +59,10 @@ export async function observeCluster(
   };
   const [decisions, probes] = await Promise.all([
     decisionsOf(access, inspected, unseen, signal),
-    probeMembers(access, inspected.pods ?? [], signal),
+    release ? {} : probeMembers(access, inspected.pods ?? [], signal),
   ]);
   const parts = { cluster: name, claims: pvcNamePrefix(name), etcdContainer: ETCD_CONTAINER };
-  const subjects = subjectsOf(name, [...own.backups, ...own.restores]);
+  const subjects = subjectsOf(name, [...own.backups, ...own.restores, ...(release?.jobs ?? [])]);
   return {
     ...inspected,
     ...own,

@@ -4,6 +4,7 @@ import type { OperatorDeployment } from '../../resources/diagnosis/diagnosis-ent
 import type { ObservedClaim, ObservedPod, TypedCluster } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
+import type { ClusterProblem } from '../diagnose/cluster-problem.ts';
 
 /** One cluster and its Pods. */
 export type InspectedCluster = {
@@ -12,6 +13,24 @@ export type InspectedCluster = {
   readonly specChangedAtMs: number | undefined;
   /** Sorted by ordinal; undefined if the user cannot list Pods. */
   readonly pods: readonly InspectedPod[] | undefined;
+  /** Set for a release of the etcd chart. The plugin then computes `cluster` from the StatefulSet and the agents. */
+  readonly release?: InspectedRelease;
+};
+
+type InspectedRelease = {
+  /** The problems that the agents' statuses and the Jobs show, causes first. */
+  readonly problems: readonly ClusterProblem[];
+  /** Why the user cannot query the agents, if so. */
+  readonly agentsUnread: string | undefined;
+  /** The newest Job of each task, unless it has succeeded. */
+  readonly jobs: readonly ReleaseJob[];
+};
+
+export type ReleaseJob = {
+  readonly name: string;
+  readonly state: 'failed' | 'unfinished' | 'backing-up';
+  /** A sentence with the last log line of the Job, or with the reason why its Pod cannot run. */
+  readonly detail: string;
 };
 
 /** A Pod as Kubernetes reports it. The agent's report is in the cluster's status. */

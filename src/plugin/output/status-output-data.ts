@@ -49,7 +49,9 @@ export function clusterReportOf(
   operators: readonly InspectedOperator[] = [],
 ): ClusterReport {
   const { metadata, spec, status = {} } = inspected.cluster;
-  const stale = stalenessOf(inspected, atMs) ?? operatorOutage(operators, atMs);
+  const stale = inspected.release
+    ? undefined
+    : (stalenessOf(inspected, atMs) ?? operatorOutage(operators, atMs));
   return {
     namespace: metadata.namespace ?? 'default',
     name: metadata.name,

@@ -110,6 +110,11 @@ export const QUORATE_ROWS = [
     reasons: ['BackupLate', 'BackupRetried', 'BackupFailed', 'ArchiveInterrupted'],
     command: describeBackups,
   },
+  {
+    cause: 'JobFailed',
+    reasons: ['JobFailed'],
+    command: ({ programs }, { object }) => `${programs.kubectl} logs ${object}`,
+  },
   { cause: 'HistoryGrowing', reasons: ['HistoryGrowing'], command: patchSpec(() => COMPACTION_PATCH) },
   { cause: 'PredecessorFound', reasons: ['PredecessorBackups'], command: restorePredecessor },
   {

@@ -37,6 +37,8 @@ export type OperatorDeployment = {
 export type CommandContext = {
   readonly programs: CommandPrefixes;
   readonly cluster: TypedCluster;
+  /** Set for a release of the etcd chart. No EtcdCluster exists then, so no command may refer to one. */
+  readonly release?: object;
   readonly pods: readonly { readonly name: string; readonly nodeName: string | undefined }[] | undefined;
   readonly backups: readonly CachedBackup[];
   readonly restores: readonly CachedRestore[];

@@ -75,7 +75,8 @@ export function summarizeSymptom(symptom: Symptom, subject: string): string {
 export function suggestCommand(symptom: Symptom, context: CommandContext): string {
   const { member, object } = symptom;
   const [command] = matchRows(symptom).flatMap(({ row }) => row.command?.(context, symptom) ?? []);
+  const kind = context.release ? 'statefulset' : 'etcd';
   const affected =
-    object ?? (member === undefined ? `etcd ${context.cluster.metadata.name}` : `pod ${member}`);
+    object ?? (member === undefined ? `${kind} ${context.cluster.metadata.name}` : `pod ${member}`);
   return command ?? `${context.programs.kubectl} describe ${affected}`;
 }

@@ -14,6 +14,8 @@ export const PLUGIN_REASONS = [
   'BackupFailed',
   'ArchiveInterrupted',
   'RestoreWaits',
+  'JobUnfinished',
+  'JobFailed',
 ] as const;
 
 export type PluginReason = (typeof PLUGIN_REASONS)[number];

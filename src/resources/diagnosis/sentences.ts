@@ -11,3 +11,10 @@ export function firstSentence(message: string, charsMax: number): string {
   const [sentence = ''] = splitSentences(message);
   return sentence.length <= charsMax ? sentence : `${sentence.slice(0, charsMax - 1)}…`;
 }
+
+/** Longer messages are truncated. Messages from etcd and the kubelet can be very long. */
+const MESSAGE_CHARS_MAX = 1_024;
+
+export function shortened(message: string): string {
+  return message.length <= MESSAGE_CHARS_MAX ? message : `${message.slice(0, MESSAGE_CHARS_MAX - 1)}…`;
+}

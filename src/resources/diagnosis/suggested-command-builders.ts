@@ -17,8 +17,8 @@ export function runKubectl(args: string): CommandBuilder {
 
 /** Builds `kubectl VERB etcd NAME ARGS`. */
 export function runOnCluster(verb: string, args = ''): CommandBuilder {
-  return ({ programs, cluster }) =>
-    `${programs.kubectl} ${verb} etcd ${cluster.metadata.name} ${args}`.trim();
+  return ({ programs, cluster, release }) =>
+    release ? undefined : `${programs.kubectl} ${verb} etcd ${cluster.metadata.name} ${args}`.trim();
 }
 
 /** Builds `kubectl VERB POD FLAGS`, if the problem concerns a member. */
@@ -27,10 +27,12 @@ export function runOnPod(verb: string, flags = ''): CommandBuilder {
     member === undefined ? undefined : `${programs.kubectl} ${verb} ${member} ${flags}`.trim();
 }
 
-/** Builds `kubectl etcd SUBCOMMAND NAME FLAGS`. */
+/** Builds `kubectl etcd SUBCOMMAND NAME FLAGS`. Of the suggested subcommands, only `status` works for a release. */
 export function runPlugin(subcommand: string, flags = ''): CommandBuilder {
-  return ({ programs, cluster }) =>
-    `${programs.program} ${subcommand} ${cluster.metadata.name} ${flags}`.trim();
+  return ({ programs, cluster, release }) =>
+    release && subcommand !== 'status'
+      ? undefined
+      : `${programs.program} ${subcommand} ${cluster.metadata.name} ${flags}`.trim();
 }
 
 /** Builds a merge patch of the cluster's spec, unless `fields` returns undefined. */
@@ -38,8 +40,8 @@ export function patchSpec(
   fields: (spec: EtcdClusterSpec, context: CommandContext) => object | undefined,
 ): CommandBuilder {
   return (context) => {
-    const { programs, cluster } = context;
-    const patch = fields(cluster.spec, context);
+    const { programs, cluster, release } = context;
+    const patch = release ? undefined : fields(cluster.spec, context);
     return patch && patchCommand(programs.kubectl, cluster.metadata.name, patch);
   };
 }

@@ -1,12 +1,12 @@
 /** The plan for one reconcile: the desired state of a cluster's objects, and the Pod to replace. */
 
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
+import type { SizePlan } from '../../../cluster/scale-down.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isFrozenForMigration } from './plan-migration.ts';
 import { planSize } from './plan-replica-count.ts';
-import type { SizePlan } from '../../../cluster/scale-down.ts';
 import { planRollout, type RolloutPlan } from './plan-rollout.ts';
 import { isSameVersion, isVersionRolling, planVersion, type VersionPlan } from './plan-version.ts';
 import { whyBlocked } from './why-reconcile-is-blocked.ts';

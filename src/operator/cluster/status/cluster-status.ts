@@ -7,9 +7,11 @@ import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { clusterIdOf, generationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { firstReport } from '../../../cluster/members/describe-pod-state.ts';
 import { freshStatus } from '../../../cluster/members/member-health.ts';
+import { leaderOf, memberStatuses } from '../../../cluster/members/member-statuses.ts';
 import { formatEtcdVersion } from '../../../model/etcd-version.ts';
 import { serviceHostOf } from '../../../model/member-names-and-urls.ts';
 import { isAgentWarningReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
+import { shortened } from '../../../resources/diagnosis/sentences.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -18,13 +20,7 @@ import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterPhase } from './cluster-phase.ts';
 import { servingPods } from './conditions/evaluate-all-conditions.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
-import {
-  conditionsOf,
-  type Finding,
-  shortened,
-  worstMessage,
-} from './conditions/format-status-conditions.ts';
-import { leaderOf, memberStatuses } from './member-statuses.ts';
+import { conditionsOf, type Finding, worstMessage } from './conditions/format-status-conditions.ts';
 import { migrationStatusOf } from './migration-status.ts';
 import { quorumLossOf } from './quorum-loss-status.ts';
 

@@ -6,6 +6,7 @@ import type { ClusterConditionType } from '../../../../api/types/cluster-status.
 import type { Condition } from '../../../../api/types/kubernetes.ts';
 import { worstCondition } from '../../../../api/worst-condition.ts';
 import type { Problem } from '../../../../model/problem-reason-and-message.ts';
+import { shortened } from '../../../../resources/diagnosis/sentences.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 
@@ -13,9 +14,6 @@ import { timestampOf } from '../../../../runtime/timestamp.ts';
 export type Verdict = Problem<ConditionReason | ExternalReason> & { readonly status: Condition['status'] };
 
 export type Finding = Verdict & { readonly type: ClusterConditionType };
-
-/** Longer messages are truncated. Messages from etcd and the kubelet can be very long. */
-const MESSAGE_CHARS_MAX = 1_024;
 
 /** Converts findings to `status.conditions`. */
 export function conditionsOf(observed: ObservedCluster, findings: readonly Finding[]): readonly Condition[] {
@@ -28,10 +26,6 @@ export function conditionsOf(observed: ObservedCluster, findings: readonly Findi
     lastTransitionTime: transitionTime(before, finding, now),
     ...(generation === undefined ? {} : { observedGeneration: generation }),
   }));
-}
-
-export function shortened(message: string): string {
-  return message.length <= MESSAGE_CHARS_MAX ? message : `${message.slice(0, MESSAGE_CHARS_MAX - 1)}…`;
 }
 
 /**

@@ -1,11 +1,11 @@
 /** Computes `status.members` from the agents' reports and the member list. */
 
-import type { MemberStatus } from '../../../api/types/cluster-status.ts';
-import {
-  type ListedMember,
-  membershipOf,
-  previousMemberStatuses,
-} from '../../../cluster/members/last-known-member-list.ts';
+import type { MemberStatus } from '../../api/types/cluster-status.ts';
+import type { AgentStatus } from '../../model/agent-status.ts';
+import { hasSourceMark } from '../../model/migration/source-members.ts';
+import { shortened } from '../../resources/diagnosis/sentences.ts';
+import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
+import { type ListedMember, membershipOf, previousMemberStatuses } from './last-known-member-list.ts';
 import {
   freshStatus,
   isAgentUnresponsive,
@@ -14,11 +14,7 @@ import {
   leaderIdOf,
   raftNumber,
   servesClients,
-} from '../../../cluster/members/member-health.ts';
-import type { AgentStatus } from '../../../model/agent-status.ts';
-import { hasSourceMark } from '../../../model/migration/source-members.ts';
-import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { shortened } from './conditions/format-status-conditions.ts';
+} from './member-health.ts';
 
 /**
  * Two reports that are further apart than this cannot be compared to compute a member's lag. Agents report at least

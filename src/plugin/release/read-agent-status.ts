@@ -1,0 +1,94 @@
+/** Reads the status of an agent from outside the Kubernetes cluster. */
+
+import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
+import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
+import { IMAGE_NODE } from '../../resources/container-paths.ts';
+import { PORTS } from '../../resources/ports.ts';
+import { isPlain } from '../../resources/tls-mode.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
+import { runCommand } from '../../runtime/run-external-command.ts';
+import { TLS_FILES } from '../../runtime/tls-material.ts';
+import type { Access } from '../connect-to-kubernetes.ts';
+import type { InspectedPod } from '../inspect/observed-cluster-state.ts';
+import { kubectlFlags, kubectlMissingError } from '../operations/etcdctl.ts';
+
+/** `isDenied` is set if the user lacks a permission or kubectl, so that the failure says nothing about the agent. */
+export type AgentAnswer =
+  | { readonly status: AgentStatus }
+  | { readonly why: string; readonly isDenied: boolean };
+
+/** An agent responds from memory. */
+const STATUS_MS_MAX = 3_000;
+/** kubectl and Node have to start first, possibly on a busy node. */
+const EXEC_MS_MAX = 20_000;
+/** The status of a cluster with nine members has a few kilobytes. */
+const BODY_BYTES_MAX = 64 * 1024;
+
+/**
+ * The program that runs in the agent's container, with the Pod's address as its argument. It uses the agent's own
+ * certificate, so no key leaves the Pod, and etcd's server certificate is not involved. It needs no code from the
+ * image, so it works with every version of the agent.
+ */
+const REQUEST_STATUS = `
+const directory = process.env.QUORATE_TLS_AGENT;
+const read = (file) => require('fs').readFileSync(directory + '/' + file);
+const tls = directory && { port: ${PORTS.agentTls}, cert: read('${TLS_FILES.certificate}'), key: read('${TLS_FILES.key}'), ca: read('${TLS_FILES.ca}'), allowPartialTrustChain: true, checkServerIdentity() {} };
+const fail = (why) => { console.error(why); process.exit(1); };
+require(tls ? 'https' : 'http')
+  .get({ host: process.argv[1], port: ${PORTS.agent}, path: '/status', timeout: ${STATUS_MS_MAX}, agent: false, ...tls }, (response) => response.pipe(process.stdout))
+  .on('timeout', () => fail('the request timed out'))
+  .on('error', (error) => fail(error.message));
+`;
+
+/**
+ * Uses the API server's Pod proxy if possible. That proxy cannot present a client certificate, and a NetworkPolicy can
+ * block it. The request is then sent from the agent's container.
+ */
+export async function readAgentStatus(
+  access: Access,
+  pod: InspectedPod,
+  signal: AbortSignal,
+): Promise<AgentAnswer> {
+  const status = isPlain(pod.tls) ? await readThroughProxy(access, pod, signal) : undefined;
+  return status === undefined ? readInContainer(access, pod, signal) : { status };
+}
+
+async function readThroughProxy(
+  { transport, namespace }: Access,
+  { name }: InspectedPod,
+  signal: AbortSignal,
+): Promise<AgentStatus | undefined> {
+  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${name}:${PORTS.agent}/proxy/status`;
+  const request = { method: 'GET', path, timeoutMs: STATUS_MS_MAX, bodyBytesMax: BODY_BYTES_MAX } as const;
+  const response = await transport.exchange(request, signal);
+  return response.kind === 'unknown' ? undefined : statusIn(response.body);
+}
+
+async function readInContainer(
+  access: Access,
+  { name, podIP = '' }: InspectedPod,
+  signal: AbortSignal,
+): Promise<AgentAnswer> {
+  const program = [IMAGE_NODE, '--v8-pool-size=1', '--eval', REQUEST_STATUS, podIP];
+  const args = [...kubectlFlags(access), 'exec', name, `--container=${AGENT_CONTAINER}`, '--', ...program];
+  const result = await runCommand(
+    { file: 'kubectl', args, environment: process.env, timeoutMs: EXEC_MS_MAX },
+    signal,
+  );
+  if (result.kind === 'not-started') {
+    return { why: kubectlMissingError().message, isDenied: true };
+  }
+  if (result.kind === 'timed-out') {
+    return { why: 'kubectl exec timed out', isDenied: false };
+  }
+  // kubectl adds its own warnings, and a line with the exit code.
+  const lines = result.output.split('\n').filter((line) => !/^(command terminated|$)/.test(line));
+  const [status] = lines.flatMap((line) => statusIn(line) ?? []);
+  const why = lines.at(-1) ?? `the request exited with code ${result.code}`;
+  return status === undefined ? { why, isDenied: /forbidden/i.test(why) } : { status };
+}
+
+function statusIn(text: string): AgentStatus | undefined {
+  const status = parseAgentStatus(parseJson(text));
+  return 'invalid' in status ? undefined : status;
+}

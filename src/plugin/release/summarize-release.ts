@@ -1,0 +1,228 @@
+/** Computes the status and the problems of a release of the etcd chart, which has no operator to do so. */
+
+import * as v from 'valibot';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { asExternalReason } from '../../api/condition-reasons.ts';
+import type { ClusterPhase, MemberStatus } from '../../api/types/cluster-status.ts';
+import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import { formationOf } from '../../cluster/members/cluster-formation-state.ts';
+import { membershipOf } from '../../cluster/members/last-known-member-list.ts';
+import { lastStatus, servesClients } from '../../cluster/members/member-health.ts';
+import { leaderOf, memberStatuses } from '../../cluster/members/member-statuses.ts';
+import { formatEtcdVersion } from '../../model/etcd-version.ts';
+import { readChartAnnotation } from '../../resources/chart-annotation.ts';
+import {
+  isAgentWarningReason,
+  isNoQuorumReason,
+  needsManualIntervention,
+} from '../../resources/diagnosis/classify-agent-reasons.ts';
+import { PORTS } from '../../resources/ports.ts';
+import { restoreInEffect } from '../../resources/read/active-restore.ts';
+import type { AgentReport, ObservedCluster, ObservedRecord } from '../../resources/read/observed-cluster.ts';
+import { readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import type { ClusterProblem } from '../diagnose/cluster-problem.ts';
+import type { InspectedCluster, InspectedPod, ReleaseJob } from '../inspect/observed-cluster-state.ts';
+import type { AgentAnswer } from './read-agent-status.ts';
+
+/** `answer` is undefined if the agent cannot be queried, because its Pod has no address or its node is lost. */
+type QueriedPod = InspectedPod & { readonly answer: AgentAnswer | undefined };
+
+export type ReleaseFacts = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly nowMs: number;
+  /** Undefined until the hook of the first installation has succeeded. */
+  readonly set: LiveObject | undefined;
+  readonly record: ObservedRecord;
+  readonly pods: readonly QueriedPod[];
+  readonly jobs: readonly ReleaseJob[];
+};
+
+/** The same period as in the alert EtcdCertificateExpiring. */
+const EXPIRY_WARNING_MS = 7 * 86_400_000;
+
+export function summarizeRelease(facts: ReleaseFacts): InspectedCluster {
+  const { name, namespace, set, jobs } = facts;
+  const observed = observedClusterOf(facts);
+  const members = memberStatuses(observed);
+  const problems = findProblems(facts, observed, members);
+  const [agentsUnread] = facts.pods.flatMap(({ answer }) =>
+    answer && 'why' in answer && answer.isDenied ? answer.why : [],
+  );
+  const [first] = problems;
+  const message = first
+    ? `${first.member ? `${first.member}: ` : ''}${first.message}`
+    : agentsUnread && `The status of the agents could not be read: ${agentsUnread}`;
+  const [version] = members
+    .flatMap((row) => row.version ?? [])
+    .toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const target = observed.statefulSet?.templateVersion;
+  const leader = leaderOf(observed).name;
+  const scheme = readChartAnnotation(set)?.security.startsWith('tls-') ? 'https' : 'http';
+  const status = {
+    phase: phaseOf(observed),
+    members,
+    clientEndpoints: set === undefined ? [] : [`${scheme}://${name}.${namespace}.svc:${PORTS.client}`],
+    ...(message === undefined ? {} : { message }),
+    ...(leader === undefined ? {} : { leader }),
+    ...(version === undefined ? {} : { version: `v${version}` }),
+    ...(target === undefined ? {} : { targetVersion: `v${formatEtcdVersion(target)}` }),
+  };
+  return {
+    cluster: { ...observed.cluster, status },
+    specChangedAtMs: undefined,
+    // A Pod can stay ready although its member does not serve, for example with an expired certificate.
+    pods: facts.pods.map(({ answer: _, ...pod }) => ({
+      ...pod,
+      ready: members.some((row) => row.name === pod.name && row.ready),
+    })),
+    release: { problems, agentsUnread, jobs },
+  };
+}
+
+function observedClusterOf({ name, namespace, nowMs, set, record, pods }: ReleaseFacts): ObservedCluster {
+  const statefulSet = readStatefulSet(set);
+  const { creationTimestamp } = set?.metadata ?? {};
+  const reportOf = ({ answer }: QueriedPod): AgentReport =>
+    answer && 'status' in answer
+      ? { kind: 'heard', status: answer.status, reportedAtMs: nowMs, reachable: true }
+      : { kind: 'never' };
+  return {
+    nowMs,
+    cluster: {
+      apiVersion: 'etcd.etcd.io/v1alpha1',
+      kind: 'EtcdCluster',
+      metadata: { name, namespace, ...(creationTimestamp === undefined ? {} : { creationTimestamp }) },
+      spec: { size: statefulSet?.replicas ?? 0, ...certificateSourceOf(set) },
+    },
+    statefulSet,
+    pods: pods.map((pod) => ({ ...pod, agent: reportOf(pod) })),
+    claims: [],
+    record,
+  };
+}
+
+const volumesSchema = v.object({ template: v.object({ spec: v.object({ volumes: v.array(v.unknown()) }) }) });
+const serverVolumeSchema = v.object({
+  name: v.literal('tls-client'),
+  projected: v.object({ sources: v.looseTuple([v.object({ secret: v.object({ name: v.string() }) })]) }),
+});
+
+/** Returns the source of the server certificate in the terms of a spec, from which the command to renew it is built. */
+function certificateSourceOf(set: LiveObject | undefined): Pick<EtcdClusterSpec, 'security'> {
+  const security = readChartAnnotation(set)?.security;
+  if (security === 'tls-cert-manager') {
+    return { security: { tls: { issuerRef: { name: '' } } } };
+  }
+  const spec = set?.['spec'];
+  const volumes = security === 'tls-secret' && v.is(volumesSchema, spec) ? spec.template.spec.volumes : [];
+  const certificateSecret = volumes.find((each) => v.is(serverVolumeSchema, each))?.projected.sources[0]
+    .secret.name;
+  return certificateSecret === undefined ? {} : { security: { tls: { certificateSecret } } };
+}
+
+function phaseOf(observed: ObservedCluster): ClusterPhase {
+  const { statefulSet, pods } = observed;
+  const serving = pods.filter((pod) => servesClients(observed, pod)).length;
+  if (restoreInEffect(observed) !== undefined) {
+    return 'Restoring';
+  }
+  if (statefulSet?.replicas === 0) {
+    return pods.length === 0 ? 'Stopped' : 'Scaling';
+  }
+  if (statefulSet === undefined || (formationOf(observed) !== 'Formed' && serving === 0)) {
+    return 'Creating';
+  }
+  const { replicas, updateRevision } = statefulSet;
+  if (pods.some(({ revision }) => revision !== (updateRevision ?? revision))) {
+    return 'Upgrading';
+  }
+  if (serving === 0) {
+    return 'Failed';
+  }
+  if ((membershipOf(observed).members.length || pods.length) !== replicas) {
+    return 'Scaling';
+  }
+  return serving === replicas ? 'Running' : 'Recovering';
+}
+
+function findProblems(
+  facts: ReleaseFacts,
+  observed: ObservedCluster,
+  members: readonly MemberStatus[],
+): readonly ClusterProblem[] {
+  const expiring = findExpiringCertificates(observed);
+  const jobProblems = facts.jobs.flatMap(findJobProblem);
+  const isFormed = formationOf(observed) === 'Formed';
+  return [
+    ...expiring.filter(({ reason }) => reason === 'CertificateExpired'),
+    // The members of a new cluster wait for the setup Job. Later, the setup Job waits for the members.
+    ...(isFormed ? [] : jobProblems),
+    ...findQuorumLoss(observed, members),
+    ...facts.pods.flatMap((pod) =>
+      findMemberProblem(
+        pod,
+        members.find((row) => row.name === pod.name),
+      ),
+    ),
+    ...(isFormed ? jobProblems : []),
+    ...expiring.filter(({ reason }) => reason !== 'CertificateExpired'),
+  ];
+}
+
+/** Returns one problem for the certificate that expires first. All members mount the same Secrets. */
+function findExpiringCertificates({ pods, nowMs }: ObservedCluster): readonly ClusterProblem[] {
+  const [first] = pods
+    .flatMap((pod) => lastStatus(pod)?.certificates ?? [])
+    .toSorted((a, b) => Date.parse(a.notAfter) - Date.parse(b.notAfter));
+  const untilMs = Date.parse(first?.notAfter ?? '');
+  if (first === undefined || untilMs - nowMs >= EXPIRY_WARNING_MS) {
+    return [];
+  }
+  const isExpired = untilMs < nowMs;
+  const message = `The ${first.side === 'client' ? 'server' : first.side} certificate ${isExpired ? 'expired' : 'expires'} on ${timestampOf(untilMs)}. Renew the certificate in its Secret. Members reload it within two minutes.`;
+  return [{ reason: isExpired ? 'CertificateExpired' : 'CertificateExpiring', message }];
+}
+
+function findQuorumLoss(
+  observed: ObservedCluster,
+  members: readonly MemberStatus[],
+): readonly ClusterProblem[] {
+  const message =
+    'If you can bring back the missing Pods and volumes, no data is lost. Otherwise, recover with the chart values restore.name and restore.survivor.';
+  return restoreInEffect(observed) === undefined &&
+    !members.some(({ ready }) => ready) &&
+    members.some(({ reason = '' }) => isNoQuorumReason(reason))
+    ? [{ reason: 'NoQuorum', message: `No quorum of the members is available. ${message}` }]
+    : [];
+}
+
+function findMemberProblem(
+  { name: member, answer, problem }: QueriedPod,
+  row: MemberStatus | undefined,
+): readonly ClusterProblem[] {
+  if (answer && 'why' in answer && !answer.isDenied && problem === undefined) {
+    return [
+      { reason: 'AgentsSilent', member, message: `The status of the agent cannot be read (${answer.why}).` },
+    ];
+  }
+  const { ready = false, reason = 'NotReady', message = 'The Pod is not ready.' } = row ?? {};
+  if (ready && !needsManualIntervention(reason) && !isAgentWarningReason(reason)) {
+    return [];
+  }
+  // One member without a quorum says nothing about the others.
+  return [{ reason: isNoQuorumReason(reason) ? 'NotReady' : asExternalReason(reason), member, message }];
+}
+
+function findJobProblem({ name, state, detail }: ReleaseJob): readonly ClusterProblem[] {
+  const object = `job/${name}`;
+  switch (state) {
+    case 'backing-up':
+      return [];
+    case 'failed':
+      return [{ reason: 'JobFailed', object, message: `Job ${name} failed. ${detail}` }];
+    case 'unfinished':
+      return [{ reason: 'JobUnfinished', object, message: `Job ${name} has not finished. ${detail}` }];
+  }
+}
