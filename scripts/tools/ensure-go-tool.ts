@@ -1,9 +1,10 @@
-import { access, constants, mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { access, constants, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runCommand } from '../../src/runtime/run-external-command.ts';
 import { cacheDirectoryOf } from './cache-directory.ts';
 import { folderHash } from './folder-hash.ts';
-import type { GoTool, OwnGoTool } from './go-tools.ts';
+import { downloadGoModule } from './go-module.ts';
+import type { GoModuleTool, GoTool, OwnGoTool } from './go-tools.ts';
 import { assertPrepared } from './prepared-tools.ts';
 
 /**
@@ -27,7 +28,7 @@ export function ensureGoTool(
   const build = {
     name,
     version,
-    args: ['install', ...SMALL_BINARY_FLAGS, ...tagged, `${tool.package}@${version}`],
+    prepare: () => ({ args: ['install', ...SMALL_BINARY_FLAGS, ...tagged, `${tool.package}@${version}`] }),
   };
   return ensureBuilt(build, environment, signal);
 }
@@ -42,18 +43,40 @@ export function ensureOwnGoTool(
   const build = {
     name: tool.name,
     version: folderHash(folder),
-    args: ['install', ...SMALL_BINARY_FLAGS, '.'],
-    cwd: folder,
+    prepare: () => ({ args: ['install', ...SMALL_BINARY_FLAGS, '.'], cwd: folder }),
   };
   return ensureBuilt(build, environment, signal);
 }
 
-type Build = {
-  readonly name: string;
-  readonly version: string;
+/** Returns the path of a tool's binary, and builds it first with the `replace` directives of its module. */
+export function ensureGoModuleTool(
+  { name, module, version, toolchain }: GoModuleTool,
+  environment: Environment = process.env,
+  signal: AbortSignal = AbortSignal.timeout(BUILD_TIMEOUT_MS),
+): Promise<string> {
+  const prepare = async (staging: string) => {
+    const cwd = await downloadGoModule({ module, version, toolchain }, environment, signal);
+    // A published module does not contain its nested modules, so Go must download their required versions instead.
+    const text = (await readFile(join(cwd, 'go.mod'), 'utf8')).replace(/^replace \S+ => \.\/.*$/gm, '');
+    await writeFile(join(staging, 'go.mod'), text);
+    await writeFile(join(staging, 'go.sum'), await readFile(join(cwd, 'go.sum')));
+    const flags = ['-mod=mod', `-modfile=${join(staging, 'go.mod')}`, ...SMALL_BINARY_FLAGS];
+    return { args: ['install', ...flags, '.'], cwd };
+  };
+  return ensureBuilt({ name, version, prepare }, { ...environment, GOTOOLCHAIN: toolchain }, signal);
+}
+
+type GoCommand = {
   /** The arguments for go, which installs the program into GOBIN. */
   readonly args: readonly string[];
   readonly cwd?: string;
+};
+
+type Build = {
+  readonly name: string;
+  readonly version: string;
+  /** Returns the build command. Called only if the program is not cached, with a directory for temporary files. */
+  readonly prepare: (staging: string) => GoCommand | Promise<GoCommand>;
 };
 
 const SMALL_BINARY_FLAGS = ['-trimpath', '-ldflags=-s -w'];
@@ -81,11 +104,12 @@ async function ensureBuilt(build: Build, environment: Environment, signal: Abort
 }
 
 async function runGo(
-  { name, version, args, cwd }: Build,
+  { name, version, prepare }: Build,
   folder: string,
   environment: Environment,
   signal: AbortSignal,
 ): Promise<void> {
+  const { args, cwd } = await prepare(folder);
   const built = await runCommand(
     {
       file: 'go',

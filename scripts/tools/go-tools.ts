@@ -10,6 +10,16 @@ export type GoTool = {
   readonly tags?: string;
 };
 
+/** A program at the root of a module that has `replace` directives, which `go install PACKAGE@VERSION` rejects. */
+export type GoModuleTool = {
+  /** The name of the binary, which is the last element of the module path. */
+  readonly name: string;
+  readonly module: string;
+  readonly version: string;
+  /** The value of GOTOOLCHAIN. Go downloads that release as a module. */
+  readonly toolchain: string;
+};
+
 /** A program whose Go module is in this repository. */
 export type OwnGoTool = {
   /** The name of the binary, which is the last element of the module path. */
@@ -93,3 +103,24 @@ export const LINEARIZABILITY: OwnGoTool = {
 export const GO_CLIENT: OwnGoTool = { name: 'go-client', folder: 'test/e2e/applications/go-client' };
 
 export const COREDNS: OwnGoTool = { name: 'coredns', folder: 'test/e2e/applications/coredns' };
+
+const FLUX_TOOLCHAIN = 'go1.27.3';
+
+/** The Flux controller that installs, upgrades and rolls back HelmReleases. */
+export const FLUX_HELM_CONTROLLER: GoModuleTool = {
+  name: 'helm-controller',
+  module: 'github.com/fluxcd/helm-controller',
+  version: 'v1.7.3',
+  toolchain: FLUX_TOOLCHAIN,
+};
+
+/** The Flux controller that downloads charts from Helm repositories. */
+export const FLUX_SOURCE_CONTROLLER: GoModuleTool = {
+  name: 'source-controller',
+  module: 'github.com/fluxcd/source-controller',
+  version: 'v1.10.3',
+  toolchain: FLUX_TOOLCHAIN,
+};
+
+/** Runs the controllers of cert-manager for CA and self-signed Issuers. Its go.mod pins the version. */
+export const CERT_MANAGER: OwnGoTool = { name: 'cert-manager', folder: 'test/e2e/support/cert-manager' };

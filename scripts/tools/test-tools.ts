@@ -12,11 +12,14 @@ import {
   releaseToolName,
   whyNotBuilt,
 } from './ensure-earlier-release.ts';
-import { ensureGoTool, ensureOwnGoTool } from './ensure-go-tool.ts';
+import { ensureGoModuleTool, ensureGoTool, ensureOwnGoTool } from './ensure-go-tool.ts';
 import { AZURITE, ensureNpmTool } from './ensure-npm-tool.ts';
 import {
+  CERT_MANAGER,
   COREDNS,
   FAKE_GCS,
+  FLUX_HELM_CONTROLLER,
+  FLUX_SOURCE_CONTROLLER,
   GO_CLIENT,
   type GoTool,
   HELM,
@@ -45,6 +48,16 @@ const TOOLS: readonly TestTool[] = [
   goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
   goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*}'),
   goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),
+  ...[FLUX_HELM_CONTROLLER, FLUX_SOURCE_CONTROLLER].map((tool) => ({
+    name: tool.name,
+    files: 'test/e2e/exclusive/chart-flux.test.ts',
+    ensure: () => ensureGoModuleTool(tool),
+  })),
+  {
+    name: CERT_MANAGER.name,
+    files: 'test/e2e/exclusive/chart-cert-manager.test.ts',
+    ensure: () => ensureOwnGoTool(CERT_MANAGER),
+  },
   goTool(
     PROMTOOL,
     'test/{integration/{alerts,etcd-chart-values,pod-monitor,prometheus-stack},e2e/waiting/broken-backups}.test.ts',
