@@ -16,6 +16,7 @@ const CORE_SCENARIOS = [
 
 const OTHER_SCENARIOS = [
   ...['address-families', 'bad-input', 'bench', 'demo-over-ipv6', 'differing-data', 'failing-starts'],
+  'expired-certificate',
   ...[
     'installation',
     'joining',
@@ -251,6 +252,17 @@ export const SHARDS: readonly TestGroup[] = [
   ]),
   ...chartShards('4', ''),
   ...chartShards('3', '-helm-3'),
+  e2eShard(
+    'e2e-chart-gitops',
+    'the etcd chart under Flux, cert-manager and the steps of Argo CD, and the plugin for a release',
+    [
+      'exclusive/chart-flux',
+      'exclusive/chart-cert-manager',
+      'exclusive/chart-argo',
+      'exclusive/chart-plugin',
+    ],
+    PLAIN,
+  ),
   e2eShard(
     'e2e-applications',
     'the application recipes; needs micromamba, and a route to Service addresses',
