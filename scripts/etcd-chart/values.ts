@@ -149,12 +149,16 @@ const MONITORING = {
       relabelings: value([], 'Additional relabelings.'),
     }),
     prometheusRule: section(
-      'Alerts for quorum loss, members that are down, the quota, slow disks and leader changes. They need the PodMonitor.',
+      'Alerts for quorum loss, members that are down, the quota, slow disks, leader changes, failed backups and expiring certificates. They need the PodMonitor.',
       {
         enabled: value(false, 'Whether to create the PrometheusRule.'),
         namespace: value('', 'Its namespace. The default is that of the release.'),
         additionalLabels: value({}, 'Labels for the PrometheusRule.', STRING_MAP),
         rules: value([], 'Additional rules.'),
+        runbooks: value(
+          'docs/runbooks',
+          'The URL at which you publish `docs/runbooks`. It is the prefix of each `runbook_url`.',
+        ),
       },
     ),
   }),

@@ -172,8 +172,8 @@ metrics:
     additionalLabels: {}
     # Additional relabelings.
     relabelings: []
-  # Alerts for quorum loss, members that are down, the quota, slow disks and leader changes. They need the
-  # PodMonitor.
+  # Alerts for quorum loss, members that are down, the quota, slow disks, leader changes, failed backups and
+  # expiring certificates. They need the PodMonitor.
   prometheusRule:
     # Whether to create the PrometheusRule.
     enabled: false
@@ -183,6 +183,8 @@ metrics:
     additionalLabels: {}
     # Additional rules.
     rules: []
+    # The URL at which you publish `docs/runbooks`. It is the prefix of each `runbook_url`.
+    runbooks: docs/runbooks
 
 # Replaces `etcd` in `NAME`, which is `RELEASE-etcd` by default.
 nameOverride: ""
