@@ -38,11 +38,6 @@ export function checkChange(config: ChartConfig, release: ReleaseFacts): Objecti
     : { kind: 'refuse', message };
 }
 
-/** Returns whether Helm applies a revision again that it has applied before. */
-export function isRollback({ revision }: ChartConfig, { annotation }: ReleaseFacts): boolean {
-  return annotation !== undefined && revision < annotation.revision;
-}
-
 /** Returns why these values cannot work with the existing data. The setup Job repeats this, because hooks can be skipped. */
 export function checkCompatibility(config: ChartConfig, release: ReleaseFacts): string | undefined {
   return (

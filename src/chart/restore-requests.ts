@@ -66,15 +66,28 @@ export function withdrawRestores(
   record: RestoreRecord,
   nowMs: number,
 ): RestoreRecord {
-  const result = { reason: 'Cancelled', message: 'It was removed from the values. Nothing was restored.' };
-  const cancel = (before: RestoreRecord, identity: Identity): RestoreRecord =>
-    withFinished(before, finishedEntry(identity, 'Failed', result, nowMs));
+  const cause = 'It was removed from the values.';
   const { active, ...idle } = record;
   const ended =
     active !== undefined && active.name !== desired?.name && active.cutover === undefined
-      ? cancel(idle, active)
+      ? cancel(idle, active, cause, nowMs)
       : record;
-  return live !== null && live.name !== desired?.name && findRestore(ended, live) === undefined
-    ? cancel(ended, identityOf(live))
-    : ended;
+  return live?.name === desired?.name ? ended : cancelUnstarted(ended, live, cause, nowMs);
+}
+
+/** Makes sure that a restore that has not started never starts. Returns `record` itself if it has started. */
+export function cancelUnstarted(
+  record: RestoreRecord,
+  values: RestoreValues | null,
+  cause: string,
+  nowMs: number,
+): RestoreRecord {
+  return values === null || findRestore(record, values) !== undefined
+    ? record
+    : cancel(record, identityOf(values), cause, nowMs);
+}
+
+function cancel(record: RestoreRecord, identity: Identity, cause: string, nowMs: number): RestoreRecord {
+  const result = { reason: 'Cancelled', message: `${cause} Nothing was restored.` };
+  return withFinished(record, finishedEntry(identity, 'Failed', result, nowMs));
 }

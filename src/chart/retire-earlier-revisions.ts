@@ -7,7 +7,7 @@ import { JOB } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { ChartContext } from './job-context.ts';
 import { type ObservedRelease, writeRecordData } from './observe-release.ts';
-import { withdrawRestores } from './restore-requests.ts';
+import { cancelUnstarted, withdrawRestores } from './restore-requests.ts';
 
 const JOBS_PER_PAGE = 100;
 
@@ -15,19 +15,32 @@ const JOBS_PER_PAGE = 100;
 export async function retireEarlierRevisions(
   context: ChartContext,
   observed: ObservedRelease,
+  isRollback: boolean,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { api, config, logger } = context;
   const { annotation, data, nowMs } = observed;
-  const restores = withdrawRestores(config.restore, annotation?.restore ?? null, observed.restores, nowMs);
+  const jobs = await listSetupJobs(context, signal);
+  const live = annotation?.restore ?? null;
+  let restores = withdrawRestores(config.restore, live, observed.restores, nowMs);
+  // The target may be a failed revision, whose values were never current.
+  if (isRollback && config.restore?.name !== live?.name) {
+    restores = cancelUnstarted(restores, config.restore, 'A rollback does not start a restore.', nowMs);
+  }
+  // Otherwise any later sync could replace the data, however old the request is.
+  const hasGivenUp = jobs.some((job) => job.metadata.name === annotation?.setupJob && isFinished(job));
+  if (hasGivenUp && observed.record.kind === 'present') {
+    restores = cancelUnstarted(restores, live, 'Its Job ended before it could start.', nowMs);
+  }
   if (restores !== observed.restores) {
-    logger.info(`Cancelling the restore ${restores.history.at(-1)?.name}, which is no longer in the values.`);
+    const { name, message } = restores.history.at(-1) ?? {};
+    logger.info(`Cancelling the restore ${name}. ${message}`);
     await writeRecordData(context, observed, applyStateChange(data, { restores }), signal);
     return false;
   }
   // Helm may fail after this hook, or may have timed out already. Only the current Job can then finish its restore.
   const isCurrentNeeded = annotation?.setupJob === config.setupJob || restores.active !== undefined;
-  for (const job of await listSetupJobs(context, signal)) {
+  for (const job of jobs) {
     const { name, uid } = job.metadata;
     // A finished Job is deleted even if this revision has the same one, so that each sync runs the setup again.
     if (name !== annotation?.setupJob || !isCurrentNeeded || isFinished(job)) {

@@ -9,15 +9,15 @@ import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
 import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { checkChange, isRollback, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
-import { type ChartConfig, ChartError } from './config.ts';
+import { checkChange, isUnformed, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
+import { ChartError } from './config.ts';
 import type { ChartContext, Step } from './job-context.ts';
-import { FIELD_MANAGER, openChartContext, repeatUntilDone } from './job-context.ts';
+import { FIELD_MANAGER, mustSucceed, openChartContext, repeatUntilDone } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
 import { checkOldStatefulSet, handOverPods, surveyOldCluster } from './switch-from-bitnami.ts';
-import { findLastingCertificateProblem } from './write-certificates.ts';
+import { findCertificateToRefuse } from './write-certificates.ts';
 import { writeSecrets } from './write-secrets.ts';
 
 /** Shorter than Helm's default timeout of five minutes, so that Helm shows the reason. */
@@ -27,6 +27,9 @@ const ROLLBACK_WAIT_MS_MAX = 45_000;
 
 /** The update strategy with which Kubernetes replaces no Pod. */
 const PAUSED = 'OnDelete';
+
+/** Comes from a ConfigMap that exists only during a rollback, and names the setup Job of the target revision. */
+const ROLLBACK_VARIABLE = 'QUORATE_ROLLBACK_TO';
 
 export async function runPrepare(
   environment: Environment,
@@ -39,38 +42,92 @@ export async function runPrepare(
 }
 
 export function createPrepareStep(context: ChartContext): Step {
-  const { config, logger } = context;
+  const { logger } = context;
   const agents = new AgentReports(context);
   let sinceMs = context.nowMs();
+  let hasDeletedSet = false;
   return async (signal) => {
     const observed = await agents.addTo(await observeRelease(context, 'always', signal), signal);
     const { liveSet, nowMs } = observed;
+    if (hasDeletedSet) {
+      return liveSet === undefined
+        ? { kind: 'done' }
+        : { kind: 'again', why: 'Waiting for the StatefulSet to release its Pods.' };
+    }
     const objection = await findObjection(context, observed, signal);
-    const first = changeToMakeFirst(config, observed, objection);
+    const first = changeToMakeFirst(context, observed, objection);
     if (first !== undefined && liveSet !== undefined) {
       logger.info(first.message);
       await changeSpec(context, liveSet, first.fields, signal);
       sinceMs = nowMs;
       return { kind: 'again' };
     }
-    const isAccepted =
-      objection?.kind === 'risk' && isRollback(config, observed) && nowMs - sinceMs > ROLLBACK_WAIT_MS_MAX;
-    if (objection !== undefined && !isAccepted) {
-      if (objection.kind === 'refuse' || nowMs - sinceMs > WAIT_MS_MAX) {
-        throw new ChartError(objection.message);
-      }
-      return { kind: 'again', why: objection.message };
+    const why = objection && reasonToWait(objection, isRollback(context, observed), nowMs - sinceMs);
+    if (why !== undefined) {
+      return { kind: 'again', why };
     }
-    const missing = await writeSecrets(context, observed, 'create', signal);
-    if (missing !== undefined) {
-      logger.info(`The setup Job will wait for a Secret. ${missing}`);
-    }
-    const isDone =
-      (await releaseFields(context, liveSet, signal)) &&
-      (await recordServedState(context, observed, signal)) &&
-      (await retireEarlierRevisions(context, observed, signal));
-    return { kind: isDone ? 'done' : 'again' };
+    const isAccepted = await accept(context, observed, signal);
+    hasDeletedSet = isAccepted && (await deleteSetWithOtherClaims(context, observed, signal));
+    return { kind: isAccepted && !hasDeletedSet ? 'done' : 'again' };
   };
+}
+
+/** A rollback to revision 1 has no ConfigMap, because `helm template` must not render one. */
+function isRollback({ config, environment }: ChartContext, { annotation }: ObservedRelease): boolean {
+  return environment[ROLLBACK_VARIABLE] === config.setupJob || config.revision < (annotation?.revision ?? 0);
+}
+
+/** Returns undefined if the change proceeds despite the objection. @throws ChartError if it is refused */
+function reasonToWait(
+  { kind, message }: Objection,
+  isReverting: boolean,
+  waitedMs: number,
+): string | undefined {
+  if (kind === 'risk' && isReverting && waitedMs > ROLLBACK_WAIT_MS_MAX) {
+    return undefined;
+  }
+  if (kind === 'refuse' || waitedMs > WAIT_MS_MAX) {
+    throw new ChartError(message);
+  }
+  return message;
+}
+
+/** Returns false if the release must be observed again. */
+async function accept(
+  context: ChartContext,
+  observed: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { logger } = context;
+  const missing = await writeSecrets(context, observed, 'create', signal);
+  if (missing !== undefined) {
+    logger.info(`The setup Job will wait for a Secret. ${missing}`);
+  }
+  return (
+    (await releaseFields(context, observed.liveSet, signal)) &&
+    (await recordServedState(context, observed, signal)) &&
+    (await retireEarlierRevisions(context, observed, isRollback(context, observed), signal))
+  );
+}
+
+/**
+ * The PVC template is immutable, so a rollback across a change of it must re-create the StatefulSet. The Pods keep
+ * running. Returns whether the StatefulSet was deleted.
+ */
+async function deleteSetWithOtherClaims(
+  { api, config: { name, namespace, claimDigest } }: ChartContext,
+  { annotation, statefulSet }: ObservedRelease,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (annotation === undefined || annotation.claimDigest === claimDigest) {
+    return false;
+  }
+  const options = { uid: statefulSet?.uid, propagation: 'Orphan' } as const;
+  mustSucceed(
+    `delete StatefulSet ${name}`,
+    await api.remove(STATEFUL_SET, { namespace, name }, options, signal),
+  );
+  return true;
 }
 
 /**
@@ -104,12 +161,15 @@ async function findObjection(
   if (liveSet !== undefined && annotation === undefined) {
     return switchFromOldChart(context, observed, liveSet, signal);
   }
-  const objection = checkChange(config, observed);
-  const isAppliedAgain = annotation?.setupJob === config.setupJob || isRollback(config, observed);
+  const isReverting = isRollback(context, observed);
+  const claimDigest = (isReverting ? annotation?.claimDigest : undefined) ?? config.claimDigest;
+  const objection = checkChange({ ...config, claimDigest }, observed);
+  const isAppliedAgain = isReverting || annotation?.setupJob === config.setupJob;
+  const restarts = !isUnformed(observed) && annotation?.templateDigest !== config.templateDigest;
   const problem =
     objection?.kind === 'refuse' || isAppliedAgain || config.skipsHealthChecks
       ? undefined
-      : await findLastingCertificateProblem(context, signal);
+      : await findCertificateToRefuse(context, restarts, signal);
   return problem === undefined ? objection : { kind: 'refuse', message: `${problem} ${TO_SKIP_CHECKS}` };
 }
 
@@ -139,11 +199,11 @@ async function switchFromOldChart(
 }
 
 function changeToMakeFirst(
-  config: ChartConfig,
+  context: ChartContext,
   observed: ObservedRelease,
   objection: Objection | undefined,
 ): { readonly message: string; readonly fields: object } | undefined {
-  if (objection?.kind !== 'refuse' && isRolloutToPause(config, observed)) {
+  if (objection?.kind !== 'refuse' && isRolloutToPause(context, observed)) {
     return {
       message: 'Pausing the rollout that this rollback reverts.',
       fields: { updateStrategy: { type: PAUSED } },
@@ -155,11 +215,11 @@ function changeToMakeFirst(
 }
 
 /** Otherwise the rollout could finish while the hook waits, and a finished upgrade of the version cannot be reverted. */
-function isRolloutToPause(config: ChartConfig, observed: ObservedRelease): boolean {
+function isRolloutToPause(context: ChartContext, observed: ObservedRelease): boolean {
   const { liveSet, statefulSet, annotation, pods } = observed;
   return (
-    isRollback(config, observed) &&
-    annotation?.templateDigest !== config.templateDigest &&
+    isRollback(context, observed) &&
+    annotation?.templateDigest !== context.config.templateDigest &&
     Object(liveSet?.['spec']).updateStrategy?.type !== PAUSED &&
     pods.some(({ revision, deleting }) => revision !== statefulSet?.updateRevision && !deleting)
   );

@@ -145,11 +145,19 @@ async function advance(
     isPlain && config.size > 0
       ? await disableAuthentication(deps, deps.openAuthApi, observed, signal)
       : undefined;
-  const restored = await deps.restores.advance(observed, observed.data, signal);
+  const why = missing ?? disabling;
+  // A failed restore that stays in the values must not end the Job while the cluster still needs it.
+  const restored = await deps.restores
+    .advance(observed, observed.data, signal)
+    .catch((error: unknown): Progress => {
+      if (why === undefined || !(error instanceof ChartError)) {
+        throw error;
+      }
+      return { kind: 'again', why };
+    });
   if (restored.kind !== 'done') {
     return restored;
   }
-  const why = missing ?? disabling;
   if (why !== undefined || config.size === 0) {
     return finishUnless(deps, why);
   }

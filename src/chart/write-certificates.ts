@@ -109,15 +109,19 @@ async function ensureCa(context: ChartContext, isInUse: boolean, signal: AbortSi
   return ca;
 }
 
-/** Returns why the provided certificate is unusable, unless this release or a controller may still deliver a valid one. */
-export async function findLastingCertificateProblem(
+/**
+ * Returns why the provided certificate is unusable. This release or a controller may still deliver a valid one, so a
+ * missing Secret is accepted, and so is a managed Secret unless members would be restarted with it.
+ */
+export async function findCertificateToRefuse(
   context: ChartContext,
+  restartsMembers: boolean,
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { secret, why } = await checkProvidedCertificate(context, signal);
   const { annotations = {}, ownerReferences = [] } = secret?.metadata ?? {};
   const isManaged = ownerReferences.length > 0 || MANAGER_ANNOTATIONS.some((name) => name in annotations);
-  return secret === undefined || isManaged ? undefined : why;
+  return secret === undefined || (isManaged && !restartsMembers) ? undefined : why;
 }
 
 async function checkProvidedCertificate(

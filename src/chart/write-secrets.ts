@@ -48,7 +48,9 @@ export async function writeSecrets(
   }
   const hasOwnFiles = hasTls(config) && config.security !== 'tls-cert-manager';
   const client = hasOwnFiles ? await readOwn(context, names.clientSecret, signal) : undefined;
-  const password = published ?? (isUnformed(release) ? desired.password : undefined);
+  // The Secret may be left over from an earlier cluster, whose password the new cluster never gets.
+  const isNew = isUnformed(release);
+  const password = (isNew ? desired.password : undefined) ?? published;
   const connection: Connection = {
     ...{ ...config, names, size: Math.max(1, config.size), scheme: hasTls(config) ? 'https' : 'http' },
     ...(password === undefined ? {} : { username: ROOT, password }),
@@ -57,7 +59,13 @@ export async function writeSecrets(
   const kept = keptMetadataOf(config, names.connectionSecret);
   const key = connectionKeysOf(config.connectionKeys).password;
   const metadata = { ...kept, annotations: { ...kept.annotations, [PASSWORD_KEY_ANNOTATION]: key } };
-  await store(context, before, connectionSecret(metadata, connection, config.connectionKeys), mode, signal);
+  await store(
+    context,
+    before,
+    connectionSecret(metadata, connection, config.connectionKeys),
+    isNew ? 'update' : mode,
+    signal,
+  );
   return missing;
 }
 
@@ -85,7 +93,7 @@ export async function readDesiredPassword(
     : { why: `${found.message}. It must hold the root password.` };
 }
 
-/** Creates the Secret that has the name of the release. A password in it is never replaced here. */
+/** Creates the Secret that has the name of the release. Once a member has started, no password in it is replaced here. */
 async function ensurePasswordSecret(
   context: ChartContext,
   release: ReleaseFacts,
@@ -102,7 +110,8 @@ async function ensurePasswordSecret(
   const first = isUnformed(release) ? fromValues?.password : undefined;
   // The Bitnami chart has a Secret with this name. The new annotations stop Helm from deleting it during the switch.
   const secret = opaqueSecret(keptMetadataOf(config, name), { [key]: fromValues ? first : newPassword() });
-  const data = { ...Object(secret['data']), ...Object(before?.['data']) };
+  const [kept, added] = [Object(before?.['data']), Object(secret['data'])];
+  const data = first === undefined ? { ...added, ...kept } : { ...kept, ...added };
   await store(context, before, { ...secret, data }, 'update', signal);
 }
 

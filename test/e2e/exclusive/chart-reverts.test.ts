@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { applySecret, membersLeaf, newCa } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { ATOMIC, NAME, openRelease } from '../support/helm-release.ts';
+import { ATOMIC, backupValues, NAME, openRelease } from '../support/helm-release.ts';
 import { startWriter } from '../support/writer.ts';
 
 const ROLLED_BACK = /has been rolled back/;
@@ -89,6 +89,8 @@ e2eTest(
 
     await issue(1);
     await release.assertRefused({}, /certificate in Secret late is valid only/);
+    await space.kubectl.must(['annotate', 'secret', 'late', 'cert-manager.io/certificate-name=late']);
+    await release.assertRefused({ logLevel: 'warn' }, /certificate in Secret late is valid only/);
   },
 );
 
@@ -110,3 +112,32 @@ e2eTest('a minor upgrade is rolled back while it is still progressing', { minute
   assert.equal(view.pod(`${NAME}-0`)?.uid, first);
   await writer.finish();
 });
+
+e2eTest(
+  'a rollback starts no restore, and reverts a larger volume size',
+  { minutes: 10 },
+  async (testbed) => {
+    const { kubectl } = testbed.space;
+    const release = await openRelease(testbed);
+    await release.apply({ replicaCount: 1, backup: await backupValues(testbed) });
+    await release.backUp('first');
+    await release.etcdctl('put', 'greeting', 'hello');
+
+    // The hook refuses this upgrade, so its values are never current. Helm then rolls back to revision 1.
+    await release.assertRefused({ restore: { name: 'oops' }, version: '3.5.35' }, ROLLED_BACK, ATOMIC);
+    await kubectl.must(['create', 'quota', 'jobs', '--hard=count/jobs.batch=0']);
+    await release.assertRefused({ restore: { name: 'oops' } }, /exceeded quota/);
+    await kubectl.must(['delete', 'quota', 'jobs']);
+    await release.helm('rollback', release.release, '4');
+    const [job = ''] = await release.setupJobs();
+    await kubectl.must(['wait', job, '--for=condition=Failed', '--timeout=50s']);
+    assert.match(await kubectl.must(['logs', job, '-c', 'job']), /A rollback does not start a restore/);
+
+    await kubectl.must(['delete', 'statefulset', NAME, '--cascade=orphan']);
+    await release.apply({ persistence: { size: '9Gi' } });
+    await release.helm('rollback', release.release, '1', '--wait', '--wait-for-jobs');
+    const size = '-o=jsonpath={.spec.volumeClaimTemplates[0].spec.resources.requests.storage}';
+    assert.equal(await kubectl.must(['get', 'statefulset', NAME, size]), '8Gi');
+    assert.match(await release.etcdctl('get', 'greeting'), /hello/);
+  },
+);

@@ -178,6 +178,21 @@ export const ACTIONS = {
     release.values = target.values;
     return rollBack(release, target, 150);
   },
+  /** `helm rollback` without a revision, which also selects a failed one. */
+  rollBackOnce: (release) => {
+    const target = release.history.at(-2);
+    release.values = target?.values ?? release.values;
+    return target && rollBack(release, target, 150);
+  },
+  restoreAndUpgrade: (release) => change(release, { ...restoreOf(release), ...versionAfter(release, 1) }, 20),
+  withdrawAndDowngrade: (release) => change(release, { restore: null, ...versionAfter(release, -1) }, 60),
+  expectNoAuth: async (release) => {
+    if (
+      !(await waitFor(release, 150, () => [...release.authStores.values()].every(({ enabled }) => !enabled)))
+    ) {
+      fail(release, 'passwordFollowsSecret', 'authentication stays enabled');
+    }
+  },
   revertUpgrade: (release, checker) => changeAndRevert(release, checker, versionAfter(release, 1)),
   revertScaleUp: (release, checker) =>
     changeAndRevert(release, checker, { size: 5, cpu: release.world.random.pick([1, 9]) }),

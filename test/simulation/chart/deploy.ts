@@ -1,7 +1,16 @@
 /** Helm's install, upgrade, rollback and uninstall, and the syncs of a tool such as Argo CD. */
 import type { Json } from '../operator/object-store.ts';
 import { sleep } from '../operator/stage.ts';
-import { isRolledOut, note, type Release, type Revision, resultOf, waitFor } from './release.ts';
+import {
+  annotationOf,
+  isRolledOut,
+  note,
+  type Release,
+  type Revision,
+  restoresOf,
+  resultOf,
+  waitFor,
+} from './release.ts';
 import { type Manifest, render } from './render-values.ts';
 
 /** `timed-out` means that the objects were applied. If the hook fails or times out, nothing is applied. */
@@ -33,7 +42,16 @@ export async function deploy(release: Release, seconds: number): Promise<Outcome
 /** Runs the hook of the target revision, and applies its objects as they were rendered then. */
 export async function rollBack(release: Release, target: Manifest, seconds: number): Promise<Outcome> {
   const base = release.history.at(-1)?.objects ?? [];
-  return run(release, target, base, { hook: seconds, wait: seconds }, 'pending-rollback');
+  const { hook, config } = target;
+  const marker = config.revision > 1 ? { QUORATE_ROLLBACK_TO: config.setupJob } : {};
+  const spec = { config, environment: { ...hook.spec.environment, ...marker } };
+  return run(
+    release,
+    { ...target, hook: { ...hook, spec } },
+    base,
+    { hook: seconds, wait: seconds },
+    'pending-rollback',
+  );
 }
 
 export async function uninstall(release: Release): Promise<void> {
@@ -71,6 +89,11 @@ async function run(
   const result = resultOf(release, hook.metadata.name);
   if (result?.type !== 'Complete') {
     return end(result?.message === 'DeadlineExceeded' ? 'hook-timed-out' : 'refused');
+  }
+  const { name = '' } = config.restore ?? {};
+  const requested = [annotationOf(release)?.restore?.name, restoresOf(release)?.active?.name];
+  if (status === 'pending-rollback' && !requested.includes(name)) {
+    release.withdrawn.add(name);
   }
   release.applied.push(revision);
   for (const object of objects) {

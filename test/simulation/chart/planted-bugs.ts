@@ -18,7 +18,7 @@ const SECRETS = 'chart/write-secrets.ts';
 const SYNC = 'agent/password/sync-root-password.ts';
 
 const KEEP_WITHDRAWN: Edit = [RETIRE, 'restores !== observed.restores', 'false'];
-const KEEP_JOBS: Edit = [RETIRE, 'await listSetupJobs(context, signal)', '[]'];
+const KEEP_JOBS: Edit = [RETIRE, 'const job of jobs', 'const job of []'];
 const RUN_SUPERSEDED: Edit = [SETUP, 'observed.annotation?.setupJob !== config.setupJob', 'false'];
 const WRITE_SUPERSEDED: Edit = [SETUP, 'readChartAnnotation(set)?.setupJob !== config.setupJob', 'false'];
 const TRUST_POD_SPEC: Edit = [RECORDED, '(pod.ready ? pod.version : undefined)', 'pod.version'];
@@ -40,6 +40,18 @@ export const CHART_BUGS: readonly ChartBug[] = [
     edits: [KEEP_WITHDRAWN],
     breaks: 'withdrawnRestoreNeverRuns',
     story: 'withdrawnRestore',
+  },
+  {
+    name: 'a rollback starts the restore of a revision that was never applied',
+    edits: [[RETIRE, 'isRollback && config.restore', 'false && config.restore']],
+    breaks: 'withdrawnRestoreNeverRuns',
+    story: 'rollbackToFailedRestore',
+  },
+  {
+    name: 'a failed restore ends the Job before it has disabled authentication',
+    edits: [[SETUP, 'why === undefined || !(error instanceof ChartError)', 'true']],
+    breaks: 'passwordFollowsSecret',
+    story: 'noAuthAfterFailedRestore',
   },
   {
     name: 'the Job of a failed revision cancels a restore that it does not know',
@@ -95,9 +107,7 @@ export const CHART_BUGS: readonly ChartBug[] = [
   },
   {
     name: 'a Job publishes the desired password',
-    edits: [
-      [SECRETS, 'published ?? (isUnformed(release) ? desired.password : undefined)', 'desired.password'],
-    ],
+    edits: [[SECRETS, '(isNew ? desired.password : undefined) ?? published', 'desired.password']],
     breaks: 'publishedPasswordWorks',
     story: 'passwordInOutage',
   },

@@ -18,9 +18,8 @@ const minorOf = (version: string): number => Number(version.split('.')[1]);
 
 export class ReleaseChecker {
   readonly #release: Release;
-  /** Restore names that a hook was run without, and those that left the StatefulSet before their cutover. */
+  /** Restore names that a hook was run without. */
   readonly #unwanted = new Set<string>();
-  readonly #withdrawn = new Set<string>();
   /** The parameters of the restores that have reached their cutover. */
   readonly #cutOver = new Map<string, ChartConfig['restore'] | undefined>();
   /** When etcd last had each password, and when a Secret that the values name last had it. */
@@ -157,7 +156,7 @@ export class ReleaseChecker {
       this.#desired = is?.desiredPassword;
       if (was?.restore && was.restore.name !== is?.restore?.name && !this.#cutOver.has(was.restore.name)) {
         note(release, 'restore withdrawn');
-        this.#withdrawn.add(was.restore.name);
+        release.withdrawn.add(was.restore.name);
       }
     } else if (object.kind === 'ConfigMap') {
       this.#onRestores(restoreRecordOf(object), restoreRecordOf(before));
@@ -180,7 +179,7 @@ export class ReleaseChecker {
     }
     if (active?.cutover !== undefined && !this.#cutOver.has(active.name)) {
       this.#cutOver.set(active.name, release.copies.get(active.offered[0]?.clusterId as EtcdId)?.restore);
-      if (this.#withdrawn.has(active.name)) {
+      if (release.withdrawn.has(active.name)) {
         fail(release, 'withdrawnRestoreNeverRuns', `${active.name} reaches its cutover`);
       }
     }

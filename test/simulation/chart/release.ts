@@ -39,6 +39,8 @@ export type Release = Stage & {
   /** All attempts since the install, and those whose objects were applied. */
   readonly history: Revision[];
   readonly applied: Revision[];
+  /** The restores that left the StatefulSet before their cutover, or that only a rollback has requested. */
+  readonly withdrawn: Set<string>;
   readonly obstacles: Set<Obstacle>;
   /** The probability of an eviction, a lost response or a long delay at each call. */
   faultRate: number;

@@ -46,7 +46,14 @@ export async function runRelease(
   const story = given ?? drawStory(random);
   const release: Release = Object.assign(stage, {
     ...{ tool: story.tool ?? random.pick(TOOLS), values: { ...DEFAULT_VALUES, ...story.values } },
-    ...{ history: [], applied: [], obstacles: new Set<never>(), authStores: new Map(), faults: NO_FAULTS },
+    ...{
+      history: [],
+      applied: [],
+      withdrawn: new Set<string>(),
+      obstacles: new Set<never>(),
+      authStores: new Map(),
+      faults: NO_FAULTS,
+    },
     ...{ faultRate: random.pick([0, 0.03, 0.1]), rechecks: new Set<string>(), seen: new Set<string>() },
     ignores: story.ignores,
   });

@@ -14,6 +14,24 @@ const OLD = { version: '3.5.35' };
 
 export const STORIES = {
   withdrawnRestore: story(['blockRestore', 'restore', 'withdraw', 'unblock', 'wait', 'revert'], {}, HELM),
+  rollbackToFailedRestore: story(
+    [
+      'blockRegistry',
+      'restoreAndUpgrade',
+      'withdrawAndDowngrade',
+      'unblockRegistry',
+      'settle',
+      'rollBackOnce',
+      'wait',
+    ],
+    {},
+    HELM,
+  ),
+  noAuthAfterFailedRestore: story(
+    ['restoreDamaged', 'settle', 'disableAuth', 'expectNoAuth'],
+    { auth: 'generated' },
+    HELM,
+  ),
   restoreInOutage: story(
     ['loseQuorum', 'sync', 'restore', 'settle'],
     {},

@@ -23,6 +23,7 @@
 
 {{- $mounted := list -}}
 {{- if eq .task "prepare" -}}
+{{- $env = prepend $env (dict "name" "QUORATE_ROLLBACK_TO" "valueFrom" (dict "configMapKeyRef" (dict "name" (printf "%s-rollback" $name) "key" "setupJob" "optional" true))) -}}
 {{- if $values.auth.rbac.rootPassword -}}
 {{- $env = append $env (dict "name" "QUORATE_ROOT_PASSWORD" "valueFrom" (dict "secretKeyRef" (dict "name" $account "key" "password"))) -}}
 {{- end -}}

@@ -1,7 +1,8 @@
-{{- /* The hook cannot start if its pull Secret comes with this release. The setup Job then does the work of an install. */ -}}
+{{- /* The hook cannot start if its pull Secret comes with this release. The setup Job then does the work of a first install. */ -}}
 {{- $events := "pre-install,pre-upgrade,pre-rollback" -}}
 {{- range include "etcd.pullSecrets" . | fromJsonArray -}}
-{{- if and $.Release.IsInstall (not (lookup "v1" "Secret" $.Release.Namespace .name)) }}{{ $events = "pre-upgrade,pre-rollback" }}{{ end -}}
+{{- $formation := printf "%s-formation" (include "etcd.fullname" $) -}}
+{{- if and $.Release.IsInstall (not (lookup "v1" "Secret" $.Release.Namespace .name)) (not (lookup "v1" "ConfigMap" $.Release.Namespace $formation)) }}{{ $events = "pre-upgrade,pre-rollback" }}{{ end -}}
 {{- end -}}
 {{- $hook := dict "helm.sh/hook" $events "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 {{- $first := merge (dict "helm.sh/hook-weight" "-20") $hook -}}
@@ -14,6 +15,15 @@ kind: Secret
 metadata: {{- include "etcd.metadata" (dict "root" $ "suffix" "-prepare" "annotations" $first) | nindent 2 }}
 data:
   password: {{ b64enc . | quote }}
+{{- end }}
+{{- if gt .Release.Revision 1 }}
+---
+# Helm runs the same hook for an upgrade and for a rollback. This ConfigMap exists only in a rollback.
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "etcd.metadata" (dict "root" . "suffix" "-rollback" "annotations" (merge (dict "helm.sh/hook" "pre-rollback") $first)) | nindent 2 }}
+data:
+  setupJob: {{ include "etcd.setupJob" . | quote }}
 {{- end }}
 ---
 apiVersion: batch/v1
