@@ -2,6 +2,7 @@
 
 import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import { listAllPages } from '../adapters/kube/list-all-pages.ts';
 import { applyStateChange } from '../model/restore/config-map-state.ts';
 import { JOB } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
@@ -54,24 +55,22 @@ export async function retireEarlierRevisions(
   return true;
 }
 
-async function listSetupJobs({ api, config }: ChartContext, signal: AbortSignal): Promise<LiveObject[]> {
+async function listSetupJobs(
+  { api, config }: ChartContext,
+  signal: AbortSignal,
+): Promise<readonly LiveObject[]> {
+  const pattern = new RegExp(`^${config.name}-setup-[0-9a-f]{6}$`);
   const query = {
     namespace: config.namespace,
     labelSelector: `${CLUSTER_LABEL}=${config.name}`,
     limit: JOBS_PER_PAGE,
+    isMatch: ({ metadata }: LiveObject) => pattern.test(metadata.name),
   };
-  const pattern = new RegExp(`^${config.name}-setup-[0-9a-f]{6}$`);
-  const jobs: LiveObject[] = [];
-  let continueToken: string | undefined;
-  do {
-    const page = await api.list(JOB, { ...query, continueToken }, signal);
-    if (page.kind !== 'done') {
-      throw new Error(`failed to list the Jobs: ${failureText(page)}`);
-    }
-    jobs.push(...page.value.items.filter(({ metadata }) => pattern.test(metadata.name)));
-    continueToken = page.value.continueToken;
-  } while (continueToken !== undefined);
-  return jobs;
+  const listed = await listAllPages(api, JOB, query, signal);
+  if (listed.kind !== 'done') {
+    throw new Error(`failed to list the Jobs: ${failureText(listed)}`);
+  }
+  return listed.value;
 }
 
 function isFinished(job: LiveObject): boolean {

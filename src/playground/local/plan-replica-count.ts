@@ -4,7 +4,12 @@
  */
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { quorumOf } from '../../model/member.ts';
-import { type ClusterNames, memberNameOf, ordinalOfPeerUrl } from '../../model/member-names-and-urls.ts';
+import {
+  type ClusterNames,
+  memberNameOf,
+  ordinalOfPeerUrl,
+  ordinalsOf,
+} from '../../model/member-names-and-urls.ts';
 
 export type SizeFacts = {
   readonly names: ClusterNames;
@@ -47,7 +52,7 @@ function planShrink(facts: SizeFacts): SizeStep {
     return { replicas, held: `${prefix}: waiting for ${formatMemberNames(names, leftover)} to leave.` };
   }
   const unhealthyBelow = (size: number): readonly number[] =>
-    ordinalsBelow(size).filter((ordinal) => !isHealthyVoter(facts.statuses.get(ordinal)));
+    ordinalsOf(size).filter((ordinal) => !isHealthyVoter(facts.statuses.get(ordinal)));
   const unhealthy = unhealthyBelow(desired);
   if (unhealthy.length > 0) {
     return {
@@ -57,7 +62,7 @@ function planShrink(facts: SizeFacts): SizeStep {
   }
   const needed = voters.length <= 2 ? 0 : quorumOf(voters.length);
   const isEnough = (size: number): boolean => voters.filter((ordinal) => ordinal < size).length >= needed;
-  const next = ordinalsBelow(replicas).slice(desired).find(isEnough) ?? replicas;
+  const next = ordinalsOf(replicas).slice(desired).find(isEnough) ?? replicas;
   if (next === desired) {
     return { replicas: desired };
   }
@@ -92,10 +97,6 @@ function isHealthyVoter(status: AgentStatus | undefined): boolean {
     !status.etcd.isLearner &&
     status.etcd.leaderId !== null
   );
-}
-
-function ordinalsBelow(size: number): readonly number[] {
-  return Array.from({ length: size }, (_, ordinal) => ordinal);
 }
 
 function formatMemberNames(names: ClusterNames, ordinals: readonly number[]): string {
