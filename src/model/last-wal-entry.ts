@@ -16,3 +16,15 @@ export function isNewer(a: LastEntry, b: LastEntry): boolean {
 export function mayHaveMore(a: LogEnd | undefined, b: LogEnd | undefined): boolean {
   return a !== undefined && 'index' in a && (b === undefined || !('index' in b) || isNewer(a, b));
 }
+
+/**
+ * The one rule for migration, adoption and recovery: returns why a volume whose log ends with `end` must not be outvoted
+ * or quarantined automatically in favor of a log that ends with `kept`. A cluster ID survives empty restarts, restores
+ * and forced recoveries, after which terms and indexes start again. A higher term or a higher index therefore counts.
+ */
+export function riskOfDiscarding(end: LogEnd | undefined, kept: LastEntry): 'unread' | 'ahead' | undefined {
+  if (end === undefined || !('index' in end)) {
+    return 'unread';
+  }
+  return end.term > kept.term || end.index > kept.index ? 'ahead' : undefined;
+}
