@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
+# Sources: sha256:4f4542ea15d5ec6c794b87c9de903dfbec94576e0d074ba7585b71cb0e5a08c6
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
+# Sources: sha256:4f4542ea15d5ec6c794b87c9de903dfbec94576e0d074ba7585b71cb0e5a08c6
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -2547,14 +2547,25 @@ spec:
                       maxItems: 9
                     action:
                       description: "`Join` adds new members and pauses while the source still has a majority. `CutOver` confirms the
-                        migration, which can no longer be aborted once the state is `CuttingOver`. `Abort`
-                        removes the new members from the source."
+                        migration, which can be aborted only by a deletion once the state is `CuttingOver`.
+                        `Abort` removes the new members from the source."
                       type: string
                       enum:
                         - Join
                         - CutOver
                         - Abort
                       default: Join
+                    releasedMembers:
+                      description: "The names of the source members that may be removed. In the state `Retiring`, a member is
+                        removed only if it is listed here and the leader no longer hears from it. `kubectl
+                        etcd migrate --cut-over` adds the names one at a time. When absent: none."
+                      type: array
+                      items:
+                        description: The name of a member in the member list of the source.
+                        type: string
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                      maxItems: 9
                     backupName:
                       description: "The name of an EtcdBackup whose backup store receives a backup of the source before the first
                         member joins. When absent: a scheduled EtcdBackup of this cluster."
@@ -2717,9 +2728,6 @@ spec:
                     two copies of the database and the WAL: omit the quota to use a value that fits, or set
                     storage.size to 2.3 times the quota plus 436Mi, such as 5Gi for a 2Gi quota or 19Gi for an
                     8Gi quota"
-                - rule: "!has(self.migration) || has(oldSelf.migration)"
-                  message: "migration cannot be added to an existing EtcdCluster, because two clusters cannot be merged: create
-                    a new EtcdCluster with this field"
             status:
               description: The observed state of the cluster.
               type: object
@@ -3016,7 +3024,7 @@ spec:
                       description: How to return to the source from the current step.
                       type: string
                     sourceMembers:
-                      description: The members that the source had when the migration started.
+                      description: The members that the source had when the migration started, and those that it has added since.
                       type: array
                       items:
                         description: A member of the source.
@@ -3037,7 +3045,8 @@ spec:
                             type: boolean
                       x-kubernetes-list-type: atomic
                     memberToStop:
-                      description: The name of the source member to stop now. Absent while it is not safe to stop a member.
+                      description: The name of the source member to release and stop now. Absent while it is not safe to stop a
+                        member.
                       type: string
                 message:
                   description: The message of the most severe condition. `kubectl get -o wide` shows this message.
@@ -3290,6 +3299,15 @@ spec:
                 has(oldSelf.spec.storage.volumeClaimTemplate.spec.volumeAttributesClassName))))"
               message: "storage.volumeClaimTemplate.spec cannot be changed after the cluster has formed, except for the
                 size: restore a backup into a new cluster with the desired volume settings"
+            - rule: "!(has(self.spec) && has(self.spec.migration)) || (has(oldSelf.spec) && has(oldSelf.spec.migration)) ||
+                (has(oldSelf.status) && has(oldSelf.status.migration) && has(oldSelf.status.migration.state))"
+              message: "migration cannot be added to an existing EtcdCluster, because two clusters cannot be merged: create
+                a new EtcdCluster with this field"
+            - rule: (has(self.spec) && has(self.spec.migration)) || !(has(oldSelf.spec) && has(oldSelf.spec.migration)) ||
+                (has(oldSelf.status) && has(oldSelf.status.migration) && has(oldSelf.status.migration.state)
+                && oldSelf.status.migration.state in ['Completed', 'Aborted'])
+              message: "migration cannot be removed until status.migration.state is Completed or Aborted, because members
+                may vote in the source: set migration.action to CutOver or Abort, or delete the EtcdCluster"
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -5074,14 +5092,25 @@ spec:
                           maxItems: 9
                         action:
                           description: "`Join` adds new members and pauses while the source still has a majority. `CutOver` confirms the
-                            migration, which can no longer be aborted once the state is `CuttingOver`. `Abort`
-                            removes the new members from the source."
+                            migration, which can be aborted only by a deletion once the state is
+                            `CuttingOver`. `Abort` removes the new members from the source."
                           type: string
                           enum:
                             - Join
                             - CutOver
                             - Abort
                           default: Join
+                        releasedMembers:
+                          description: "The names of the source members that may be removed. In the state `Retiring`, a member is
+                            removed only if it is listed here and the leader no longer hears from it. `kubectl
+                            etcd migrate --cut-over` adds the names one at a time. When absent: none."
+                          type: array
+                          items:
+                            description: The name of a member in the member list of the source.
+                            type: string
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
+                          maxItems: 9
                         backupName:
                           description: "The name of an EtcdBackup whose backup store receives a backup of the source before the first
                             member joins. When absent: a scheduled EtcdBackup of this cluster."
@@ -5819,6 +5848,10 @@ rules:
   - apiGroups: ['']
     resources: [events]
     verbs: [list, create, update]
+  # During a migration, the operator and the agents check whether the namespace of the cluster is being deleted.
+  - apiGroups: ['']
+    resources: [namespaces]
+    verbs: [get]
 
   # Additional RBAC rules for an operator that manages all namespaces.
 

@@ -107,7 +107,7 @@ function withRule(schema: Schema, rule: KindRule): Schema {
     const cel = rule.cel.replaceAll(/\b(self|oldSelf)\b/g, `$1.${rule.field}`);
     return attachRule(schema, [], { ...rule, cel: `!(${WAS_FORMED}) || (${cel})` });
   }
-  const path = rule.field.startsWith('metadata.') ? [] : rule.field.split('.');
+  const path = rule.usesStatus || rule.field.startsWith('metadata.') ? [] : rule.field.split('.');
   return rule.cel === undefined ? schema : attachRule(schema, path, { ...rule, cel: rule.cel });
 }
 

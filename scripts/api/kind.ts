@@ -10,6 +10,7 @@ export type KindRule = {
   readonly message: string;
   readonly onCreateOnly?: true;
   readonly afterFormationOnly?: true;
+  readonly usesStatus?: true;
 };
 
 export type Kind = {

@@ -14,6 +14,7 @@ import type { AgentConfig } from './config.ts';
 import { Cycle } from './control-loop.ts';
 import type { AgentAdapters } from './create-adapters.ts';
 import { RULES, type Rules } from './decide/decision-functions.ts';
+import { migrationOf } from './decide/migration/join-source.ts';
 import { canAcceptClients } from './http/can-etcd-accept-clients.ts';
 import { createRemovalRecorder } from './leave/record-member-removal.ts';
 import { leave } from './leave/run-prestop-hook.ts';
@@ -114,10 +115,11 @@ export function createLoop(
   };
   const observer = new Observer(parts);
   const recordRemoval = createRemovalRecorder(volume, () => observer.invalidate(), signal);
+  const lastMigration = () => migrationOf({ record: observer.lastRecord });
   const graceMs = config.graceSeconds * 1_000;
   const hook = singleFlight(async () => {
     const calledAtMs = clock.nowMs();
-    const verdict = await leave({ ...parts, recordRemoval, graceMs }, signal);
+    const verdict = await leave({ ...parts, recordRemoval, lastMigration, graceMs }, signal);
     if (verdict.kind === 'leave') {
       metrics.recordChange({ change: 'leave', durationMs: clock.nowMs() - calledAtMs });
     }

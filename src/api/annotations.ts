@@ -7,6 +7,9 @@ export const DISCARD_ANNOTATION = 'etcd.etcd.io/discard';
 /** While this annotation is `true`, requests to delete the cluster are denied. */
 export const PROTECTION_ANNOTATION = 'etcd.etcd.io/delete-protection';
 
+/** If this annotation is `true`, a migrating cluster is deleted without confirming that its members have left the source. */
+export const ABANDON_SOURCE_ANNOTATION = 'etcd.etcd.io/abandon-source';
+
 /**
  * On a cluster that an EtcdRestore created: the name of the EtcdRestore. The cluster starts with the restored data, and
  * waits until the data is ready.

@@ -55,6 +55,7 @@ export const CONDITION_REASONS = [
   'SimilarVolumesFound',
   'RestoreFailed',
   'SourceUnfit',
+  'SourceDataLost',
   'BackupMissing',
   'MigrationAborted',
   'VolumeReplacementUnsafe',

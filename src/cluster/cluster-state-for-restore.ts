@@ -1,13 +1,14 @@
 /** Derives the state machine's view of a cluster from its objects and its agents' reports. */
 
 import { quorumOf } from '../model/member.ts';
-import { isCommitted } from '../model/migration/migration-record.ts';
+import { isAborting, isCommitted, type MigrationRecord } from '../model/migration/migration-record.ts';
 import type { ClusterFacts, MemberFacts } from '../model/restore/state-machine-types.ts';
 import { entriesSinceStart } from '../model/restore-revision-bump.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { isAuthSettled } from './desired-auth-state.ts';
 import { desiredSizeOf, isEphemeral } from './desired-spec.ts';
 import { clusterIdOf, migrationOfCluster } from './members/cluster-formation-state.ts';
+import { confirmedMembersOf } from './members/confirmed-member-list.ts';
 import { mayQuorumReturn } from './members/detect-quorum-loss.ts';
 import { formatHealthGaps, healthGapsOf } from './members/find-unhealthy-members.ts';
 import { hasQuorum } from './members/has-quorum.ts';
@@ -24,11 +25,15 @@ export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
     name: cluster.metadata.name,
     size: Math.min(desiredSizeOf(observed), statefulSet?.replicas ?? 0),
     isEphemeral: isEphemeral(observed),
-    ...(migration === undefined || isCommitted(migration) ? {} : { belongsToSource: true }),
+    ...(migration === undefined || mayReplaceSource(observed, migration) ? {} : { belongsToSource: true }),
     members: pods.filter(({ deleting }) => !deleting).map((pod) => memberFactsOf(observed, pod)),
     quorum: quorumStateOf(observed),
     // Without a member list, the largest size that the cluster is known to have had is the safe guess.
-    quorumSize: quorumOf(voters || Math.max(desiredSizeOf(observed), observed.claims.length)),
+    // Before the cutover, and after the source has lost its data, the new members never form a quorum on their own.
+    quorumSize:
+      migration !== undefined && (migration.lost !== undefined || !isCommitted(migration))
+        ? Number.POSITIVE_INFINITY
+        : quorumOf(voters || Math.max(desiredSizeOf(observed), observed.claims.length)),
     survivors: survivorsOf(observed),
     servedClusterIds: pods.flatMap((pod) =>
       isHealthyVoter(observed, pod) ? (freshStatus(observed, pod)?.etcd.clusterId ?? []) : [],
@@ -37,6 +42,13 @@ export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
     revision: Math.max(0, ...reports.map(({ etcd }) => Number(raftNumber(etcd.revision ?? '') ?? 0))),
     appliedIndex: appliedIndexOf(observed),
   };
+}
+
+/** A restore takes the new members' votes from the source, so it runs only if the shared cluster has already failed. */
+function mayReplaceSource(observed: ObservedCluster, migration: MigrationRecord): boolean {
+  const hasFailed = confirmedMembersOf(observed) === undefined && quorumStateOf(observed) !== 'serving';
+  const hasData = isCommitted(migration) || (!isAborting(migration) && survivorsOf(observed).length > 0);
+  return migration.lost !== undefined || (hasFailed && hasData);
 }
 
 function memberFactsOf(observed: ObservedCluster, pod: ObservedPod): MemberFacts {

@@ -93,6 +93,8 @@ export const REASONS = [
   'MigrationTurn',
   'MigrationVersionWrong',
   'SourceCannotReachMe',
+  'SourceUnverified',
+  'SourceDataLost',
   'CutoverAwaited',
   'TakingLeadership',
   'SourceMemberStopped',

@@ -7,7 +7,7 @@ import type { DiskLatency } from './disk-latency.ts';
 import type { EtcdOptions } from './etcd-options.ts';
 import type { EtcdVersion } from './etcd-version.ts';
 import type { Known } from './known-or-unknown-value.ts';
-import type { LogEnd } from './last-wal-entry.ts';
+import type { LastEntry, LogEnd } from './last-wal-entry.ts';
 import type { EtcdStatus, LocalEtcd } from './local-etcd-state.ts';
 import type { EtcdId } from './member.ts';
 import type { VotersReport } from './member-list-query-result.ts';
@@ -93,8 +93,8 @@ export type History = {
   /** When `stage` was entered, in milliseconds of the view's clock. */
   readonly stageSinceMs: number;
   /**
-   * Since when each member has been idle, by ID. A member is idle if it has never started, or is a learner or a member
-   * of a migration's source that does not respond.
+   * Since when each member has been idle, by ID. A member is idle if it has never started, or is a learner that does
+   * not respond.
    */
   readonly idleSinceMs: ReadonlyMap<EtcdId, number>;
   readonly hashCheck: HashCheck;
@@ -166,6 +166,12 @@ export type MemberView = {
   readonly source?: SourceReport;
   /** The number of connections from outside this cluster to the peer port. Counted only for a migrating learner. */
   readonly sourceConnections?: number;
+  /** Whether the leader of a migrating cluster has a record of this member's removal. Asked only if it is not listed. */
+  readonly wasRemoved?: boolean;
+  /** The source's committed position after a linearizable read. Read only if this member seems to be ahead of it. */
+  readonly sourceEnd?: LastEntry;
+  /** How long the local leader has received nothing from each member. Measured only while source members are released. */
+  readonly quietMs?: ReadonlyMap<EtcdId, number>;
   readonly ownName: OwnName;
   /** The other ordinals below the desired size, plus higher ordinals that are still in the member list. */
   readonly siblings: readonly Sibling[];

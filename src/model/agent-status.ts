@@ -16,6 +16,8 @@ const memberSchema = v.object({
   peerUrl: v.string(),
   clientUrl: v.string(),
   role: v.picklist(['Leader', 'Voter', 'Learner', 'Unstarted']),
+  /** Whether the member's peer port responds to this agent. Reported only during a migration. */
+  responds: v.exactOptional(v.boolean()),
 });
 
 const etcdSchema = v.object({
@@ -132,6 +134,8 @@ const agentStatusSchema = v.object({
   certificates: v.optional(v.array(certificateSchema), []),
   /** The last known member list, which can be stale. Empty if no list was ever read. */
   members: v.array(memberSchema),
+  /** Whether a quorum has just confirmed `members`. Reported only during a migration, and absent in older agents. */
+  areMembersConfirmed: v.exactOptional(v.boolean()),
 });
 
 export type AgentStatus = v.InferOutput<typeof agentStatusSchema>;

@@ -1,5 +1,10 @@
 /** The last entry in a member's WAL, whether or not it is committed. */
-export type LastEntry = { readonly term: bigint; readonly index: bigint };
+export type LastEntry = {
+  readonly term: bigint;
+  readonly index: bigint;
+  /** An index that is known to be committed, if the end of the WAL records one. */
+  readonly commit?: bigint;
+};
 
 /** The last entry, or a clause that says why it cannot be read. */
 export type LogEnd = LastEntry | { readonly unreadable: string };

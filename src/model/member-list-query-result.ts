@@ -33,7 +33,8 @@ export type LeaderReport = {
  */
 export type VotersReport =
   | { readonly kind: 'unasked' }
-  | { readonly kind: 'silent'; readonly why: string }
+  /** `isSourceBehind`: the only quorum is a migration's source at a lower revision than it had reached. */
+  | { readonly kind: 'silent'; readonly why: string; readonly isSourceBehind?: true }
   /** The response has another cluster ID than the formation record, so it comes from another cluster (F35). */
   | { readonly kind: 'foreign'; readonly clusterId: EtcdId; readonly from: string }
   /** A member responds, but no quorum confirms its list. */

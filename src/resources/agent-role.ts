@@ -52,8 +52,16 @@ export function agentRole(resolved: ResolvedSpec): Role {
         verbs: ['get'],
       },
       ...(freeRatioAtStart(resolved) === undefined ? [] : [evictionRule(names.cluster)]),
+      ...namespaceRules(resolved),
     ],
   };
+}
+
+/** A migrating member leaves the source when its namespace is deleted. A Role can grant access to its own namespace. */
+function namespaceRules({ isMigrating, namespace }: ResolvedSpec): readonly PolicyRule[] {
+  return isMigrating && namespace !== undefined
+    ? [{ apiGroups: [''], resources: ['namespaces'], resourceNames: [namespace], verbs: ['get'] }]
+    : [];
 }
 
 function evictionRule(cluster: string): PolicyRule {

@@ -18,13 +18,13 @@ const RECORD_KEY = 'record';
 
 /**
  * Builds the ConfigMap that shows the desired etcd options to users and tools. Each Pod uses the options that it was
- * created with.
+ * created with. It never has the second owner of a migration, so that it shows how the cluster was deleted.
  */
 export function optionsConfigMap(resolved: ResolvedSpec): ConfigMap {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: objectMetadata(resolved, resolved.names.config),
+    metadata: objectMetadata({ ...resolved, migrationOwnerUid: undefined }, resolved.names.config),
     data: { [OPTIONS_KEY]: resolved.options },
   };
 }
@@ -44,6 +44,16 @@ export function formationConfigMap(
     metadata: objectMetadata(resolved, resolved.names.formation),
     data: { ...entries, [RECORD_KEY]: formatFormationRecord(record) },
   };
+}
+
+/**
+ * Builds the second owner of a migrating cluster's objects. The garbage collector keeps an object while one owner
+ * remains, so a foreground deletion of the EtcdCluster cannot stop members that still vote in the source.
+ */
+export function migrationOwnerConfigMap(resolved: ResolvedSpec): ConfigMap {
+  const { ownerReferences: _, ...metadata } = objectMetadata(resolved, resolved.names.migrationOwner);
+  const purpose = `Keeps the members of ${resolved.names.cluster} running until the migration has ended. The operator deletes this ConfigMap.`;
+  return { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { purpose } };
 }
 
 /**

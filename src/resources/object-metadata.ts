@@ -5,18 +5,25 @@ import type { ResolvedSpec } from './resolved-spec.ts';
 
 /** Returns the metadata of the object `name`: its labels, namespace and owner. */
 export function objectMetadata(
-  { names, namespace, ownerUid, version }: Pick<ResolvedSpec, 'names' | 'namespace' | 'ownerUid' | 'version'>,
+  {
+    names,
+    namespace,
+    ownerUid,
+    migrationOwnerUid,
+    version,
+  }: Pick<ResolvedSpec, 'names' | 'namespace' | 'ownerUid' | 'migrationOwnerUid' | 'version'>,
   name: string,
   component: Component = 'database',
   annotations?: Annotations,
 ): AppliedMetadata {
   const isManaged = ownerUid !== undefined;
+  const second = migrationOwnerUid === undefined ? [] : [migrationOwnerReferenceOf(names, migrationOwnerUid)];
   return {
     name,
     ...(namespace === undefined ? {} : { namespace }),
     labels: labelsOf({ name: names.cluster, version, isManaged }, component),
     ...(annotations === undefined ? {} : { annotations }),
-    ...(isManaged ? { ownerReferences: [ownerReferenceOf(names.cluster, ownerUid)] } : {}),
+    ...(isManaged ? { ownerReferences: [ownerReferenceOf(names.cluster, ownerUid), ...second] } : {}),
   };
 }
 
@@ -33,4 +40,11 @@ export function ownerReferenceOf(name: string, uid: string): OwnerReference {
     controller: true,
     blockOwnerDeletion: true,
   };
+}
+
+export function migrationOwnerReferenceOf(
+  { migrationOwner: name }: ResolvedSpec['names'],
+  uid: string,
+): OwnerReference {
+  return { apiVersion: 'v1', kind: 'ConfigMap', name, uid, controller: false, blockOwnerDeletion: false };
 }

@@ -13,6 +13,8 @@ export type ObjectNames = {
   readonly config: string;
   /** The ConfigMap with the formation record. The agent derives the same name. */
   readonly formation: string;
+  /** The ConfigMap that owns the cluster's objects during a migration, in addition to the EtcdCluster. */
+  readonly migrationOwner: string;
   /** The headless Service through which members find each other. */
   readonly peerService: string;
   /** The Service that clients use. */
@@ -41,6 +43,7 @@ export function objectNamesOf(cluster: string): ObjectNames {
     agent: `${cluster}-agent`,
     config: `${cluster}-config`,
     formation: `${cluster}-formation`,
+    migrationOwner: `${cluster}-migration-owner`,
     peerService: `${cluster}-peer`,
     clientService: `${cluster}-client`,
     caSecret: `${cluster}-ca`,

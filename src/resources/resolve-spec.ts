@@ -52,7 +52,9 @@ export function resolveSpec(
     ownerUid,
     spec,
     volumeBytes: source.volumeBytes,
-    ...(source.isMigrating === true ? { isMigrating: true } : {}),
+    ...(source.isMigrating === true
+      ? { isMigrating: true, migrationOwnerUid: source.migrationOwnerUid }
+      : {}),
     version,
     image,
     options,

@@ -19,6 +19,8 @@ export type ClusterSource = {
   readonly volumeBytes?: number | undefined;
   /** Whether a live migration is in progress. */
   readonly isMigrating?: boolean;
+  /** metadata.uid of the second owner of a migrating cluster's objects. */
+  readonly migrationOwnerUid?: string | undefined;
 };
 
 /** All inputs of the object builders: the validated spec with its defaults. */
@@ -30,6 +32,7 @@ export type ResolvedSpec = {
   /** See `ClusterSource`. */
   readonly volumeBytes: number | undefined;
   readonly isMigrating?: boolean;
+  readonly migrationOwnerUid?: string | undefined;
   readonly version: EtcdVersion;
   /** The etcd image. */
   readonly image: string;

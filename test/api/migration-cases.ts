@@ -47,14 +47,35 @@ export const MIGRATION_CASES: readonly RuleCase<EtcdClusterSpec>[] = [
   }),
 ];
 
+function inState(migrationState: string | undefined, cases: readonly TransitionCase<EtcdClusterSpec>[]) {
+  return cases.map((each) => ({
+    ...each,
+    title: `${each.title} in the state ${migrationState}`,
+    before: { ...each.before, migrationState },
+  }));
+}
+
 export const MIGRATION_CHANGES: readonly TransitionCase<EtcdClusterSpec>[] = [
   ...changesOf<EtcdClusterSpec>('migration-from-the-start', {
     invalid: [[{}, migrating()]],
-    valid: [
-      [migrating(), migrating({ action: 'CutOver' })],
-      [migrating(), {}],
-    ],
+    valid: [[migrating(), migrating({ action: 'CutOver' })]],
   }),
+  ...inState(
+    'Paused',
+    changesOf<EtcdClusterSpec>('migration-from-the-start', { invalid: [], valid: [[{}, migrating()]] }),
+  ),
+  ...[undefined, 'Paused', 'Retiring'].flatMap((state) =>
+    inState(
+      state,
+      changesOf<EtcdClusterSpec>('migration-until-the-end', { invalid: [[migrating(), {}]], valid: [] }),
+    ),
+  ),
+  ...['Completed', 'Aborted'].flatMap((state) =>
+    inState(
+      state,
+      changesOf<EtcdClusterSpec>('migration-until-the-end', { invalid: [], valid: [[migrating(), {}]] }),
+    ),
+  ),
   ...changesOf<EtcdClusterSpec>('volumes-only-grow', {
     invalid: [],
     valid: [[{ storage: { size: '20Gi', storageClassName: 'slow' } }, replacing('10Gi', 'fast')]],

@@ -68,3 +68,11 @@ export const NAMESPACE = 'rules';
 function anObject<Spec>(spec: Spec): RuleSubject<Spec> {
   return { metadata: { name: 'demo', namespace: NAMESPACE }, spec };
 }
+
+/** Returns the status from which the rules derive the facts about an object. */
+export function statusFor({ isFormed, migrationState: state }: RuleSubject<unknown>): object {
+  return {
+    ...(isFormed === true && { clusterID: 'c1' }),
+    ...(state !== undefined && { migration: { state, reason: '', message: '', wayBack: '' } }),
+  };
+}

@@ -3,7 +3,9 @@ import { describe, it } from 'node:test';
 import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import { createEtcdPerformanceApi } from '../../src/adapters/etcd/read-performance-metrics.ts';
 import { createBootStatusApi } from '../../src/adapters/etcd/startup-status-reader.ts';
+import type { EtcdId } from '../../src/model/member.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
+import { id } from '../support/member-view-fixture.ts';
 import { until } from '../support/poll-until.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
@@ -51,6 +53,29 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.equal((await boot.read(t.signal)).kind, 'alive', 'a voter is not reported as a learner');
       await etcd.process(1).stop('SIGKILL');
       assert.equal((await boot.read(t.signal)).kind, 'silent');
+    });
+
+    it('counts the messages of a running member, and distinguishes removed members from unknown ones', async (t) => {
+      const http = createHttpClient();
+      t.after(() => http.close());
+      const etcd = await startRealEtcd(t, version);
+      const learner = await joinedLearner(t, etcd, 1);
+      const { clusterId } = await statusOf(t, etcd, 0);
+      const counters = createEtcdPerformanceApi(http, etcd.process(0).metricsUrl);
+      const received = async () => (await counters.read(t.signal))?.receivedBytes?.get(learner) ?? 0;
+      const wasRemoved = (memberId: EtcdId) =>
+        createPeerHttp(http).wasRemoved(etcd.peerUrl(0), { clusterId, memberId }, t.signal);
+
+      assert.equal(await wasRemoved(learner), undefined);
+      assert.equal(await wasRemoved(id('abc')), false);
+      // Without any write, only the answers to heartbeats raise the counter.
+      for (let round = 0; round < 3; round++) {
+        const before = await received();
+        await until(async () => (await received()) > before);
+      }
+      await etcd.process(1).stop('SIGKILL');
+      assert.equal((await etcd.members.remove(etcd.clientUrl(0), learner, t.signal)).kind, 'done');
+      assert.equal(await wasRemoved(learner), true);
     });
   });
 }

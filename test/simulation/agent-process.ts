@@ -14,7 +14,13 @@ import type { Pod } from './kube-state.ts';
 import { killEtcd } from './kubelet.ts';
 import { createClusterApi } from './port-api.ts';
 import { createResolver } from './port-dns.ts';
-import { createBootStatusApi, createMaintenanceApi, createPeerHttp, createSourceApi } from './port-etcd.ts';
+import {
+  createBootStatusApi,
+  createMaintenanceApi,
+  createPeerHttp,
+  createPerformanceApi,
+  createSourceApi,
+} from './port-etcd.ts';
 import { createGate } from './port-gate.ts';
 import { createMemberApi, type SimulatedMemberApi } from './port-membership.ts';
 import { createAgentHttp } from './port-siblings.ts';
@@ -55,7 +61,7 @@ export function runAgent(world: World, pod: Pod): void {
     peers: createPeerHttp(world, agent),
     source: createSourceApi(world, agent),
     boot: createBootStatusApi(world, agent),
-    etcdPace: { read: async () => undefined },
+    etcdPace: createPerformanceApi(world, agent),
     agents: createAgentHttp(world, agent),
     volume: createVolumeStore(world, agent),
     gate: createGate(world, agent),

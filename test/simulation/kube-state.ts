@@ -72,6 +72,8 @@ export type ApiState = {
   readonly setUid: string;
   readonly replicas: number;
   readonly isSetDeleting: boolean;
+  /** No Pod can be created in a namespace that is being deleted. */
+  readonly isNamespaceDeleting?: boolean;
   /** Null when the ConfigMap is gone. */
   readonly record: FormationRecord | null;
   readonly recordVersion: number;

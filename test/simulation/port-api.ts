@@ -45,6 +45,7 @@ export function createClusterApi(world: World, agent: Agent): ClusterApi {
   return {
     readStatefulSet: (signal) => read(signal, desiredSetOf),
     readRecord: (signal) => read(signal, recordOf),
+    isNamespaceDeleting: (signal) => read(signal, ({ isNamespaceDeleting }) => isNamespaceDeleting === true),
     readPod: (name, signal) => {
       const ordinal = ordinalOfPodName(NAMES.cluster, name) ?? -1;
       return read(signal, ({ pods }) => podOf(pods[ordinal] ?? null));

@@ -2,6 +2,7 @@
 
 import type { Answer, MaintenanceApi, MemberApi, MemberList } from '../../src/adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
+import type { EtcdPerformanceApi } from '../../src/adapters/etcd/read-performance-metrics.ts';
 import type { SourceApi } from '../../src/adapters/etcd/source-api.ts';
 import type { BootStatus, BootStatusApi } from '../../src/adapters/etcd/startup-status-reader.ts';
 import type { PeerContact } from '../../src/model/member-list-query-result.ts';
@@ -9,7 +10,7 @@ import { sendRequest } from './agent-requests.ts';
 import type { Agent } from './agent-state.ts';
 import { resolve } from './dns-model.ts';
 import { linearizableList } from './etcd-calls.ts';
-import type { EtcdProc } from './etcd-state.ts';
+import { canExchange, type EtcdProc } from './etcd-state.ts';
 import { canDial } from './network.ts';
 import { contactAt, type Reached, reachEtcd, statusOf } from './reach-etcd.ts';
 import { ordinalOf, SOURCE_ORDINALS, type World } from './world.ts';
@@ -104,6 +105,16 @@ export function createPeerHttp(world: World, agent: Agent): PeerHttp {
       return sendRequest<PeerContact>(world, agent, signal, answer, { kind: 'silent' }, PEER_MS_MAX);
     },
     clusterVersion: async () => world.version,
+    wasRemoved: (peerUrl, { memberId }, signal) => {
+      const answer = (): { readonly value?: boolean } => {
+        const reached = reachEtcd(world, agent, peerUrl);
+        const { members = [], removed } = typeof reached === 'object' ? reached.dir.membership : {};
+        return removed === undefined || members.some(({ id }) => id === memberId)
+          ? {}
+          : { value: removed.has(memberId) };
+      };
+      return sendRequest(world, agent, signal, answer, {}, PEER_MS_MAX).then(({ value }) => value);
+    },
     localMembers: (peerUrl, signal) => {
       const answer = (): Answer<MemberList> | undefined => {
         const reached = reachEtcd(world, agent, peerUrl);
@@ -146,7 +157,27 @@ export function createSourceApi(world: World, agent: Agent): SourceApi {
     canDial(world.network, proc.node, agent.pod.node);
   return {
     checkAccess: async () => ({ kind: 'granted', isAuthEnabled: false }),
-    confirmQuorum: async () => ({ kind: 'answered', value: undefined }),
+    confirmQuorum: async (url, signal) => {
+      const list = await createListApi(world, agent).listMembers(url, true, signal);
+      return list.kind === 'answered' ? { ...list, value: undefined } : list;
+    },
     countPeerConnections: async () => 2 * world.etcd.procs.filter(canReachAgent).length,
+  };
+}
+
+/** Only migrations need counters. Every member that can exchange messages with the local etcd answers its heartbeats. */
+export function createPerformanceApi(world: World, { pod }: Agent): EtcdPerformanceApi {
+  const receivedBytes = new Map<string, number>();
+  return {
+    read: async () => {
+      const { etcd } = pod;
+      if (world.kube.api.migration === undefined || etcd.kind !== 'serving') {
+        return undefined;
+      }
+      for (const { id } of world.etcd.procs.filter((other) => canExchange(world, etcd.proc, other))) {
+        receivedBytes.set(id, world.nowMs);
+      }
+      return { syncs: 0, syncSeconds: 0, lateHeartbeats: 0, receivedBytes: new Map(receivedBytes) };
+    },
   };
 }

@@ -173,7 +173,11 @@ function lastEntryOf({ data }: Volume): LogEnd {
   const last = data?.log.at(-1);
   return last === undefined
     ? { unreadable: 'ENOENT' }
-    : { term: BigInt(last.term), index: BigInt(last.index) };
+    : {
+        term: BigInt(last.term),
+        index: BigInt(last.index),
+        commit: BigInt(data?.log[data.durableCommit - 1]?.index ?? 0),
+      };
 }
 
 function logOf({ data }: Volume): LogTail {

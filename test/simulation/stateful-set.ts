@@ -37,7 +37,7 @@ export function armSync(world: World): void {
 
 function sync(world: World): void {
   const { api } = world.kube;
-  const desired = api.isSetDeleting ? 0 : api.replicas;
+  const desired = api.isSetDeleting || api.isNamespaceDeleting ? 0 : api.replicas;
   for (let ordinal = api.pods.length - 1; ordinal >= 0; ordinal--) {
     const pod = api.pods[ordinal] ?? null;
     if (ordinal < desired && pod === null) {

@@ -85,6 +85,7 @@ export function aFakeClusterApi(): FakeClusterApi {
         ? { kind: 'unknown', why: 'the API server did not respond (reset)' }
         : { kind: 'written' };
     },
+    isNamespaceDeleting: async () => ({ known: false, why: 'only a migrating agent may read its namespace' }),
     readPod: async (name, signal) => {
       calls.push(`readPod ${name}`);
       return checkFailure(signal) ?? known<SiblingPod>(pods.get(name) ?? { kind: 'absent' }, 0);

@@ -1,5 +1,5 @@
 /**
- * Reads `/version` and `/members` from etcd's peer port. These endpoints need neither a quorum nor etcd authentication,
+ * Reads the version and the membership from etcd's peer port. These endpoints need neither a quorum nor etcd authentication,
  * only peer TLS (etcd 3.5–3.7).
  */
 import * as v from 'valibot';
@@ -19,7 +19,14 @@ export type PeerHttp = {
   clusterVersion(peerUrl: string, signal: AbortSignal): Promise<EtcdVersion | undefined>;
   /** Returns the member's local list. It may be stale, so it never proves that a member is absent. */
   localMembers(peerUrl: string, signal: AbortSignal): Promise<Answer<MemberList>>;
+  /**
+   * Returns whether the member at `peerUrl` has a record that `memberId` was removed, or has never known that ID. etcd
+   * keeps removed IDs permanently, but a restore from a snapshot drops them. Undefined in any other case.
+   */
+  wasRemoved(peerUrl: string, ids: MemberIds, signal: AbortSignal): Promise<boolean | undefined>;
 };
+
+type MemberIds = { readonly clusterId: EtcdId; readonly memberId: EtcdId };
 
 /** A running etcd responds in a few milliseconds. A starting etcd accepts the connection but does not respond. */
 const PEER_TIMEOUT_MS = 400;
@@ -47,6 +54,14 @@ export function createPeerHttp(http: HttpClient): PeerHttp {
     contact: async (peerUrl, signal) => contactOf(await get(`${peerUrl}/version`, signal)),
     clusterVersion: async (peerUrl, signal) => clusterVersionOf(await get(`${peerUrl}/version`, signal)),
     localMembers: async (peerUrl, signal) => membersOf(await get(`${peerUrl}/members`, signal)),
+    wasRemoved: async (peerUrl, { clusterId, memberId }, signal) => {
+      // A restarting member makes this request too. Without the header X-Raft-To, etcd never opens the stream.
+      const url = `${peerUrl}/raft/stream/message/${memberId}`;
+      const headers = { 'x-etcd-cluster-id': clusterId, 'x-server-version': '3.4.0' };
+      const answer = await http.send({ url, headers, timeoutMs: PEER_TIMEOUT_MS }, signal);
+      const isEtcd = answer.kind === 'answered' && answer.header('x-etcd-cluster-id') === clusterId;
+      return isEtcd && [404, 410].includes(answer.status) ? answer.status === 410 : undefined;
+    },
   };
 }
 

@@ -72,7 +72,10 @@ function applyRecord(
     return typeof value === 'bigint' ? value : 0n;
   };
   if (type === RECORD_TYPE.entry) {
-    return { term: numberAt(2), index: numberAt(3) };
+    return { ...last, term: numberAt(2), index: numberAt(3) };
+  }
+  if (type === RECORD_TYPE.state) {
+    return last && { ...last, commit: numberAt(3) };
   }
   const index = numberAt(1);
   const isBeyond = last === undefined ? index > 0n && index >= firstIndex : index > last.index;

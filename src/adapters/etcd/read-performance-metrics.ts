@@ -12,6 +12,8 @@ export type EtcdPerformanceCounters = {
   readonly syncSeconds: number;
   /** Heartbeats that a leader sent more than one interval late, counted per follower. */
   readonly lateHeartbeats: number;
+  /** The bytes of the raft messages from each member, by ID. A member that has sent nothing is missing. */
+  readonly receivedBytes?: ReadonlyMap<string, number>;
   /** The revision of the last compaction, which is 0 if there was none, and the number of keys. */
   readonly store?: { readonly compactRevision: number; readonly keys: number };
 };
@@ -21,13 +23,15 @@ export type EtcdPerformanceApi = { read(signal: AbortSignal): Promise<EtcdPerfor
 
 /** The response is 160 KB, and is generated from memory. */
 const METRICS_TIMEOUT_MS = 500;
+const RECEIVED = /^etcd_network_peer_received_bytes_total\{From="([0-9a-f]+)"\} (\S+)$/gm;
 
 /** Creates a reader for the etcd with this metrics listener. */
 export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): EtcdPerformanceApi {
   return {
     read: async (signal) => {
       const answer = await http.send({ url: `${metricsUrl}/metrics`, timeoutMs: METRICS_TIMEOUT_MS }, signal);
-      const metrics = readMetrics(answer.kind === 'answered' ? answer.body : '');
+      const text = answer.kind === 'answered' ? answer.body : '';
+      const metrics = readMetrics(text);
       const [syncs, syncSeconds, lateHeartbeats, compactRevision, keys] = [
         'etcd_disk_wal_fsync_duration_seconds_count',
         'etcd_disk_wal_fsync_duration_seconds_sum',
@@ -41,6 +45,9 @@ export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): 
             syncs: Number(syncs),
             syncSeconds: Number(syncSeconds),
             lateHeartbeats: Number(lateHeartbeats),
+            receivedBytes: new Map(
+              [...text.matchAll(RECEIVED)].map(([, id = '', bytes]) => [id, Number(bytes)]),
+            ),
             // etcd reports -1 before the first compaction, which `readMetrics` skips.
             ...(keys === undefined
               ? {}

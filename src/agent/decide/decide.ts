@@ -27,6 +27,7 @@ import type { FormationRecord } from '../../model/cluster-formation-record.ts';
 import type { LocalEtcd } from '../../model/local-etcd-state.ts';
 import type { Denial, Volume } from '../../model/member-volume-state.ts';
 import type { Marker } from '../../model/volume-identity-marker.ts';
+import { guardAgainstLostData } from './migration/detect-lost-source-data.ts';
 import { guardVersion, waitForPreparation } from './migration/join-source.ts';
 import { decideAbort } from './migration/leave-source.ts';
 import { decideRestoreRollback } from './restore/restore-rollback.ts';
@@ -42,7 +43,7 @@ import { stayOut, wait } from './wait-decisions.ts';
 /** Returns the agent's next decision for `view`. */
 export function decide(view: MemberView): Decision {
   const { volume, etcd } = view;
-  const stop = stopForRestore(view);
+  const stop = stopForRestore(view) ?? guardAgainstLostData(view);
   if (stop !== undefined) {
     return stop;
   }

@@ -1,4 +1,5 @@
 import { isLocalEtcdLeader, type MemberView } from '../../model/agent-observed-state.ts';
+import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { isStarted, votersOf } from '../../model/member.ts';
 import type { Marker } from '../../model/volume-identity-marker.ts';
 import { decideRolledBack } from './data/detect-rolled-back-volume.ts';
@@ -8,10 +9,10 @@ import { isQuotaTooLarge } from './disk-space/check-quota-fits-volume.ts';
 import { lacksFreeSpace } from './disk-space/low-disk-space-protection.ts';
 import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { isListedElsewhere } from './membership/correct-peer-url.ts';
-import { migrationOf } from './migration/join-source.ts';
+import { mayBeMigrating } from './migration/join-source.ts';
 import { needsHealthierLeader } from './running/move-leader-on-late-heartbeats.ts';
 import { needsFasterLeaderDisk } from './running/move-leader-on-slow-disk.ts';
-import { isOwnWithoutRecord, markerOf, versionedRecordOf } from './startup/volume-data-ownership.ts';
+import { isOwnWithoutRecord, markerOf } from './startup/volume-data-ownership.ts';
 
 /**
  * What the agent must query for the next view. Every query causes load, so a settled member queries only its local
@@ -62,16 +63,25 @@ export function planObservation(view: MemberView, confirming: boolean): Observat
     case 'absent':
     case 'unresponsive':
     case 'gate-unusable':
-    case 'starting':
       return NOTHING;
+    case 'starting':
+      return view.etcd.alive && !view.etcd.hasLeader && mayBeMigrating(view) ? ASK_SOURCE : NOTHING;
     case 'at-gate':
       return planAtGate(view, confirming);
     case 'running':
-      return {
-        ...(view.etcd.status.isLearner ? planForLearner() : planForVoter(view, confirming)),
-        ...(mayBeMigrating(view) ? { api: true, contacts: true } : {}),
-      };
+      return planWhileRunning(view, view.etcd.status, confirming);
   }
+}
+
+/** A migrating member without a leader asks the source, which may have returned without this member. */
+const ASK_SOURCE: ObservationPlan = { ...NOTHING, api: true, voters: 'peers', contacts: true };
+
+function planWhileRunning(view: MemberView, status: EtcdStatus, confirming: boolean): ObservationPlan {
+  const plan = status.isLearner ? planForLearner() : planForVoter(view, confirming);
+  if (!mayBeMigrating(view)) {
+    return plan;
+  }
+  return !status.isLearner && status.leaderId === null ? ASK_SOURCE : { ...plan, api: true, contacts: true };
 }
 
 /**
@@ -84,15 +94,8 @@ export function mayReuseApiAnswers({ etcd, volume, history }: MemberView): boole
     : history.stage !== 'serving' && history.stage !== 'out';
 }
 
-/** Returns whether a live migration runs, or may run because the record has not been read yet. */
-function mayBeMigrating(view: MemberView): boolean {
-  return versionedRecordOf(view) === undefined
-    ? view.self.isMigrating === true
-    : migrationOf(view) !== undefined;
-}
-
 function planAtGate(view: MemberView, confirming: boolean): ObservationPlan {
-  const brief = !confirming && mayStartImmediately(view);
+  const brief = !confirming && !mayBeMigrating(view) && mayStartImmediately(view);
   return {
     api: true,
     voters: 'peers',

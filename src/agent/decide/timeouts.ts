@@ -4,8 +4,8 @@
  * states.
  */
 export const TIMEOUTS_MS = {
-  /** A member of a migration's source counts as stopped after it has not responded or resolved for this long. */
-  silentSourceMember: 5_000,
+  /** A running member answers every heartbeat. A released source member is removed after this long without a message. */
+  silentSourceMember: 3_000,
   /** If ordinal 0 does not run, a higher ordinal claims the seed after this time multiplied by its ordinal. */
   seedPerOrdinal: 10_000,
   /**

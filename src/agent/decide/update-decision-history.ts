@@ -2,7 +2,6 @@ import type { Decision } from '../../model/agent-decision.ts';
 import { type History, isLocalEtcdLeader, type MemberView } from '../../model/agent-observed-state.ts';
 import { type EtcdId, isStarted } from '../../model/member.ts';
 import type { ContactedMember } from '../../model/member-list-query-result.ts';
-import { hasSourceMark } from '../../model/migration/source-members.ts';
 import { isCorrupt, membershipKeyOf } from './data/inconsistent-data.ts';
 import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
@@ -97,6 +96,5 @@ function idleSince(view: MemberView): ReadonlyMap<EtcdId, number> {
 
 /** Only the leader's agent probes the members. To any other agent, all members appear unresponsive. */
 function isUnresponsive(view: MemberView, member: ContactedMember): boolean {
-  const isRemovable = member.isLearner || hasSourceMark(member.name);
-  return isLocalEtcdLeader(view) && isRemovable && member.contact.kind !== 'answers';
+  return isLocalEtcdLeader(view) && member.isLearner && member.contact.kind !== 'answers';
 }

@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { Decision } from '../../model/agent-decision.ts';
 import type { MemberView, Self } from '../../model/agent-observed-state.ts';
-import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
+import type { AgentStatus } from '../../model/agent-status.ts';
 import { loweredSettings } from '../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../model/etcd-options.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
-import { type EtcdId, isStarted, type Member } from '../../model/member.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import type { Volume } from '../../model/member-volume-state.ts';
 import { isHistoryUncompacted } from '../../model/uncompacted-history.ts';
@@ -19,6 +18,7 @@ import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
 import { migrationOf } from '../decide/migration/join-source.ts';
 import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
+import { membersOf, migrationFactsOf } from './reported-members.ts';
 
 /** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
 const WAITERS_MAX = 32;
@@ -104,6 +104,7 @@ function initialStatus(self: Self, clock: Clock): StatusContent {
     ...(self.canStopEtcd ? { canStopEtcd: true } : {}),
     certificates: [],
     members: [],
+    ...(self.isMigrating ? { areMembersConfirmed: false } : {}),
   };
 }
 
@@ -130,6 +131,7 @@ function statusOf(
     isRemoved: _isRemoved,
     isUncompacted: _isUncompacted,
     source: _source,
+    areMembersConfirmed: _areMembersConfirmed,
     ...earlier
   } = before;
   const room = reportedFreeSpace(view);
@@ -147,17 +149,24 @@ function statusOf(
     hasData: holdsData(view.volume),
     isEmpty: view.volume.kind === 'readable' && view.volume.wal.kind === 'none',
     data,
-    ...(data !== null && isMarkedAsRemoved(marker, data.memberId) ? { isRemoved: true } : {}),
+    ...(isRemoved(view, data) ? { isRemoved: true } : {}),
     generation: record?.generation ?? marker?.generation ?? before.generation,
     ...logOf(view),
     ...lastEntryOf(view),
     ...(listsOtherPods(view) ? { isCopy: true } : {}),
-    ...(view.source && { source: { endpoints: migrationOf(view)?.endpoints ?? [], report: view.source } }),
+    ...migrationFactsOf(view),
     ...(room === undefined ? {} : { room }),
     ...loweredSettingsOf(view, before),
     ...(view.diskPace === undefined ? {} : { diskPace: view.diskPace }),
     members: membersOf(view) ?? before.members,
   };
+}
+
+/** A source that has lost its data does not list this member either, but then the data must count as a survivor. */
+function isRemoved(view: MemberView, data: AgentStatus['data']): boolean {
+  return (
+    data !== null && isMarkedAsRemoved(markerOf(view), data.memberId) && migrationOf(view)?.lost === undefined
+  );
 }
 
 /** Converts a monotonic time to a wall-clock timestamp. */
@@ -244,30 +253,6 @@ function etcdStatusOf(view: MemberView | undefined, self: Self): AgentStatus['et
     quotaBytes: (view && reportedFreeSpace(view)?.quotaBytes) ?? self.quotaBytes,
     errors: [...(running?.errors ?? [])],
   };
-}
-
-function membersOf(view: MemberView): AgentStatusMember[] | undefined {
-  if (!('members' in view.voters)) {
-    return undefined;
-  }
-  const leaderId = view.voters.kind === 'linearizable' ? view.voters.leader?.id : undefined;
-  return view.voters.members.map((member) => ({
-    id: member.id,
-    name: member.name,
-    peerUrl: member.peerUrls[0] ?? '',
-    clientUrl: member.clientUrls[0] ?? '',
-    role: roleOf(member, leaderId),
-  }));
-}
-
-function roleOf(member: Member, leaderId: EtcdId | undefined): AgentStatusMember['role'] {
-  if (!isStarted(member)) {
-    return 'Unstarted';
-  }
-  if (member.isLearner) {
-    return 'Learner';
-  }
-  return member.id === leaderId ? 'Leader' : 'Voter';
 }
 
 /**

@@ -36,6 +36,7 @@ const statefulSetSchema = v.object({
   spec: v.object({ replicas: v.optional(v.pipe(v.number(), v.integer(), v.minValue(0)), 1) }),
   status: v.optional(v.object({ readyReplicas: v.optional(v.number(), 0) }), {}),
 });
+const namespaceSchema = v.object({ metadata: v.object({ deletionTimestamp: v.optional(v.string()) }) });
 const recordMapSchema = v.object({
   metadata: v.object({ resourceVersion: v.string() }),
   data: v.optional(
@@ -106,6 +107,10 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
     readStatefulSet: async (signal) => parseStatefulSet(await call('GET', setUrl, signal), now()),
     readRecord: async (signal) => parseRecord(await call('GET', recordUrl, signal), now()),
     readPod: async (podName, signal) => parsePod(await call('GET', `${base}/pods/${podName}`, signal), now()),
+    isNamespaceDeleting: async (signal) => {
+      const read = parseAs(namespaceSchema, await call('GET', base, signal));
+      return read.known ? known(read.value.metadata.deletionTimestamp !== undefined, now()) : read;
+    },
     swapRecord: async (record, resourceVersion, signal) => {
       const current = parseAs(anyMapSchema, await call('GET', recordUrl, signal));
       if (!current.known) {

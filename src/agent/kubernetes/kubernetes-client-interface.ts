@@ -27,6 +27,8 @@ export type ClusterApi = {
   readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>>;
   swapRecord(record: FormationRecord, resourceVersion: string, signal: AbortSignal): Promise<SwapOutcome>;
   readPod(podName: string, signal: AbortSignal): Promise<Known<SiblingPod>>;
+  /** The agent has the RBAC permission for this request only during a migration. */
+  isNamespaceDeleting(signal: AbortSignal): Promise<Known<boolean>>;
 };
 
-export type ClusterReads = Omit<ClusterApi, 'swapRecord'>;
+export type ClusterReads = Omit<ClusterApi, 'swapRecord' | 'isNamespaceDeleting'>;

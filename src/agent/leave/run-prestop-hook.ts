@@ -6,6 +6,7 @@ import type { LocalEtcd } from '../../model/local-etcd-state.ts';
 import type { EtcdId } from '../../model/member.ts';
 import type { VotersReport } from '../../model/member-list-query-result.ts';
 import type { Volume } from '../../model/member-volume-state.ts';
+import type { MigrationRecord } from '../../model/migration/migration-record.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Log } from '../../runtime/logger.ts';
@@ -33,6 +34,8 @@ export type LeaveDeps = VotersSurveyDeps & {
   readonly volume: Pick<VolumeStore, 'read'>;
   /** Called once a quorum has confirmed that the member is permanently removed. */
   readonly recordRemoval: (memberId: EtcdId) => Promise<void>;
+  /** Returns the migration in progress. A deletion can remove the record and the permission to read it at any time. */
+  readonly lastMigration?: () => MigrationRecord | undefined;
   /** The Pod's termination grace period. */
   readonly graceMs: number;
 };
@@ -62,7 +65,7 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
   for (let pauseMs = POLL_MS; ; pauseMs = Math.min(pauseMs * 2, POLL_MS_MAX)) {
     const askedAtMs = deps.clock.nowMs();
     const view = await buildLeaveView(deps, state, bounded);
-    state = { ...state, intent: view.intent };
+    state = { ...state, intent: view.intent, isNamespaceDeleting: view.isNamespaceDeleting === true };
     const verdict = deps.rules.decideLeave(view);
     if (deps.rules.isOutdated(askedAtMs, deps.clock.nowMs())) {
       deps.logger.warn(
@@ -116,7 +119,8 @@ async function leaveWithin(deps: LeaveDeps, budgetMs: number, bounded: AbortSign
 }
 
 /** The state that one call of the hook keeps between observations. */
-type HookState = LeaveRequests & Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent'>;
+type HookState = LeaveRequests &
+  Pick<LeaveView, 'calledAtMs' | 'deadlineMs' | 'intent' | 'isNamespaceDeleting'>;
 
 const NOT_QUERIED = unknown('the Kubernetes API was not queried');
 
@@ -138,31 +142,38 @@ async function tryRecordRemoval(deps: LeaveDeps, memberId: EtcdId): Promise<void
 async function buildLeaveView(deps: LeaveDeps, state: HookState, signal: AbortSignal): Promise<LeaveView> {
   // Query both in parallel, so that an unresponsive API does not make the voters' responses too old to act on.
   const pendingIntent = readIntent(deps, signal);
-  const [intent, observed] = await Promise.all([
+  const migration = deps.lastMigration?.();
+  const [intent, observed, namespace] = await Promise.all([
     pendingIntent,
-    observeCluster(deps, pendingIntent, state.leavingSinceMs !== null, signal),
+    observeCluster(deps, pendingIntent, { isLeaving: state.leavingSinceMs !== null, migration }, signal),
+    migration && deps.api.isNamespaceDeleting(signal),
   ]);
   return {
     ...state,
     ...observed,
+    migration,
+    ...(namespace?.known && { isNamespaceDeleting: namespace.value }),
     nowMs: deps.clock.nowMs(),
     self: deps.self,
     intent: intent.known || !state.intent.known ? intent : state.intent,
   };
 }
 
+type Situation = Pick<LeaveView, 'migration'> & { readonly isLeaving: boolean };
+
 async function observeCluster(
   deps: LeaveDeps,
   intent: Promise<LeaveView['intent']>,
-  isLeaving: boolean,
+  situation: Situation,
   signal: AbortSignal,
 ): Promise<Pick<LeaveView, 'etcd' | 'volume' | 'voters' | 'raftIndexes'>> {
   const [etcd, volume] = await Promise.all([deps.etcd.observe(signal), deps.volume.read(signal)]);
   // Without a leader, the query would time out, and a member that stays has no leadership to transfer.
-  if (etcd.kind === 'running' && etcd.status.leaderId === null && staysInCluster(deps.self, await intent)) {
+  const isLeaderless = etcd.kind === 'running' && etcd.status.leaderId === null;
+  if (isLeaderless && situation.migration === undefined && staysInCluster(deps.self, await intent)) {
     return { etcd, volume, voters: { kind: 'unasked' }, raftIndexes: new Map() };
   }
-  const voters = await queryVoters(deps, etcd, volume, isLeaving, signal);
+  const voters = await queryVoters(deps, etcd, volume, situation, signal);
   return { etcd, volume, voters, raftIndexes: await raftIndexesOf(deps, voters, signal) };
 }
 
@@ -170,16 +181,23 @@ async function queryVoters(
   deps: LeaveDeps,
   etcd: LocalEtcd,
   volume: Volume,
-  isLeaving: boolean,
+  { isLeaving, migration }: Situation,
   signal: AbortSignal,
 ): Promise<VotersReport> {
-  const ordinals = memberListSources(deps.self.ordinal, etcd, isLeaving);
+  const { ordinal } = deps.self;
+  const all = memberListSources(
+    ordinal,
+    etcd,
+    isLeaving || (migration !== undefined && etcd.kind !== 'running'),
+  );
+  // The source is queried only instead of the local etcd.
+  const ordinals = migration !== undefined && all.length > 1 ? all.filter((other) => other !== ordinal) : all;
   const wal = volume.kind === 'readable' ? volume.wal : undefined;
   const clusterIdOnDisk = wal?.kind === 'present' ? wal.clusterId : null;
   const clusterId = etcd.kind === 'running' ? etcd.status.clusterId : clusterIdOnDisk;
   return clusterId === null || ordinals.length === 0
     ? { kind: 'unasked' }
-    : surveyVoters(deps, { ordinals, clusterId, contacts: true }, signal);
+    : surveyVoters(deps, { ordinals, clusterId, contacts: true, migration }, signal);
 }
 
 /** Returns each responding voter's raft index, which is used to choose the next leader. */

@@ -116,11 +116,8 @@ export class Observer {
     );
     // On a slow disk, this read can exceed the query timeout. The remote results are then outdated, and are queried
     // again.
-    const view = {
-      ...remote,
-      ...(await this.#logEnds.observe(remote, signal)),
-      ...(await this.#source.observe(remote, signal)),
-    };
+    const read = { ...remote, ...(await this.#logEnds.observe(remote, signal)) };
+    const view = { ...read, ...(await this.#source.observe(read, signal)) };
     this.#last = view;
     return view;
   }
@@ -128,6 +125,11 @@ export class Observer {
   /** Whether the last view contains earlier answers of the API server, which justify waiting but no action. */
   get hasReusedAnswers(): boolean {
     return Number.isFinite(this.#api.oldestMs);
+  }
+
+  /** The formation record as it was last read. */
+  get lastRecord(): Known<VersionedRecord> {
+    return this.#formed;
   }
 
   /** Makes the next observation read the formation record, which a settled member otherwise never does. */

@@ -6,7 +6,7 @@ import type { EtcdId, Member } from '../../model/member.ts';
 import type { LeaderReport, VotersReport } from '../../model/member-list-query-result.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import type { MigrationRecord } from '../../model/migration/migration-record.ts';
-import { trustedSourceUrls } from '../../model/migration/migration-record.ts';
+import { isAborting, trustedSourceUrls } from '../../model/migration/migration-record.ts';
 import { withSourceMembers } from '../../model/migration/source-members.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -48,7 +48,10 @@ export async function surveyVoters(
     answers.find((answer) => isConclusive(answer, query)) ??
     answers.find((answer) => isTrusted(answer.list, query));
   if (trusted?.list === undefined) {
-    return localReport(deps, query, answers, signal);
+    const behind = answers.find(({ isBehind }) => isBehind);
+    return behind === undefined
+      ? localReport(deps, query, answers, signal)
+      : { kind: 'silent', why: behind.why, isSourceBehind: true };
   }
   const { clusterId } = trusted.list;
   const members = markSource(deps, query, trusted.list.members);
@@ -78,6 +81,8 @@ type MemberAnswer = {
   readonly list: MemberList | undefined;
   readonly status: EtcdStatus | undefined;
   readonly why: string;
+  /** Set for a source that has a quorum, but not the revision that it had reached. */
+  readonly isBehind?: boolean;
 };
 
 /**
@@ -111,9 +116,10 @@ function queryMembers(
 
 function querySource(
   deps: VotersSurveyDeps,
-  { migration, ordinals }: VotersQuery,
+  query: VotersQuery,
   signal: AbortSignal,
 ): readonly Promise<MemberAnswer>[] {
+  const { migration, ordinals } = query;
   if (migration === undefined || ordinals.includes(deps.ordinal)) {
     return [];
   }
@@ -134,11 +140,16 @@ function querySource(
     if (revision === undefined) {
       return rejected(answer.why || `${clientUrl} did not report its status`);
     }
-    return revision >= migration.revision
-      ? answer
-      : rejected(
-          `${clientUrl} is at revision ${revision}, but the source had reached ${migration.revision}, so it has lost its data`,
-        );
+    if (revision >= migration.revision || isAborting(migration)) {
+      return answer;
+    }
+    const why = `${clientUrl} is at revision ${revision}, but the source had reached ${migration.revision}`;
+    // A restarted member can report an earlier revision until a linearizable read has passed.
+    const again = isTrusted(answer.list, query)
+      ? await deps.maintenance.status(clientUrl, signal)
+      : undefined;
+    const isBehind = again?.kind === 'answered' && (again.value.revision ?? revision) < migration.revision;
+    return { ...rejected(why), isBehind };
   });
 }
 

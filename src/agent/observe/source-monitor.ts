@@ -1,15 +1,28 @@
-/** Observes the source of a live migration: its state during the checks, and its connections to this learner. */
+/** Observes the source of a live migration. */
 
+import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
+import type { EtcdPerformanceApi } from '../../adapters/etcd/read-performance-metrics.ts';
 import type { SurveyDeps } from '../../adapters/etcd/survey-source.ts';
 import { surveySource } from '../../adapters/etcd/survey-source.ts';
-import type { MemberView } from '../../model/agent-observed-state.ts';
+import { isLocalEtcdLeader, type MemberView } from '../../model/agent-observed-state.ts';
+import type { EtcdId } from '../../model/member.ts';
 import type { ClusterNames } from '../../model/member-names-and-urls.ts';
+import type { MigrationRecord } from '../../model/migration/migration-record.ts';
 import { isSourceMember } from '../../model/migration/source-members.ts';
 import type { SourceReport } from '../../model/migration/source-report.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { findQuorum } from '../decide/membership/find-quorum-and-leader.ts';
+import { isUnlisted, ownIdsOf, seemsAhead } from '../decide/migration/detect-lost-source-data.ts';
 import { migrationOf, needsSourceContact } from '../decide/migration/join-source.ts';
 
-export type SourceMonitorDeps = SurveyDeps & { readonly clock: Clock; readonly names: ClusterNames };
+export type SourceMonitorDeps = SurveyDeps & {
+  readonly clock: Clock;
+  readonly names: ClusterNames;
+  readonly peers: Pick<PeerHttp, 'wasRemoved'>;
+  readonly etcdPace: EtcdPerformanceApi;
+};
+
+type SourceFacts = Pick<MemberView, 'source' | 'sourceConnections' | 'wasRemoved' | 'sourceEnd' | 'quietMs'>;
 
 /** A check makes about ten calls to the source, and the Pods wait for as long as the source is unfit. */
 const SURVEY_EVERY_MS = 2_000;
@@ -17,18 +30,76 @@ const SURVEY_EVERY_MS = 2_000;
 export class SourceMonitor {
   readonly #deps: SourceMonitorDeps;
   #last: { readonly key: string; readonly atMs: number; readonly report: SourceReport } | undefined;
+  /** When the count of the bytes from each member was first seen, with the leader's term. */
+  #received = new Map<EtcdId, { readonly key: string; readonly sinceMs: number }>();
 
   constructor(deps: SourceMonitorDeps) {
     this.#deps = deps;
   }
 
-  async observe(
-    view: MemberView,
-    signal: AbortSignal,
-  ): Promise<Pick<MemberView, 'source' | 'sourceConnections'>> {
+  async observe(view: MemberView, signal: AbortSignal): Promise<SourceFacts> {
     const migration = migrationOf(view);
+    return migration === undefined
+      ? {}
+      : {
+          ...(await this.#compareHistory(view, signal)),
+          ...(await this.#measureSilence(view, migration, signal)),
+          ...(await this.#observeBeforeVoting(view, migration, signal)),
+        };
+  }
+
+  async #compareHistory(view: MemberView, signal: AbortSignal): Promise<SourceFacts> {
+    const { peers, source, maintenance } = this.#deps;
+    const finding = findQuorum(view.voters);
+    const own = ownIdsOf(view);
+    if (!finding.found || own === undefined) {
+      return {};
+    }
+    const { leader, members } = finding.quorum;
+    const peerUrl = members.find(({ id }) => id === leader.id)?.peerUrls[0] ?? '';
+    const wasRemoved = isUnlisted(view) ? await peers.wasRemoved(peerUrl, own, signal) : undefined;
+    const read = seemsAhead(view) ? await source.confirmQuorum(leader.clientUrl, signal) : undefined;
+    const status = read?.kind === 'answered' ? await maintenance.status(leader.clientUrl, signal) : undefined;
+    return {
+      ...(wasRemoved !== undefined && { wasRemoved }),
+      ...(status?.kind === 'answered' &&
+        status.value.memberId === leader.id && {
+          sourceEnd: { term: status.value.raftTerm, index: status.value.raftIndex },
+        }),
+    };
+  }
+
+  /** Uses the leader's own counters, which depend neither on DNS nor on this agent's connections. */
+  async #measureSilence(
+    view: MemberView,
+    { released = [] }: MigrationRecord,
+    signal: AbortSignal,
+  ): Promise<SourceFacts> {
+    const { etcd, voters } = view;
+    const isMeasured = released.length > 0 && isLocalEtcdLeader(view);
+    const askedAtMs = this.#deps.clock.nowMs();
+    const bytes = isMeasured ? (await this.#deps.etcdPace.read(signal))?.receivedBytes : undefined;
+    if (bytes === undefined || etcd.kind !== 'running' || voters.kind !== 'linearizable') {
+      return {};
+    }
+    const before = this.#received;
+    this.#received = new Map(
+      voters.members.map(({ id }) => {
+        const key = `${etcd.status.raftTerm} ${bytes.get(id) ?? 0}`;
+        const known = before.get(id);
+        return [id, known?.key === key ? known : { key, sinceMs: this.#deps.clock.nowMs() }];
+      }),
+    );
+    return { quietMs: new Map([...this.#received].map(([id, { sinceMs }]) => [id, askedAtMs - sinceMs])) };
+  }
+
+  async #observeBeforeVoting(
+    view: MemberView,
+    migration: MigrationRecord,
+    signal: AbortSignal,
+  ): Promise<SourceFacts> {
     const hasVote = view.etcd.kind === 'running' && !view.etcd.status.isLearner;
-    if (migration?.state === 'Checking' && !hasVote) {
+    if ((migration.state === 'Checking' || migration.state === 'BackingUp') && !hasVote) {
       return { source: await this.#survey(migration.endpoints, signal) };
     }
     if (view.etcd.kind !== 'running' || hasVote || !needsSourceContact(view)) {

@@ -184,6 +184,8 @@ export const ETCD_CLUSTER_SCHEMA: ObjectSchema = {
   'spec.migration.endpoints': { type: 'array', minItems: 1, maxItems: 9 },
   'spec.migration.endpoints[]': { type: 'string', maxLength: 300 },
   'spec.migration.action': { type: 'string', enum: ['Join', 'CutOver', 'Abort'] },
+  'spec.migration.releasedMembers': { type: 'array', maxItems: 9 },
+  'spec.migration.releasedMembers[]': { type: 'string', maxLength: 253 },
   'spec.migration.backupName': { type: 'string', pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$', maxLength: 253 },
   'spec.migration.skipBackup': { type: 'boolean' },
   'spec.migration.clientCertificateSecret': { type: 'string', pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$', maxLength: 253 },

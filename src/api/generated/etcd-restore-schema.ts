@@ -243,6 +243,8 @@ export const ETCD_RESTORE_SCHEMA: ObjectSchema = {
   'spec.clusterTemplate.migration.endpoints': { type: 'array', minItems: 1, maxItems: 9 },
   'spec.clusterTemplate.migration.endpoints[]': { type: 'string', maxLength: 300 },
   'spec.clusterTemplate.migration.action': { type: 'string', enum: ['Join', 'CutOver', 'Abort'] },
+  'spec.clusterTemplate.migration.releasedMembers': { type: 'array', maxItems: 9 },
+  'spec.clusterTemplate.migration.releasedMembers[]': { type: 'string', maxLength: 253 },
   'spec.clusterTemplate.migration.backupName': { type: 'string', pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$', maxLength: 253 },
   'spec.clusterTemplate.migration.skipBackup': { type: 'boolean' },
   'spec.clusterTemplate.migration.clientCertificateSecret': { type: 'string', pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$', maxLength: 253 },

@@ -12,10 +12,17 @@ export interface MigrationSpec {
   readonly endpoints: readonly EndpointURL[];
   /**
    * `Join` adds new members and pauses while the source still has a majority. `CutOver` confirms the migration, which
-   * can no longer be aborted once the state is `CuttingOver`. `Abort` removes the new members from the source.
+   * can be aborted only by a deletion once the state is `CuttingOver`. `Abort` removes the new members from the source.
    * @default "Join"
    */
   readonly action?: 'Join' | 'CutOver' | 'Abort';
+  /**
+   * The names of the source members that may be removed. In the state `Retiring`, a member is removed only if it is
+   * listed here and the leader no longer hears from it. `kubectl etcd migrate --cut-over` adds the names one at a time.
+   * @maxItems 9
+   * @assumed none
+   */
+  readonly releasedMembers?: readonly SourceMemberName[];
   /**
    * The name of an EtcdBackup whose backup store receives a backup of the source before the first member joins.
    * @assumed a scheduled EtcdBackup of this cluster
@@ -46,6 +53,12 @@ export interface MigrationSpec {
  */
 export type EndpointURL = string;
 
+/**
+ * The name of a member in the member list of the source.
+ * @maxLength 253
+ */
+export type SourceMemberName = string;
+
 /** The progress of a live migration. */
 export interface MigrationStatus {
   /** The current step. */
@@ -65,9 +78,9 @@ export interface MigrationStatus {
   readonly message: string;
   /** How to return to the source from the current step. */
   readonly wayBack: string;
-  /** The members that the source had when the migration started. */
+  /** The members that the source had when the migration started, and those that it has added since. */
   readonly sourceMembers?: readonly SourceMemberStatus[];
-  /** The name of the source member to stop now. Absent while it is not safe to stop a member. */
+  /** The name of the source member to release and stop now. Absent while it is not safe to stop a member. */
   readonly memberToStop?: string;
 }
 

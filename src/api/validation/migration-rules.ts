@@ -49,13 +49,37 @@ export const MIGRATION_RULES: readonly Rule<EtcdClusterSpec>[] = [
   },
 ];
 
+const OLD_STATE = 'oldSelf.status.migration.state';
+const HAS_ENDED = `${OLD_STATE} in ['Completed', 'Aborted']`;
+
+function hasEnded(state: string | undefined): boolean {
+  return state === 'Completed' || state === 'Aborted';
+}
+
 export const MIGRATION_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
   {
     name: 'migration-from-the-start',
     field: 'spec',
-    cel: '!has(self.migration) || has(oldSelf.migration)',
-    isSatisfied: (next, before) => next.spec.migration === undefined || before.spec.migration !== undefined,
+    usesStatus: true,
+    // Earlier releases allowed the removal of the field at any time, so it can be put back.
+    cel: `!(${celHas('self.spec.migration')}) || (${celHas('oldSelf.spec.migration')}) || (${celHas(OLD_STATE)})`,
+    isSatisfied: (next, before) =>
+      next.spec.migration === undefined ||
+      before.spec.migration !== undefined ||
+      before.migrationState !== undefined,
     message:
       'migration cannot be added to an existing EtcdCluster, because two clusters cannot be merged: create a new EtcdCluster with this field',
+  },
+  {
+    name: 'migration-until-the-end',
+    field: 'spec',
+    usesStatus: true,
+    cel: `(${celHas('self.spec.migration')}) || !(${celHas('oldSelf.spec.migration')}) || (${celHas(OLD_STATE)} && ${HAS_ENDED})`,
+    isSatisfied: (next, before) =>
+      next.spec.migration !== undefined ||
+      before.spec.migration === undefined ||
+      hasEnded(before.migrationState),
+    message:
+      'migration cannot be removed until status.migration.state is Completed or Aborted, because members may vote in the source: set migration.action to CutOver or Abort, or delete the EtcdCluster',
   },
 ];

@@ -14,6 +14,8 @@ export type RuleSubject<Spec> = {
   readonly spec: Spec;
   /** For a cluster: whether its status shows that its members ever had data. */
   readonly isFormed?: boolean | undefined;
+  /** For a cluster: `status.migration.state`. */
+  readonly migrationState?: string | undefined;
 };
 
 /** A rule that validates a single object. */
@@ -25,6 +27,8 @@ export type Rule<Spec> = RuleDefinition & {
 export type Transition<Spec> = RuleDefinition & {
   /** The rule applies only after the cluster has formed, so that earlier mistakes can be corrected. */
   readonly afterFormationOnly?: true;
+  /** The CEL expression reads the status, so its `self` is the entire object. */
+  readonly usesStatus?: true;
   readonly isSatisfied: (next: RuleSubject<Spec>, before: RuleSubject<Spec>) => boolean;
 };
 

@@ -23,6 +23,7 @@ export function currentReports(observed: ObservedCluster): readonly AgentStatus[
 export function findQuorumLossReport(observed: ObservedCluster): AgentStatus | undefined {
   const reports = currentReports(observed);
   return (
+    reports.find(({ decision }) => decision.reason === 'SourceDataLost') ??
     reports.find(({ decision }) => ['DataCopied', 'PeerUrlsForeign'].includes(decision.reason)) ??
     reports.find((each) => isNoQuorumReason(each.decision.reason) && !isStarting(observed, each))
   );

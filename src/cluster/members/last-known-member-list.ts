@@ -34,7 +34,7 @@ export function membershipOf(observed: ObservedCluster): Membership {
   const report = bestReport(observed);
   if (report !== undefined) {
     return {
-      members: report.status.members.map((member) => fromReport(observed, member)),
+      members: report.status.members.map((member) => listedMemberOf(observed, member)),
       source: report.serves ? 'voter' : 'agent',
     };
   }
@@ -110,7 +110,7 @@ function isOfReplacedCluster(observed: ObservedCluster, { data }: AgentStatus): 
   return (generationOf(observed) ?? 1) > 1 && data?.clusterId !== clusterIdOf(observed);
 }
 
-function fromReport(observed: ObservedCluster, member: AgentStatusMember): ListedMember {
+export function listedMemberOf(observed: ObservedCluster, member: AgentStatusMember): ListedMember {
   const name = member.name === '' ? nameOfUnstarted(member) : member.name;
   return {
     name,

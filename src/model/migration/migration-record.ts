@@ -7,6 +7,9 @@
  *        │            │           └───┬────┘      └ the commit point: the user has confirmed
  *        │            │           Aborting
  *        └────────────┴───────────────┴─▶ Aborted
+ *
+ * After the commit point, only a deletion or a source that has lost its data leads to `Aborting`. Older agents reject
+ * unknown states and ignore unknown fields, so everything else is an optional field.
  */
 import * as v from 'valibot';
 import { SUPPORTED_MINORS } from '../etcd-version.ts';
@@ -35,7 +38,7 @@ const migrationSchema = v.object({
   state: v.picklist(MIGRATION_STATES),
   /** When the state was entered (RFC 3339). */
   since: v.string(),
-  /** The data generation that is migrated. A recovery starts another generation, which ends the migration. */
+  /** The data generation in which the migration began. */
   generation: v.number(),
   /** The client URLs that the user has specified. Only the checks use them. */
   endpoints: v.array(v.string()),
@@ -48,6 +51,18 @@ const migrationSchema = v.object({
   revision: v.number(),
   /** The etcd minor version of the source. 0 before the checks have passed. */
   minor: v.number(),
+  /** The cluster ID of the source. A restore or recovery creates another cluster, which ends the migration. */
+  clusterId: v.exactOptional(v.string()),
+  /** The number of new members. It is fixed when the checks have passed. */
+  size: v.exactOptional(v.number()),
+  /** Set while it is certain that no new member was ever allowed to join. */
+  isUntouched: v.exactOptional(v.boolean()),
+  /** The peer URLs of the source members that the user has released for removal. */
+  released: v.exactOptional(v.array(v.string())),
+  /** The report of the agent that found that the source lacks data that it had. Stops the migration permanently. */
+  lost: v.exactOptional(v.string()),
+  /** The UID of the ConfigMap that owns the cluster's objects in addition to the EtcdCluster. */
+  ownerUid: v.exactOptional(v.string()),
 });
 
 export type MigrationRecord = v.InferOutput<typeof migrationSchema>;
@@ -75,14 +90,26 @@ export function newMigrationRecord(
   };
 }
 
-type Stored = { readonly record: { readonly generation: number }; readonly migration?: MigrationRecord };
+type Stored = {
+  readonly record: { readonly generation: number; readonly clusterId?: string };
+  readonly migration?: MigrationRecord;
+};
 
-/** Returns the migration that governs the cluster. An aborted migration does so permanently: no member may start. */
+/**
+ * Returns the migration that governs the cluster. An aborted migration does so permanently: no member may start. A
+ * restore that is rolled back returns to the source's cluster in a later generation.
+ */
 export function migrationInEffect(stored: Stored | undefined): MigrationRecord | undefined {
-  const { migration, record } = stored ?? {};
-  return migration?.state !== 'Completed' && migration?.generation === record?.generation
-    ? migration
-    : undefined;
+  if (stored?.migration === undefined || stored.migration.state === 'Completed') {
+    return undefined;
+  }
+  const { migration, record } = stored;
+  const isSameCluster = migration.clusterId !== undefined && migration.clusterId === record.clusterId;
+  return isSameCluster || migration.generation === record.generation ? migration : undefined;
+}
+
+export function isAborting({ state }: Pick<MigrationRecord, 'state'>): boolean {
+  return state === 'Aborting' || state === 'Aborted';
 }
 
 /** Returns whether the user has confirmed the cutover, after which the migration cannot be aborted. */
@@ -92,14 +119,18 @@ export function isCommitted({ state }: Pick<MigrationRecord, 'state'>): boolean 
 
 /**
  * Returns the client URLs of the source that may be asked for the member list. There are none from the moment at which
- * the user is asked to stop the source, because its addresses can lead to another cluster from then on.
+ * the user is asked to stop the source, because its addresses can lead to another cluster from then on. A source that
+ * has lost its data is asked only in order to leave it.
  */
-export function trustedSourceUrls({ state, members }: MigrationRecord): readonly string[] {
-  return state === 'Retiring' || state === 'Completed' ? [] : members.map(({ clientUrl }) => clientUrl);
+export function trustedSourceUrls(migration: MigrationRecord): readonly string[] {
+  const { state, members, lost } = migration;
+  const isDistrusted =
+    state === 'Retiring' || state === 'Completed' || (lost !== undefined && !isAborting(migration));
+  return isDistrusted ? [] : members.map(({ clientUrl }) => clientUrl);
 }
 
 /** Returns how many new members vote before the cutover. The source then has a majority without any of them. */
-export function votersBeforeCutover({ members }: Pick<MigrationRecord, 'members'>): number {
+export function votersBeforeCutover({ members }: { readonly members: readonly SourceMember[] }): number {
   return Math.max(0, members.length - 1);
 }
 

@@ -1,137 +1,174 @@
 /** Decides the next state of a live migration, or what the current state waits for. Pure. */
 
-import type { FormationRecord } from '../cluster-formation-record.ts';
+import { isDeepStrictEqual } from 'node:util';
 import { minorsOf } from './check-source.ts';
+import type { MigrationFacts, MigrationReason, MigrationStep, MigrationWait } from './migration-facts.ts';
+import { isSourceUntouched, silentIn, sourceIn } from './migration-facts.ts';
 import type { MigrationRecord, MigrationState, SourceMember } from './migration-record.ts';
-import { votersBeforeCutover } from './migration-record.ts';
+import { isAborting, isCommitted } from './migration-record.ts';
+import { notCutOver, notJoined, notOut, pausedWait, retiringWait } from './migration-waits.ts';
 import type { SurveyedSource } from './source-report.ts';
 import { statusesIn } from './source-report.ts';
 
-export type MigrationReason =
-  | 'SourceUnchecked'
-  | 'SourceUnfit'
-  | 'BackingUp'
-  | 'BackupMissing'
-  | 'MembersJoining'
-  | 'ConfirmationAwaited'
-  | 'CuttingOver'
-  | 'SourceMemberRuns'
-  | 'MembersLeaving'
-  | 'MigrationAborted'
-  | 'MigrationCompleted';
-
-export type MigrationWait = { readonly reason: MigrationReason; readonly message: string };
-
-/** One desired member of the new cluster, as its agent reports it. */
-export type NewMember = {
-  readonly name: string;
-  /** `ready-learner` has caught up and waits for the cutover. `out` has seen that no new member is listed. */
-  readonly state: 'unreported' | 'empty' | 'joining' | 'ready-learner' | 'voter' | 'out';
-  readonly isLeader: boolean;
-  /** Whether its volume has data of a member that is not known to be a learner. */
-  readonly mayHaveVoted: boolean;
-  /** What the agent is doing, or why it has not reported. */
-  readonly report: string;
-};
-
-export type MigrationFacts = {
-  readonly nowMs: number;
-  readonly request: 'Join' | 'CutOver' | 'Abort';
-  readonly endpoints: readonly string[];
-  readonly formation: FormationRecord;
-  readonly members: readonly NewMember[];
-  /** The source members that a serving new voter lists. Undefined if no new voter serves. */
-  readonly listedSource: readonly SourceMember[] | undefined;
-  /** The etcd minor version of the new members. */
-  readonly minor: number;
-  /** The result of the checks from every new Pod. */
-  readonly source: { readonly passed: SurveyedSource } | MigrationWait;
-  /** Undefined if the backup is complete or is not requested. */
-  readonly backup: MigrationWait | undefined;
-};
-
-export type MigrationStep =
-  | { readonly kind: 'wait'; readonly awaited: MigrationWait }
-  | { readonly kind: 'write'; readonly migration: MigrationRecord; readonly formation: FormationRecord };
-
-/** An agent acts on an observation that is at most 4 s old, and etcd answers or drops the call within seconds. */
-const STALE_AGENT_MS = 15_000;
-
 export function nextMigrationStep(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
+  const updated = { ...migration, ...factsToRecord(migration, facts) };
+  if (!isDeepStrictEqual(updated, migration)) {
+    return { kind: 'write', migration: updated, formation: facts.formation };
+  }
+  return (
+    (isAborting(migration) ? undefined : (abort(migration, facts) ?? stopIfDataLost(migration, facts))) ??
+    advance(migration, facts)
+  );
+}
+
+/** Returns the fields that follow from the facts in any state. A record of an earlier release lacks the first two. */
+function factsToRecord(migration: MigrationRecord, facts: MigrationFacts): Partial<MigrationRecord> {
+  const { formation, members, listed, released } = facts;
+  const isChecked = migration.state !== 'Checking' && formation.phase === 'Formed';
+  const witness = members.find(({ state }) => state === 'source-lost');
+  return {
+    ...(isChecked && {
+      clusterId: migration.clusterId ?? formation.clusterId,
+      size: migration.size ?? members.length,
+    }),
+    ...(witness !== undefined &&
+      members.some(({ hasData }) => hasData) && { lost: migration.lost ?? witness.report }),
+    ...(migration.state === 'Retiring' &&
+      listed !== undefined && {
+        released: sourceIn(listed)
+          .filter(({ name }) => released.includes(name))
+          .map(({ peerUrl }) => peerUrl)
+          .toSorted(),
+      }),
+  };
+}
+
+/** Begins an abort, if the user requests one or deletes the cluster, and the source can take the cluster back. */
+function abort(migration: MigrationRecord, facts: MigrationFacts): MigrationStep | undefined {
+  const { request, isDeleting, formation, listed = [], released } = facts;
+  if (request !== 'Abort' && !isDeleting) {
+    return undefined;
+  }
+  if (isSourceUntouched(migration, formation)) {
+    return write(migration, facts, { state: 'Aborted' });
+  }
+  if (!isCommitted(migration) || migration.lost !== undefined) {
+    // A record that was lost and created again must first find the source, because members may be listed there.
+    return migration.members.length === 0 ? undefined : write(migration, facts, { state: 'Aborting' });
+  }
+  // Once the user has begun to stop the source, its clients have moved, and only an explicit abort returns to it.
+  const source = sourceIn(listed);
+  const isIntact = source.length >= migration.members.length && released.length === 0;
+  return isDeleting && source.length > 0 && silentIn(source).length === 0 && (isIntact || request === 'Abort')
+    ? write(migration, facts, { state: 'Aborting', members: source.map(sourceMemberOf), released: [] })
+    : undefined;
+}
+
+function stopIfDataLost({ lost }: MigrationRecord, { members }: MigrationFacts): MigrationStep | undefined {
+  if (lost !== undefined) {
+    return wait('SourceDataLost', `The migration has stopped, and the new members keep their data. ${lost}`);
+  }
+  const witness = members.find(({ state }) => state === 'source-lost');
+  return witness && wait('SourceUnfit', `No new member has data yet, and none joins. ${witness.report}`);
+}
+
+function advance(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
   const enter = (state: MigrationState): MigrationStep => write(migration, facts, { state });
-  const isAborted = facts.request === 'Abort';
   switch (migration.state) {
     case 'Checking':
       return facts.members.some(({ mayHaveVoted }) => mayHaveVoted)
         ? resume(migration, facts)
         : check(migration, facts);
     case 'BackingUp':
-      return isAborted ? enter('Aborted') : (waitFor(facts.backup) ?? enter('Joining'));
+      return waitFor(facts.backup) ?? check(migration, facts);
     case 'Joining':
-      return isAborted ? enter('Aborting') : (waitFor(notJoined(migration, facts)) ?? enter('Paused'));
+      return waitFor(notJoined(migration, facts)) ?? enter('Paused');
     case 'Paused':
-      return isAborted ? enter('Aborting') : awaitConfirmation(migration, facts);
+      return awaitConfirmation(migration, facts);
     case 'CuttingOver':
       return waitFor(notCutOver(facts)) ?? enter('Retiring');
     case 'Retiring':
-      return facts.listedSource?.length === 0
+      return facts.listed !== undefined && sourceIn(facts.listed).length === 0
         ? enter('Completed')
-        : wait('SourceMemberRuns', retiringText(facts));
+        : { kind: 'wait', awaited: retiringWait(facts) };
     case 'Aborting':
       return waitFor(notOut(migration, facts)) ?? enter('Aborted');
     case 'Aborted':
-      return wait(
-        'MigrationAborted',
-        'The migration was aborted, and the source has only its own members. Delete this EtcdCluster.',
-      );
+      return migration.lost === undefined
+        ? wait(
+            'MigrationAborted',
+            'The migration was aborted, and the source has only its own members. Delete this EtcdCluster.',
+          )
+        : wait(
+            'SourceDataLost',
+            `The migration was aborted, and the source has only its own members. The new members keep their data. ${migration.lost}`,
+          );
     case 'Completed':
       return wait('MigrationCompleted', 'All members of the source have been removed.');
   }
 }
 
 function awaitConfirmation(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
-  if (notJoined(migration, facts) !== undefined) {
+  const { listed, members, request } = facts;
+  if (listed !== undefined && notJoined(migration, facts) !== undefined) {
     return write(migration, facts, { state: 'Joining' });
   }
-  return facts.request === 'CutOver'
+  if (listed === undefined || request !== 'CutOver') {
+    return { kind: 'wait', awaited: pausedWait(facts) };
+  }
+  const outdated = members.find(({ isAgentOutdated }) => isAgentOutdated);
+  return outdated === undefined
     ? write(migration, facts, { state: 'CuttingOver' })
-    : wait('ConfirmationAwaited', pausedText(migration));
+    : wait(
+        'MembersJoining',
+        `The cutover starts after the Pod ${outdated.name} is replaced, because its agent is from an earlier release. A Pod is replaced only while all voters respond.`,
+      );
 }
 
+/** Checks the source before the backup, and again after it, because the backup can wait for the user indefinitely. */
 function check(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
-  const { request, endpoints, source, formation } = facts;
-  // A record that was lost and created again can be in this state although a learner is already listed.
-  const hasLearner = facts.members.some(({ state }) => state === 'joining');
-  if (request === 'Abort' && !hasLearner) {
-    return write(migration, facts, { state: 'Aborted' });
-  }
-  if (JSON.stringify(endpoints) !== JSON.stringify(migration.endpoints)) {
+  const { endpoints, source, formation } = facts;
+  if (!isDeepStrictEqual(endpoints, migration.endpoints)) {
     return write(migration, facts, { endpoints: [...endpoints] });
   }
+  // The remedies change the size or the version, which only the state Checking allows.
+  const fail = (awaited: MigrationWait): MigrationStep =>
+    migration.state === 'BackingUp' && awaited.reason === 'SourceUnfit'
+      ? write(migration, facts, { state: 'Checking' })
+      : { kind: 'wait', awaited };
   if (!('passed' in source)) {
-    return { kind: 'wait', awaited: source };
+    return fail(source);
   }
-  const { clusterId, members } = source.passed;
-  if (formation.phase === 'Formed' && formation.clusterId !== clusterId) {
-    return wait(
-      'SourceUnfit',
-      `The endpoints lead to cluster ${clusterId}, but this EtcdCluster belongs to cluster ${formation.clusterId}.`,
-    );
-  }
-  const fields = {
-    state: hasLearner ? ('Joining' as const) : ('BackingUp' as const),
-    members: members.flatMap(({ name, peerUrl, status }) =>
-      'problem' in status ? [] : [{ name, peerUrl, clientUrl: status.clientUrl }],
-    ),
-    revision: Math.min(...statusesIn(source.passed).map(({ revision }) => revision)),
-    minor: minorsOf(source.passed)[0] ?? 0,
-  };
-  // The source allows one learner, and the limit must be the same on all members.
-  const { clusterUid, generation } = formation;
+  const { clusterId } = source.passed;
+  return formation.phase === 'Formed' && formation.clusterId !== clusterId
+    ? fail({
+        reason: 'SourceUnfit',
+        message: `The endpoints lead to cluster ${clusterId}, but this EtcdCluster belongs to cluster ${formation.clusterId}.`,
+      })
+    : pass(migration, facts, source.passed);
+}
+
+function pass(migration: MigrationRecord, facts: MigrationFacts, source: SurveyedSource): MigrationStep {
+  const { clusterId, members } = source;
+  const { clusterUid, generation } = facts.formation;
+  // A record that was lost and created again can be in the state Checking although a learner is already listed.
+  const isJoining = migration.state === 'BackingUp' || facts.members.some(({ hasData }) => hasData);
+  const isAborted = facts.request === 'Abort' || facts.isDeleting;
   return write(
     migration,
+    // The source allows one learner, and the limit must be the same on all members.
     { ...facts, formation: { phase: 'Formed', clusterUid, generation, maxLearners: 1, clusterId } },
-    fields,
+    {
+      state: isAborted ? 'Aborting' : isJoining ? 'Joining' : 'BackingUp',
+      members: members.flatMap(({ name, peerUrl, status }) =>
+        'problem' in status ? [] : [{ name, peerUrl, clientUrl: status.clientUrl }],
+      ),
+      revision: Math.min(...statusesIn(source).map(({ revision }) => revision)),
+      minor: minorsOf(source)[0] ?? 0,
+      clusterId,
+      size: facts.members.length,
+      isUntouched: !isJoining && isSourceUntouched(migration, facts.formation),
+    },
   );
 }
 
@@ -140,82 +177,26 @@ function check(migration: MigrationRecord, facts: MigrationFacts): MigrationStep
  * source may be gone by now, so only the member list of a new voter is trusted.
  */
 function resume(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
-  const { listedSource, members, minor } = facts;
-  if (listedSource === undefined) {
+  const { listed, minor } = facts;
+  if (listed === undefined) {
     return wait(
       'SourceUnchecked',
       'The volumes already hold data. Waiting for a member to serve, whose member list shows how far the migration had come.',
     );
   }
-  const voters = members.filter(({ mayHaveVoted }) => mayHaveVoted).length;
-  const running = voters < listedSource.length ? 'Joining' : 'CuttingOver';
-  const source = listedSource.map(({ name, peerUrl, clientUrl }) => ({ name, peerUrl, clientUrl }));
+  const source = sourceIn(listed);
+  const voters = listed.filter(({ ordinal, isLearner }) => ordinal !== undefined && !isLearner).length;
+  const running = voters < source.length ? 'Joining' : 'CuttingOver';
   return write(migration, facts, {
     state: source.length === 0 ? 'Completed' : running,
-    members: source,
+    members: source.map(sourceMemberOf),
     minor,
+    isUntouched: false,
   });
 }
 
-function notJoined(migration: MigrationRecord, { members }: MigrationFacts): MigrationWait | undefined {
-  const voters = votersBeforeCutover(migration);
-  const missing = members
-    .slice(0, voters + 1)
-    .find(({ state }, ordinal) => state !== (ordinal < voters ? 'voter' : 'ready-learner'));
-  return (
-    missing && {
-      reason: 'MembersJoining',
-      message: `Waiting for ${missing.name} to join the source. ${missing.report}`,
-    }
-  );
-}
-
-function notCutOver({ members }: MigrationFacts): MigrationWait | undefined {
-  const missing = members.find(({ state }) => state !== 'voter');
-  if (missing !== undefined) {
-    return {
-      reason: 'CuttingOver',
-      message: `Waiting for ${missing.name} to become a voting member. ${missing.report}`,
-    };
-  }
-  return members.some(({ isLeader }) => isLeader)
-    ? undefined
-    : { reason: 'CuttingOver', message: 'Waiting for a new member to take over the leadership.' };
-}
-
-function notOut({ since }: MigrationRecord, { members, nowMs }: MigrationFacts): MigrationWait | undefined {
-  const mayAct = nowMs - Date.parse(since) < STALE_AGENT_MS;
-  const pending =
-    members.find(({ state }) => state !== 'out' && (state !== 'unreported' || mayAct)) ??
-    (members.some(({ state }) => state === 'out') ? undefined : members[0]);
-  return (
-    pending && {
-      reason: 'MembersLeaving',
-      message: `Waiting for ${pending.name} to confirm that the source lists no new member. ${pending.report}`,
-    }
-  );
-}
-
-function pausedText(migration: MigrationRecord): string {
-  return votersBeforeCutover(migration) === 0
-    ? 'The first new member has caught up as a learner, which serves no clients. Confirm the cutover, and then move your clients before you stop the source.'
-    : 'The new members serve clients, and the source still has a majority on its own. Move your clients, and then confirm the cutover.';
-}
-
-/** Returns the source member that the user should stop next: the last by name, as a StatefulSet does. */
-export function nextToStop<M extends { readonly name: string }>(listed: readonly M[]): M | undefined {
-  return listed.toSorted((a, b) => (a.name < b.name ? -1 : 1)).at(-1);
-}
-
-function retiringText({ listedSource, members }: MigrationFacts): string {
-  const next = nextToStop(listedSource ?? []);
-  if (next === undefined) {
-    return 'No new member is serving. If you stopped several members of the source at once, start them again on their data.';
-  }
-  const unhealthy = members.find(({ state }) => state !== 'voter');
-  return unhealthy === undefined
-    ? `Stop the source member ${next.name}, and only that member. It is removed from the cluster after it has stopped.`
-    : `Waiting for ${unhealthy.name} to serve. Do not stop a member of the source until then. ${unhealthy.report}`;
+function sourceMemberOf({ name, peerUrl, clientUrl }: SourceMember): SourceMember {
+  return { name, peerUrl, clientUrl };
 }
 
 function write(

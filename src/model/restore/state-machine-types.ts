@@ -67,7 +67,7 @@ export type ClusterFacts = {
   readonly size: number;
   /** Whether deleting a Pod deletes its data. */
   readonly isEphemeral: boolean;
-  /** Set while a live migration can still be aborted, or was aborted. The data then belongs to the source. */
+  /** Set while the source of a live migration still serves the data, or has taken it back. */
   readonly belongsToSource?: true;
   /** Pods that are not being deleted. */
   readonly members: readonly MemberFacts[];

@@ -142,7 +142,9 @@ async function reconcileDeletion(
   // After the last step, the name may belong to a new cluster. A status update by name would be written to the new
   // cluster, even if the update has the old UID (Kubernetes 1.34).
   if (ended.end.kind !== 'continue' && ended.step !== LAST_STEP) {
-    await reportClusterState(deps.report, observed, planCluster(observed), signal);
+    const pending = ended.end.kind === 'wait' ? ended.end.awaited : undefined;
+    const reconciled = { ...planCluster(observed), ...(pending && { blocked: pending, problem: pending }) };
+    await reportClusterState(deps.report, observed, reconciled, signal);
   }
   return workResultOf(deps, observed.key, ended, SLOW_RESYNC_MS);
 }

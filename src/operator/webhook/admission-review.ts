@@ -44,9 +44,16 @@ const objectSchema = v.object({
     deletionTimestamp: v.optional(v.string()),
   }),
   spec: v.optional(v.looseObject({ replicas: v.optional(v.unknown()) }), {}),
-  status: v.fallback(v.object({ clusterID: v.optional(v.string()), generation: v.optional(v.number(), 1) }), {
-    generation: 1,
-  }),
+  status: v.fallback(
+    v.object({
+      clusterID: v.optional(v.string()),
+      generation: v.optional(v.number(), 1),
+      migration: v.optional(v.object({ state: v.string() })),
+    }),
+    {
+      generation: 1,
+    },
+  ),
 });
 type ReviewedObject = v.InferOutput<typeof objectSchema>;
 
@@ -146,6 +153,7 @@ function ruleInputOf(
     metadata: { ...rest, namespace: rest.namespace ?? namespace },
     spec: isScale ? { size: spec.replicas ?? 0 } : spec,
     isFormed: status.clusterID !== undefined || status.generation > 1,
+    migrationState: status.migration?.state,
   };
 }
 

@@ -8,8 +8,10 @@ Without --plan, --cut-over or --abort, shows the progress of the migration.
 --plan checks the source from a temporary Pod, and changes nothing else. It prints the commands that stop the manager of
 the source, and the manifest of the new cluster. With -o yaml, only the manifest goes to stdout.
 
---cut-over cannot be undone. It scales the StatefulSet of the source down, one member at a time. For any other source,
-it says which member to stop. If the command is interrupted, run it again.
+--cut-over releases the members of the source for removal, one at a time, and scales their StatefulSet down. For any
+other source, it says which member to stop. If the command is interrupted, run it again.
+
+After the migration, --service and --pod-names create the old Services again if they were deleted.
 
 Examples:
   kubectl etcd migrate demo --plan --from statefulset/etcd

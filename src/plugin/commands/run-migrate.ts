@@ -6,10 +6,12 @@ import type { MigrationStatus } from '../../api/types/migration.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult, resultText } from '../../runtime/terminal/print-result.ts';
+import { checkedApi } from '../checked-api.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import { abortMigration, cutOver } from '../migrate/cut-over.ts';
 import type { MigrationPlan, PlanOptions } from '../migrate/plan-migration.ts';
 import { planMigrationOf } from '../migrate/plan-migration.ts';
+import { restoreOldNames } from '../migrate/redirect-old-names.ts';
 import { CtlError } from '../plugin-error.ts';
 import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
@@ -34,21 +36,17 @@ export function runMigrate(name: string, options: MigrateArguments, command: Com
       return plan.manifest === undefined ? EXIT.failure : EXIT.ok;
     }
     const { cluster } = await findClusterByName(access, name, signal);
+    const oldNames = { services: options.service ?? [], keepsPodNames: options.podNames === true };
+    const hasEnded = cluster.spec.migration === undefined && cluster.status?.migration === undefined;
+    if (hasEnded && (oldNames.services.length > 0 || oldNames.keepsPodNames)) {
+      await restoreOldNames(checkedApi(access, signal), cluster, oldNames);
+      return EXIT.ok;
+    }
     let status = migrationStatusOf(cluster);
     if (options.cutOver) {
-      status = await cutOver(
-        access,
-        cluster,
-        status,
-        {
-          services: options.service ?? [],
-          keepsPodNames: options.podNames === true,
-          isConfirmed: options.yes,
-        },
-        signal,
-      );
+      status = await cutOver(access, cluster, status, { ...oldNames, isConfirmed: options.yes }, signal);
     } else if (options.abort) {
-      status = await abortMigration(access, name, status, signal);
+      status = await abortMigration(access, cluster, status, signal);
     }
     printStatus(status, options.output);
     return options.cutOver && status.state !== 'Completed' ? EXIT.failure : EXIT.ok;
@@ -63,7 +61,7 @@ function migrationStatusOf({ metadata: { name }, spec, status }: EtcdCluster): M
     'MIGRATION_MISSING',
     spec.migration === undefined
       ? `${name} has no spec.migration. To prepare a migration, use --plan.`
-      : `the operator has not started the migration of ${name} yet. Run \`kubectl etcd why ${name}\` for details.`,
+      : `the operator has not started the migration of ${name}. ${status?.message ?? ''} Run \`kubectl etcd why ${name}\` for details.`,
   );
 }
 

@@ -36,6 +36,7 @@ export async function cutOver(
 ): Promise<MigrationStatus> {
   const { name } = cluster.metadata;
   const api = checkedApi(access, signal);
+  const released = new Set(cluster.spec.migration?.releasedMembers);
   checkOldNames(access.namespace, status, options);
   if (!isCommitted(status)) {
     if (status.state !== 'Paused') {
@@ -47,7 +48,7 @@ export async function cutOver(
     if (!options.isConfirmed) {
       await confirm('This stops the source permanently, and cannot be aborted.', name, signal);
     }
-    await setAction(api, access, name, 'CutOver');
+    await setAction(api, cluster, 'CutOver', released);
   }
   const retiring = await follow(
     access,
@@ -80,6 +81,7 @@ export async function cutOver(
     const member = ready.sourceMembers?.find((each) => each.name === ready.memberToStop);
     if (member !== undefined) {
       await stopMember(api, member);
+      await setAction(api, cluster, 'CutOver', released.add(member.name));
     }
     current = await follow(
       access,
@@ -94,14 +96,27 @@ export async function cutOver(
 
 export async function abortMigration(
   access: Access,
-  name: string,
+  cluster: EtcdCluster,
   status: MigrationStatus,
   signal: AbortSignal,
 ): Promise<MigrationStatus> {
-  if (!isCommitted(status)) {
-    await setAction(checkedApi(access, signal), access, name, 'Abort');
+  const { name, deletionTimestamp } = cluster.metadata;
+  const isTooLate = (now: MigrationStatus): boolean => isCommitted(now) && now.reason !== 'SourceDataLost';
+  if (!isTooLate(status) || deletionTimestamp !== undefined) {
+    await setAction(
+      checkedApi(access, signal),
+      cluster,
+      'Abort',
+      new Set(cluster.spec.migration?.releasedMembers),
+    );
   }
-  const end = await follow(access, name, (next) => next.state === 'Aborted' || isCommitted(next), signal);
+  if (deletionTimestamp !== undefined) {
+    process.stderr.write(
+      `The abort is requested. ${name} is deleted after its members have left the source.\n`,
+    );
+    return status;
+  }
+  const end = await follow(access, name, (next) => next.state === 'Aborted' || isTooLate(next), signal);
   if (end.state !== 'Aborted') {
     throw new CtlError('REQUEST_REFUSED', `the migration is in the state ${end.state}. ${end.wayBack}`);
   }
@@ -110,11 +125,12 @@ export async function abortMigration(
 
 async function setAction(
   api: CheckedApi,
-  { namespace }: Access,
-  name: string,
+  { metadata: { name, namespace = '', uid = '' } }: EtcdCluster,
   action: MigrationSpec['action'],
+  released: ReadonlySet<string>,
 ): Promise<void> {
-  await api.apply(ETCD_CLUSTER, { metadata: { name, namespace }, spec: { migration: { action } } });
+  const migration = { action, ...(released.size === 0 ? {} : { releasedMembers: [...released] }) };
+  await api.apply(ETCD_CLUSTER, { metadata: { name, namespace, uid }, spec: { migration } });
 }
 
 /** Scales the member's StatefulSet down by one, if the member runs in its last Pod. Otherwise, the user stops it. */
@@ -144,8 +160,12 @@ async function follow(
 ): Promise<MigrationStatus> {
   const line = createProgressLine(process.stderr);
   const endMs = performance.now() + STEP_MS_MAX;
-  const read = (object: LiveObject): MigrationStatus | undefined =>
-    (object as unknown as EtcdCluster).status?.migration;
+  let isAbortRequested = false;
+  const read = (object: LiveObject): MigrationStatus | undefined => {
+    const { spec, status } = object as unknown as EtcdCluster;
+    isAbortRequested = spec.migration?.action === 'Abort';
+    return status?.migration;
+  };
   try {
     for (; ; await pause(POLL_MS, signal)) {
       const status = await followObject(
@@ -155,6 +175,9 @@ async function follow(
       );
       if (status !== undefined && isDone(status)) {
         return status;
+      }
+      if (status?.reason === 'SourceDataLost' && !isAbortRequested) {
+        throw new CtlError('REQUEST_REFUSED', status.message);
       }
       if (status === undefined || performance.now() > endMs) {
         throw new CtlError(

@@ -139,6 +139,30 @@ export async function redirectPodNames(
   return sourceMembers.some(({ removed }) => removed);
 }
 
+/** Creates the old Services again after the migration, for example because `helm uninstall` has deleted them. */
+export async function restoreOldNames(api: CheckedApi, cluster: EtcdCluster, names: OldNames): Promise<void> {
+  const { name, namespace = '' } = cluster.metadata;
+  const slice = await api.find(ENDPOINT_SLICE, { namespace, name: `${name}-member-0` });
+  const headless = slice?.metadata.labels?.['kubernetes.io/service-name'];
+  if (names.keepsPodNames && headless === undefined) {
+    throw new CtlError(
+      'MIGRATION_MISSING',
+      `the Pod names of the source are no longer known, because the cutover of ${name} did not use --pod-names. Change the addresses in your clients instead.`,
+    );
+  }
+  if (headless !== undefined && names.services.includes(headless)) {
+    throw new CtlError(
+      'REQUEST_REFUSED',
+      `Service ${headless} holds the Pod names of the source. Use --pod-names.`,
+    );
+  }
+  await redirectServices(api, cluster, names.services);
+  if (names.keepsPodNames && headless !== undefined) {
+    await keepHeadlessService(api, namespace, headless);
+    process.stderr.write(`The Pod names under Service ${headless} lead to the members of ${name}.\n`);
+  }
+}
+
 async function keepHeadlessService(api: CheckedApi, namespace: string, name: string): Promise<void> {
   const old = await api.find(SERVICE, { namespace, name });
   await (old === undefined

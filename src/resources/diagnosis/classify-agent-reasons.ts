@@ -17,6 +17,7 @@ const INTERVENTION_REASONS: ReadonlySet<string> = new Set<Reason>([
   'PortTaken',
   'EtcdTooOld',
   'MigrationVersionWrong',
+  'SourceDataLost',
   'OutOfMemory',
   'EtcdFails',
   'FormationBlocked',
@@ -52,6 +53,7 @@ const NO_QUORUM_REASONS: ReadonlySet<string> = new Set<Reason>([
   'QuorumLost',
   'PeersUnreachable',
   'NoLeader',
+  'SourceDataLost',
 ]);
 
 /** The member's data is in quarantine, where a restore that was later aborted moved it. */

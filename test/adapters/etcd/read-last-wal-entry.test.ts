@@ -22,6 +22,11 @@ function writes(count: number, fill = 'x'): readonly LogRecord[] {
 
 /** Returns the last index of a WAL with these segments, each identified by the index of its first entry. */
 async function endOf(t: TestContext, ...segments: readonly (readonly [number, Uint8Array])[]) {
+  const end = await readEnd(t, ...segments);
+  return 'index' in end ? Number(end.index) : end.unreadable;
+}
+
+async function readEnd(t: TestContext, ...segments: readonly (readonly [number, Uint8Array])[]) {
   const directory = await mkdtemp(join(tmpdir(), 'quorate-log-end-'));
   t.after(() => rm(directory, { recursive: true, force: true }));
   await mkdir(join(directory, 'member', 'wal'), { recursive: true });
@@ -29,8 +34,7 @@ async function endOf(t: TestContext, ...segments: readonly (readonly [number, Ui
   for (const [sequence, [first, bytes]] of segments.entries()) {
     await writeFile(join(directory, 'member', 'wal', `${hex(sequence)}-${hex(first)}.wal`), bytes);
   }
-  const end = await readLastEntry(directory, t.signal);
-  return 'index' in end ? Number(end.index) : end.unreadable;
+  return readLastEntry(directory, t.signal);
 }
 
 describe('the end of a WAL', () => {
@@ -56,6 +60,11 @@ describe('the end of a WAL', () => {
       assert.ok(record > offsets.length / 2 && record % 2 === 0, `record ${record} of ${offsets.length}`);
     });
   }
+
+  it('has the last commit index that follows the entries', async (t) => {
+    const end = await readEnd(t, [0, encodeSegment([...writes(3), { entry: 4n }, { commit: 3n }]).bytes]);
+    assert.deepEqual('index' in end && [end.index, end.commit], [4n, 3n]);
+  });
 
   it('is before a torn write, even if later writes reached the disk', async (t) => {
     const { bytes, offsets } = encodeSegment(writes(4_000));

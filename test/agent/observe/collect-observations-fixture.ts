@@ -25,6 +25,7 @@ function untilAborted(signal: AbortSignal): Promise<{ known: false; why: string 
 export const HANGING_API: ClusterApi = {
   readStatefulSet: untilAborted,
   readRecord: untilAborted,
+  isNamespaceDeleting: (signal) => untilAborted(signal),
   readPod: (_name, signal) => untilAborted(signal),
   swapRecord: async () => ({ kind: 'unknown', why: 'not used in this test' }),
 };

@@ -32,6 +32,7 @@ function createMonitor() {
     volume: volume.store,
     peers: {
       contact: async () => ({ kind: 'silent' }),
+      wasRemoved: async () => undefined,
       localMembers: async () => ({ kind: 'unknown', why: 'not used in this test' }),
       clusterVersion: async (peerUrl) => {
         cluster.asked.push(peerUrl);

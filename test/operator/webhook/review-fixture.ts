@@ -2,6 +2,7 @@
 
 import type { RuleSubject } from '../../../src/api/validation/rule-definition.ts';
 import type { KindName } from '../../../src/api/validation/rules-by-resource-kind.ts';
+import { statusFor } from '../../api/rule-case.ts';
 
 export const PLURALS: Readonly<Record<KindName, string>> = {
   EtcdCluster: 'etcdclusters',
@@ -21,8 +22,8 @@ export function aReview(kind: KindName, { next, before, isScale = false }: Revie
     if (input === undefined) {
       return null;
     }
-    const { isFormed, ...object } = input;
-    const status = isFormed === true ? { clusterID: 'c1' } : {};
+    const { isFormed: _isFormed, migrationState: _state, ...object } = input;
+    const status = statusFor(input);
     return isScale
       ? { metadata: input.metadata, spec: { replicas: Reflect.get(Object(input.spec), 'size') } }
       : { apiVersion: 'etcd.etcd.io/v1alpha1', kind, ...object, status };

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { MIGRATION_STATES } from '../../../src/model/migration/migration-record.ts';
 import { runBatch, violationsIn } from '../operator/run-batch.ts';
 
-const RUNS = { agents: 30, operator: 12 };
+const RUNS = { agents: 30, operator: 16 };
 /** Multiplies the number of runs, for the shard. */
 const FACTOR = Number(process.env['SIM_MIGRATION_FACTOR'] ?? 1);
 
@@ -14,7 +14,7 @@ describe('simulated migrations', { concurrency: 2 }, () => {
       assert.deepEqual(violationsIn(results, `migration/replay.ts ${migration}`), []);
       const seen = new Set(results.flatMap((result) => result.seen));
       assert.deepEqual(
-        MIGRATION_STATES.filter((state) => state !== 'Checking' && !seen.has(state)),
+        [...MIGRATION_STATES, 'SourceDataLost'].filter((state) => state !== 'Checking' && !seen.has(state)),
         [],
       );
       t.diagnostic(`${results.reduce((sum, { steps }) => sum + steps, 0)} steps`);

@@ -4,6 +4,10 @@ import type { PlantedBug } from '../operator/planted-bugs.ts';
 import { runBatch, violationsIn } from '../operator/run-batch.ts';
 
 const JOIN = 'agent/decide/migration/join-source.ts';
+const WAITS = 'model/migration/migration-waits.ts';
+const RETIRE = 'agent/decide/migration/retire-source.ts';
+const LOST = 'agent/decide/migration/detect-lost-source-data.ts';
+const DELETION = 'operator/cluster/reconcile/leave-source-before-deletion.ts';
 const MACHINE = 'model/migration/migration-state-machine.ts';
 
 const BUGS: readonly (PlantedBug & { readonly simulator: 'agents' | 'operator' })[] = [
@@ -33,15 +37,85 @@ const BUGS: readonly (PlantedBug & { readonly simulator: 'agents' | 'operator' }
   },
   {
     name: 'a migration completes while a source member is listed',
-    edit: [MACHINE, 'listedSource?.length === 0', 'listedSource?.length <= 1'],
+    edit: [MACHINE, 'sourceIn(facts.listed).length === 0', 'sourceIn(facts.listed).length <= 1'],
     breaks: 'completedMeansMoved',
     simulator: 'operator',
   },
   {
     name: 'a cluster is deleted without leaving the source',
     edit: ['operator/cluster/reconcile/teardown.ts', '  leaveSourceBeforeDeletion,\n', ''],
-    breaks: 'abortLeavesSource',
+    breaks: 'sourceReachesQuorum',
     simulator: 'operator',
+  },
+  {
+    name: 'a member that the source has never known counts as removed (M3)',
+    edit: [LOST, 'wasRemoved === false', 'false'],
+    breaks: 'newerLogSurvives',
+    simulator: 'agents',
+  },
+  {
+    name: 'a source that lists the member is not compared with its log (M3)',
+    edit: [LOST, 'sourceEnd !== undefined && isAheadOf', 'false && isAheadOf'],
+    breaks: 'newerLogSurvives',
+    simulator: 'agents',
+  },
+  {
+    name: 'a foreground deletion stops the members (M4)',
+    edit: ['resources/object-metadata.ts', ', ...second]', ']'],
+    breaks: 'everyMigrationEnds',
+    simulator: 'operator',
+  },
+  {
+    name: 'members stay listed when their namespace is deleted (M4)',
+    edit: ['agent/decide/leave/decide-prestop-action.ts', 'isNamespaceDeleting === true', 'false'],
+    breaks: 'sourceReachesQuorum',
+    simulator: 'operator',
+  },
+  {
+    name: 'a deletion after the cutover does not wait (M5)',
+    edit: [DELETION, 'return neverJoins ||', 'return isCommitted({ state }) || neverJoins ||'],
+    breaks: 'sourceReachesQuorum',
+    simulator: 'operator',
+  },
+  {
+    name: 'the StatefulSet defines the size (M6)',
+    edit: [
+      'operator/cluster/plan/plan-migration.ts',
+      'return migrationOfCluster(observed)?.size ??',
+      'return observed.statefulSet?.replicas ??',
+    ],
+    breaks: 'statusIsTrue',
+    simulator: 'operator',
+  },
+  {
+    name: 'a member that is not released is removed (M7)',
+    edit: [RETIRE, 'isReleased && isQuiet', 'isQuiet && released.length > 0'],
+    breaks: 'onlyReleasedMembersGo',
+    simulator: 'agents',
+  },
+  {
+    name: 'a failed probe counts as a stop (M7)',
+    edit: [RETIRE, '(view.quietMs?.get(member.id) ?? 0) >= neededMs', 'true'],
+    breaks: 'runningMembersStay',
+    simulator: 'agents',
+  },
+  {
+    name: 'the pause always reports a majority of the source (M8)',
+    edit: [WAITS, 'responding >= quorumOf(voters)', 'true'],
+    breaks: 'statusIsTrue',
+    simulator: 'operator',
+  },
+  {
+    name: 'a restore runs while the source votes (M8)',
+    edit: ['cluster/cluster-state-for-restore.ts', '(hasFailed && hasData)', 'isCommitted(migration)'],
+    breaks: 'completedMeansMoved',
+    simulator: 'operator',
+  },
+  {
+    name: 'the new members keep their votes in a source that has shrunk',
+    edit: ['agent/decide/running/decide-while-etcd-runs.ts', 'returnMajority(view) ??', ''],
+    breaks: 'sourceKeepsMajority',
+    simulator: 'agents',
   },
 ];
 

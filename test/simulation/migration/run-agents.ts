@@ -6,11 +6,16 @@
 import { nextTick } from 'node:process';
 import { RULES } from '../../../src/agent/decide/decision-functions.ts';
 import type { FormationRecord } from '../../../src/model/cluster-formation-record.ts';
+import { ordinalListed } from '../../../src/model/member-names-and-urls.ts';
 import { checkSource } from '../../../src/model/migration/check-source.ts';
+import type {
+  MigrationFacts,
+  MigrationStep,
+  NewMember,
+} from '../../../src/model/migration/migration-facts.ts';
 import { newMigrationRecord } from '../../../src/model/migration/migration-record.ts';
-import type { MigrationFacts, NewMember } from '../../../src/model/migration/migration-state-machine.ts';
-import { nextMigrationStep, nextToStop } from '../../../src/model/migration/migration-state-machine.ts';
-import { isSourceMember, withoutSourceMark } from '../../../src/model/migration/source-members.ts';
+import { nextMigrationStep } from '../../../src/model/migration/migration-state-machine.ts';
+import { withoutSourceMark } from '../../../src/model/migration/source-members.ts';
 import type { Agent } from '../agent-state.ts';
 import { schedule, step, writeTrace } from '../base-world.ts';
 import { createWorld } from '../create-world.ts';
@@ -18,8 +23,9 @@ import { armTimers } from '../etcd-election.ts';
 import { changeApi } from '../kube-api.ts';
 import type { World } from '../world.ts';
 import { NAMES } from '../world.ts';
-import { injectSoon } from './migration-faults.ts';
-import { MigrationViolation, SourceCluster } from './source-cluster.ts';
+import { MigrationChecker, MigrationViolation } from './migration-checker.ts';
+import { injectSoon, PAUSE_EVENTS, pauseEventOf, preparePauseEvent, retire } from './migration-faults.ts';
+import { SourceCluster } from './source-cluster.ts';
 
 export type MigrationResult = {
   readonly steps: number;
@@ -28,8 +34,8 @@ export type MigrationResult = {
   readonly violation?: { readonly invariant: string; readonly message: string };
 };
 
-const FAULTS_MS = 120_000;
-const END_MS = 600_000;
+const FAULTS_MS = 180_000;
+const END_MS = 800_000;
 
 export async function runAgentMigration(
   seed: number,
@@ -45,16 +51,17 @@ export async function runAgentMigration(
       code: RULES,
     },
     wrapAdapters: (ports) => ports,
-    onFact: (fact) => source.onFact(fact),
+    onFact: (fact) => checker.onFact(fact),
     checkedInvariants: ['newOnlyBySeed', 'noEmptyUnderOldId', 'writesSurvive', 'oneClusterId'],
     ...(trace === undefined ? {} : { trace }),
   });
   const source = new SourceCluster(world, seed % 3 === 0 ? 1 : 3);
+  const checker = new MigrationChecker(world, source);
   changeApi(world, { migration: newMigrationRecord(source.endpoints, 1, timeOf(world)) });
   world.agentCrashes = world.random.pick([0, 0.0005]);
   world.kube.staleMs = world.random.pick([0, 2_000]);
   world.kube.lostAnswers = world.random.pick([0, 0.1]);
-  const seen = operate(world, source);
+  const { seen, status } = operate(world, source, checker);
   schedule(world, FAULTS_MS, 'healed', () => Object.assign(world, { isHealed: true, agentCrashes: 0 }));
   while (
     world.failure === undefined &&
@@ -67,6 +74,7 @@ export async function runAgentMigration(
     if (world.etcd.isDisturbed) {
       armTimers(world);
     }
+    checker.afterStep(status);
   }
   const stuck = `the state is ${world.kube.api.migration?.state}: ${world.kube.pods.map(({ agent }) => agent?.decision?.message).join(' ')}`;
   const failure =
@@ -85,41 +93,49 @@ export function resultOf({ steps }: World, seen: ReadonlySet<string>, failure: u
   };
 }
 
-/** Plays the operator and the user, and returns the states that occur. */
-function operate(world: World, source: SourceCluster): ReadonlySet<string> {
+/** Plays the operator and the user. Returns the states that occur, and the latest message. */
+function operate(world: World, source: SourceCluster, checker: MigrationChecker) {
   const seen = new Set<string>();
+  const status = { message: '', wayBack: '' };
   const { random } = world;
   const final = random.pick(['CutOver', 'CutOver', 'Abort'] as const);
-  const decidesAtMs = random.below(final === 'Abort' ? 40_000 : 90_000);
+  const event = pauseEventOf(world);
+  const startEvent = preparePauseEvent(world, source, event);
+  let decidesAtMs = event === 'nothing' ? random.below(final === 'Abort' ? 40_000 : 90_000) : END_MS;
   const backedUpAtMs = random.below(15_000);
+  const [named, released] = [new Set<string>(), [] as string[]];
+  const requestFor = (lost: string | undefined) =>
+    world.nowMs < decidesAtMs ? 'Join' : lost === undefined ? final : 'Abort';
+  const write = ({ migration, formation }: Extract<MigrationStep, { kind: 'write' }>): void => {
+    const { state, lost } = migration;
+    writeTrace(world, () => `STATE ${state} ${lost ?? ''}`);
+    changeApi(world, { migration, record: formation, recordVersion: world.kube.api.recordVersion + 1 });
+    if (state === 'Paused' && !seen.has(state) && event !== 'nothing') {
+      decidesAtMs = world.nowMs + PAUSE_EVENTS[event].forMs;
+      startEvent();
+    }
+    seen.add(state).add(lost === undefined ? state : 'SourceDataLost');
+    checker.onRecord(migration);
+    injectSoon(world, source);
+  };
   const tick = (): void => {
-    const { migration, record, recordVersion } = world.kube.api;
+    const { migration, record } = world.kube.api;
     if (migration === undefined || record === null) {
       return;
     }
     const facts = factsOf(world, record, {
-      request: world.nowMs < decidesAtMs ? 'Join' : final,
-      endpoints: source.endpoints,
+      ...{ released, endpoints: source.endpoints },
+      request: requestFor(migration.lost),
       backup: world.nowMs < backedUpAtMs ? { reason: 'BackingUp', message: '' } : undefined,
     });
     const next = nextMigrationStep(migration, facts);
-    const member = nextToStop(facts.listedSource ?? []);
+    const { message = '', memberToStop = '' } = next.kind === 'wait' ? next.awaited : {};
+    status.message = message;
     if (next.kind === 'write') {
-      writeTrace(world, () => `STATE ${next.migration.state}`);
-      changeApi(world, {
-        migration: next.migration,
-        record: next.formation,
-        recordVersion: recordVersion + 1,
-      });
-      seen.add(next.migration.state);
-      source.checkEnd(next.migration.state);
-      injectSoon(world, source);
-    } else if (
-      migration.state === 'Retiring' &&
-      member !== undefined &&
-      facts.members.every(({ state }) => state === 'voter')
-    ) {
-      source.stop(member.name, true);
+      write(next);
+    } else if (memberToStop !== '' && !named.has(memberToStop)) {
+      named.add(memberToStop);
+      retire(world, source, memberToStop, () => released.push(memberToStop));
     }
     if (random.chance(0.02)) {
       injectSoon(world, source);
@@ -127,19 +143,18 @@ function operate(world: World, source: SourceCluster): ReadonlySet<string> {
     schedule(world, random.between(100, 1_000), 'operator', tick);
   };
   tick();
-  return seen;
+  return { seen, status };
 }
 
 function factsOf(
   world: World,
   formation: FormationRecord,
-  user: Pick<MigrationFacts, 'request' | 'endpoints' | 'backup'>,
+  user: Pick<MigrationFacts, 'request' | 'endpoints' | 'backup' | 'released'>,
 ): MigrationFacts {
   const agents = [0, 1, 2].map(
     (ordinal) => world.kube.pods.find((pod) => pod.ordinal === ordinal && pod.stage === 'running')?.agent,
   );
   const members = agents.map(memberOf);
-  const voters = agents.find((_, ordinal) => members[ordinal]?.state === 'voter')?.view?.voters;
   const reports = agents.map((agent) => agent?.view?.source);
   const [report] = reports;
   const target = {
@@ -152,16 +167,32 @@ function factsOf(
   const isFit = reports.every(
     (each) => each !== undefined && checkSource(each, target).every(({ isPassed }) => isPassed),
   );
-  const listed =
-    voters?.kind === 'linearizable'
-      ? voters.members.filter((member) => isSourceMember(NAMES, member))
-      : undefined;
   return {
-    ...{ ...user, formation, members, nowMs: world.nowMs, minor: world.version.minor },
+    ...{ ...user, formation, members, nowMs: world.nowMs, minor: world.version.minor, isDeleting: false },
     source:
       isFit && report?.kind === 'surveyed' ? { passed: report } : { reason: 'SourceUnchecked', message: '' },
-    listedSource: listed?.map(({ name }) => ({ name: withoutSourceMark(name), peerUrl: '', clientUrl: '' })),
+    listed: listedBy(agents),
   };
+}
+
+/** Returns the newest list that a quorum has confirmed to an agent. */
+function listedBy(agents: readonly (Agent | undefined)[]): MigrationFacts['listed'] {
+  const [newest] = agents
+    .flatMap((agent) =>
+      agent?.view?.voters.kind === 'linearizable' && agent.view.record.known ? [agent.view.voters] : [],
+    )
+    .toSorted((a, b) => b.observedAtMs - a.observedAtMs);
+  return newest?.members.map((member) => ({
+    name: withoutSourceMark(member.name),
+    ...{
+      peerUrl: member.peerUrls[0] ?? '',
+      clientUrl: member.clientUrls[0] ?? '',
+      isLearner: member.isLearner,
+    },
+    ordinal: ordinalListed(NAMES, member),
+    isLeader: member.id === newest.leader?.id,
+    responds: member.contact.kind === 'answers',
+  }));
 }
 
 function memberOf(agent: Agent | undefined): NewMember {
@@ -169,14 +200,18 @@ function memberOf(agent: Agent | undefined): NewMember {
   const status = view?.etcd.kind === 'running' ? view.etcd.status : undefined;
   const votes = status?.isLearner === false && view?.voters.kind === 'linearizable';
   const byReason = (
-    { MigrationAborted: 'out', CutoverAwaited: 'ready-learner' } as Record<string, NewMember['state']>
+    { MigrationAborted: 'out', CutoverAwaited: 'ready-learner', SourceDataLost: 'source-lost' } as Record<
+      string,
+      NewMember['state']
+    >
   )[decision?.reason ?? ''];
   const hasData = agent?.pod.volume.data != null;
   return {
     name: '',
     state:
       decision === undefined ? 'unreported' : (byReason ?? (votes ? 'voter' : hasData ? 'joining' : 'empty')),
-    isLeader: votes && status.leaderId === status.memberId,
+    hasData,
+    isAgentOutdated: false,
     mayHaveVoted: hasData && status?.isLearner !== true,
     report: '',
   };

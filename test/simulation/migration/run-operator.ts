@@ -2,22 +2,48 @@
 
 import { createObject, STORE } from '../operator/actions.ts';
 import { createRun, type Run } from '../operator/create-run.ts';
-import type { Json } from '../operator/object-store.ts';
-import { CLUSTER, later, NO_FAULTS, traceLine } from '../operator/stage.ts';
-import { injectSoon } from './migration-faults.ts';
+import { CLUSTER, NO_FAULTS } from '../operator/stage.ts';
+import type { WorldFact } from '../world.ts';
+import { MigratingUser } from './migrating-user.ts';
+import { MigrationChecker, MigrationViolation } from './migration-checker.ts';
 import type { MigrationResult } from './run-agents.ts';
 import { resultOf } from './run-agents.ts';
-import { MigrationViolation, SourceCluster } from './source-cluster.ts';
+import { SourceCluster } from './source-cluster.ts';
 
 export async function runOperatorMigration(
   seed: number,
   trace?: (line: string) => void,
 ): Promise<MigrationResult> {
-  const run = createRun(seed, { isEphemeral: false, onFact: (fact) => source.onFact(fact) }, trace);
+  const afterStep = (): void => {
+    const cluster = store.get('EtcdCluster', CLUSTER);
+    const isGone =
+      (cluster === undefined || world.kube.api.isNamespaceDeleting === true) && world.kube.pods.length === 0;
+    checker.afterStep(cluster?.status?.migration, isGone);
+    if (source.hasLostData) {
+      run.checker.afterStep();
+    }
+  };
+  // After a recovery, the source is another cluster.
+  const onFact = (fact: WorldFact): void => {
+    if (world.kube.api.record?.generation === 1) {
+      checker.onFact(fact);
+    } else if (fact.kind !== 'acknowledged' || fact.proc.dir.clusterId !== source.clusterId) {
+      run.checker.onFact(fact);
+    }
+  };
+  const run: Run = createRun(
+    seed,
+    {
+      isEphemeral: false,
+      onFact,
+      afterStep,
+    },
+    trace,
+  );
   const { stage } = run;
   const { world, store } = stage;
   const source = new SourceCluster(world, seed % 3 === 0 ? 1 : 3);
-  const seen = new Set<string>();
+  const checker = new MigrationChecker(world, source);
   stage.mayLoseQuorum = true;
   stage.faults = {
     ...NO_FAULTS,
@@ -26,12 +52,14 @@ export async function runOperatorMigration(
   };
   createObject(stage, 'EtcdBackup', 'nightly', { clusterName: CLUSTER, schedule: '0 3 * * *', ...STORE });
   createObject(stage, 'EtcdCluster', CLUSTER, { size: 3, migration: { endpoints: source.endpoints } });
-  const hasEnded = actAsUser(run, source, seen);
+  const user = new MigratingUser(stage, source, checker);
+  const { seen } = user;
+  const hasEnded = (): boolean => user.isDone;
   try {
     await run.until(3, hasEnded);
     Object.assign(world, { isHealed: true });
     stage.faults = NO_FAULTS;
-    if (!(await run.until(15, hasEnded))) {
+    if (!(await run.until(20, hasEnded))) {
       const { status } = store.get('EtcdCluster', CLUSTER) ?? {};
       throw new MigrationViolation('everyMigrationEnds', `${status?.migration?.state}: ${status?.message}`);
     }
@@ -39,48 +67,4 @@ export async function runOperatorMigration(
   } catch (error) {
     return resultOf(world, seen, error);
   }
-}
-
-/** Confirms, aborts or deletes at a random time, and stops the member that the status names. */
-function actAsUser({ stage }: Run, source: SourceCluster, seen: Set<string>): () => boolean {
-  const { world, store } = stage;
-  const { random } = world;
-  const edit = (change: (spec: Json) => void): void => {
-    store.edit('EtcdCluster', CLUSTER, ({ spec }) => change(spec));
-  };
-  const action = random.pick(['CutOver', 'CutOver', 'Abort', 'Delete']);
-  later(stage, random.below(90_000), () => {
-    traceLine(stage, `ACTION ${action}`);
-    if (action === 'Delete') {
-      store.remove('EtcdCluster', CLUSTER);
-    } else {
-      edit((spec) => Object.assign(spec.migration, { action }));
-    }
-  });
-  store.listeners.add(({ object, kind }) => {
-    const state = object.kind === 'ConfigMap' ? JSON.parse(object.data.migration ?? '{}').state : undefined;
-    if (state !== undefined && !seen.has(state)) {
-      seen.add(state);
-      source.checkEnd(state);
-      injectSoon(world, source);
-      later(stage, random.below(3_000), () => !world.isHealed && random.chance(0.3) && stage.killOperator());
-      // A higher version must wait until the source has been removed.
-      if (state === 'Joining' && random.chance(0.3)) {
-        later(stage, 1, () =>
-          edit((spec) => Object.assign(spec, { version: '3.6.17', size: random.pick([1, 3]) })),
-        );
-      }
-    } else if (object.kind === 'EtcdCluster' && kind === 'deleted') {
-      source.checkEnd('Aborted');
-    } else if (object.kind === 'EtcdCluster' && object.status?.migration?.memberToStop !== undefined) {
-      later(stage, random.below(5_000), () => source.stop(object.status.migration.memberToStop, true));
-    }
-  });
-  return () => {
-    const cluster = store.get('EtcdCluster', CLUSTER);
-    return (
-      cluster === undefined ||
-      (action === 'Abort' ? seen.has('Aborted') : seen.has('Completed') && cluster.status.phase === 'Running')
-    );
-  };
 }

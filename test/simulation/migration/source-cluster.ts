@@ -1,35 +1,17 @@
-/** The source of a simulated migration, and the invariants of a migration. Both simulators use them. */
+/** The source of a simulated migration, and what its manager and its disks can do to it. */
 
 import type { EtcdId, Member } from '../../../src/model/member.ts';
-import { quorumOf } from '../../../src/model/member.ts';
-import type { MigrationState } from '../../../src/model/migration/migration-record.ts';
-import { isCommitted } from '../../../src/model/migration/migration-record.ts';
 import { schedule } from '../base-world.ts';
 import { bootEtcd } from '../etcd-boot.ts';
+import { isServing } from '../etcd-calls.ts';
 import { killEtcdProcess } from '../etcd-exit.ts';
-import type { DataDir } from '../etcd-log.ts';
+import type { DataDir, Membership } from '../etcd-log.ts';
 import { clusterIdOf, memberIdOf, NO_MEMBERS } from '../etcd-log.ts';
+import { propose } from '../etcd-replication.ts';
 import { createDataDir, truthOf } from '../etcd-state.ts';
 import { entryAt } from '../foreign-cluster.ts';
-import type { World, WorldFact } from '../world.ts';
+import type { World } from '../world.ts';
 import { ordinalOf, peerUrl, SOURCE_ORDINALS } from '../world.ts';
-
-export type MigrationInvariant =
-  | 'checksComeFirst'
-  | 'sourceKeepsMajority'
-  | 'sourceStaysUntilCutover'
-  | 'abortLeavesSource'
-  | 'completedMeansMoved'
-  | 'everyMigrationEnds';
-
-export class MigrationViolation extends Error {
-  readonly invariant: MigrationInvariant;
-
-  constructor(invariant: MigrationInvariant, seen: string) {
-    super(`${invariant}: ${seen}`);
-    this.invariant = invariant;
-  }
-}
 
 const RESTART_MS = 2_000;
 
@@ -37,29 +19,34 @@ export class SourceCluster {
   readonly clusterId: EtcdId;
   readonly endpoints: readonly string[];
   readonly #world: World;
-  readonly #members: readonly Member[];
-  readonly #dirs: readonly DataDir[];
-  /** The members that the user has stopped, by name. Any other member is restarted when it exits. */
-  readonly #stopped = new Set<string>();
+  readonly members: readonly Member[];
+  /** The names of the members that the user has released, or that the manager of the source has removed. */
+  readonly dismissed = new Set<string>();
+  /** When the manager last removed a member. */
+  shrunkAtMs: number | undefined;
+  hasLostData = false;
+  #dirs: readonly DataDir[];
+  /** The earliest time of each member's next start, by name. */
+  readonly #downUntilMs = new Map<string, number>();
 
   constructor(world: World, size: 1 | 3) {
     this.#world = world;
-    this.#members = SOURCE_ORDINALS.slice(0, size).map((ordinal) => ({
+    this.members = SOURCE_ORDINALS.slice(0, size).map((ordinal) => ({
       id: memberIdOf(peerUrl(ordinal), 'source'),
       name: `sim-${ordinal}`,
       peerUrls: [peerUrl(ordinal)],
       clientUrls: [peerUrl(ordinal).replace('2380', '2379')],
       isLearner: false,
     }));
-    const voterIds = this.#members.map(({ id }) => id);
+    const voterIds = this.members.map(({ id }) => id);
     this.clusterId = clusterIdOf(memberIdOf('source', 'source'));
-    this.endpoints = this.#members.slice(0, 1).flatMap(({ clientUrls }) => clientUrls);
-    const log = this.#members.map((member, position) => ({
+    this.endpoints = this.members.slice(0, 1).flatMap(({ clientUrls }) => clientUrls);
+    const log = this.members.map((member, position) => ({
       ...entryAt(position + 1),
       change: { kind: 'add', member } as const,
       after: {
         ...NO_MEMBERS,
-        members: this.#members.slice(0, position + 1),
+        members: this.members.slice(0, position + 1),
         voterIds: voterIds.slice(0, position + 1),
       },
     }));
@@ -86,7 +73,9 @@ export class SourceCluster {
   #start(position: number): void {
     const world = this.#world;
     const ordinal = SOURCE_ORDINALS[position] ?? 0;
-    if (this.#stopped.has(`sim-${ordinal}`)) {
+    const downMs = (this.#downUntilMs.get(`sim-${ordinal}`) ?? 0) - world.nowMs;
+    if (downMs > 0) {
+      schedule(world, Math.min(downMs, 3_600_000), 'source returns', () => this.#start(position));
       return;
     }
     const address = world.dns.published[ordinal] ?? world.kube.nextKey++;
@@ -107,53 +96,67 @@ export class SourceCluster {
     );
   }
 
-  /** Kills a member. It restarts, unless `isPermanent` is set. */
-  stop(name: string, isPermanent: boolean): void {
-    if (isPermanent) {
-      this.#stopped.add(name);
-    }
-    const proc = this.#world.etcd.procs.find(({ ordinal }) => `sim-${ordinal}` === name);
+  /** Kills a member, which starts again after `downMs`. */
+  stop(name: string, downMs = Number.POSITIVE_INFINITY): void {
+    const world = this.#world;
+    this.#downUntilMs.set(name, Math.max(this.#downUntilMs.get(name) ?? 0, world.nowMs + downMs));
+    const proc = world.etcd.procs.find(({ ordinal }) => `sim-${ordinal}` === name);
     if (proc !== undefined) {
-      killEtcdProcess(this.#world, proc, 'stopped');
+      killEtcdProcess(world, proc, 'stopped');
     }
   }
 
   get names(): readonly string[] {
-    return this.#members.map(({ name }) => name);
+    return this.members.map(({ name }) => name);
   }
 
-  /** Checks each committed membership change against the states that the migration has been in. */
-  onFact(fact: WorldFact): void {
-    if (fact.kind !== 'changed') {
-      return;
-    }
-    const states = this.#world.kube.past.flatMap(({ migration }) => migration ?? []);
-    const voters = fact.after.voterIds;
-    const source = this.#members.filter(({ id }) => voters.includes(id)).length;
-    if (!states.some(({ state }) => state === 'Joining')) {
-      this.#fail('checksComeFirst', `${fact.change.kind} before the source was checked and backed up`);
-    } else if (source < this.#members.length && !states.some(({ state }) => state === 'Retiring')) {
-      this.#fail('sourceStaysUntilCutover', 'a member of the source was removed');
-    } else if (source < quorumOf(voters.length) && !states.some(isCommitted)) {
-      this.#fail('sourceKeepsMajority', `the source has ${source} of ${voters.length} votes`);
+  get membership(): Membership {
+    return truthOf(this.#world, this.clusterId).membership;
+  }
+
+  get isEveryVoterServing(): boolean {
+    const { voterIds } = this.membership;
+    return voterIds.every((id) => this.#world.etcd.procs.some((proc) => proc.id === id && isServing(proc)));
+  }
+
+  has(id: EtcdId): boolean {
+    return this.members.some((member) => member.id === id);
+  }
+
+  /** The manager of the source removes its last member, as in a scale-down. */
+  shrink(): void {
+    const world = this.#world;
+    const [last, other] = this.members.filter(({ id }) => this.membership.voterIds.includes(id)).toReversed();
+    const leader = world.etcd.procs.find(({ isLeader }) => isLeader);
+    if (last && other && leader && this.isEveryVoterServing) {
+      this.dismissed.add(last.name);
+      this.shrunkAtMs = world.nowMs;
+      propose(world, leader, { kind: 'remove', id: last.id }, null, undefined);
     }
   }
 
-  /** Checks the member list at the moment at which the migration reports its end. */
-  checkEnd(state: MigrationState): void {
-    const listed = truthOf(this.#world, this.clusterId).membership.members;
-    const source = listed.filter(({ id }) => this.#members.some((member) => member.id === id));
-    if (state === 'Aborted' && (source.length !== listed.length || source.length !== this.#members.length)) {
-      this.#fail(
-        'abortLeavesSource',
-        `the source lists ${listed.map(({ peerUrls }) => peerUrls).join(', ')}`,
+  /** Returns a function that puts the volumes back as they are now. The cluster ID stays the same. */
+  takeDiskSnapshot(): () => void {
+    const world = this.#world;
+    const truth = truthOf(world, this.clusterId);
+    // The model has no leader lease, so only a later term keeps the new voters from deposing the source's leader.
+    const term = this.#dirs.length > 1 ? 100 : 0;
+    const dirs = this.#dirs.map((dir) => ({ ...dir, term: dir.term + term, log: [...dir.log] }));
+    const newest = dirs.reduce((a, b) => (b.commit > a.commit ? b : a));
+    return () => {
+      const restarting = this.names.filter((name) =>
+        world.etcd.procs.some(({ ordinal }) => `sim-${ordinal}` === name),
       );
-    } else if (state === 'Completed' && source.length > 0) {
-      this.#fail('completedMeansMoved', `${source.map(({ name }) => name).join(', ')} is still listed`);
-    }
-  }
-
-  #fail(invariant: MigrationInvariant, seen: string): void {
-    this.#world.failure ??= new MigrationViolation(invariant, seen);
+      if (restarting.length === dirs.length) {
+        for (const name of restarting) {
+          this.stop(name, 0);
+        }
+        this.#dirs = dirs;
+        this.hasLostData = true;
+        world.isLossAllowed = true;
+        truth.committed.length = newest.commit;
+        truth.membership = newest.membership;
+      }
+    };
   }
 }

@@ -24,6 +24,7 @@ export type Focus = {
   readonly hasTls?: boolean;
   /** Set for a migration, which has its own invariants. */
   readonly onFact?: (fact: WorldFact) => void;
+  readonly afterStep?: () => void;
   readonly hasSchedule?: boolean;
   readonly first?: keyof typeof ACTIONS;
   readonly actions?: readonly (keyof typeof ACTIONS)[];
@@ -43,7 +44,7 @@ type Trace = ((line: string) => void) | undefined;
 export function createRun(seed: number, focus: Focus, trace: Trace): Run {
   const stage = createStage(seed, { onFact: (fact) => checker.onFact(fact), ...focus }, trace);
   const checker = new InvariantChecker(stage);
-  const until = startStepping(stage, () => focus.onFact === undefined && checker.afterStep());
+  const until = startStepping(stage, () => (focus.afterStep ?? (() => checker.afterStep()))());
   runControllers(stage);
   startOperator(stage);
   return { focus, stage, checker, until, seen: recordEvents(stage) };

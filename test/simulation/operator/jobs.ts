@@ -31,10 +31,19 @@ export function runControllers(stage: Stage): void {
   });
 }
 
-function collectGarbage({ store }: Stage, ownerUid: string): void {
-  for (const { kind, metadata } of store.all()) {
-    if (metadata.ownerReferences?.some(({ uid }: Json) => uid === ownerUid)) {
-      store.remove(kind, metadata.name);
+/** Deletes the dependents of an owner that is gone or is deleted in the foreground, unless they have another owner. */
+export function collectGarbage({ store }: Stage, ownerUid: string): void {
+  const objects = store.all();
+  for (const { kind, metadata } of objects) {
+    const { name, ownerReferences = [] } = metadata;
+    const others = ownerReferences.filter(({ uid }: Json) => uid !== ownerUid);
+    if (others.length === ownerReferences.length) {
+      continue;
+    }
+    if (others.some(({ uid }: Json) => objects.some((owner) => owner.metadata.uid === uid))) {
+      store.edit(kind, name, (draft) => Object.assign(draft.metadata, { ownerReferences: others }));
+    } else {
+      store.remove(kind, name);
     }
   }
 }

@@ -1782,14 +1782,25 @@ spec:
                           maxItems: 9
                         action:
                           description: "`Join` adds new members and pauses while the source still has a majority. `CutOver` confirms the
-                            migration, which can no longer be aborted once the state is `CuttingOver`. `Abort`
-                            removes the new members from the source."
+                            migration, which can be aborted only by a deletion once the state is
+                            `CuttingOver`. `Abort` removes the new members from the source."
                           type: string
                           enum:
                             - Join
                             - CutOver
                             - Abort
                           default: Join
+                        releasedMembers:
+                          description: "The names of the source members that may be removed. In the state `Retiring`, a member is
+                            removed only if it is listed here and the leader no longer hears from it. `kubectl
+                            etcd migrate --cut-over` adds the names one at a time. When absent: none."
+                          type: array
+                          items:
+                            description: The name of a member in the member list of the source.
+                            type: string
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
+                          maxItems: 9
                         backupName:
                           description: "The name of an EtcdBackup whose backup store receives a backup of the source before the first
                             member joins. When absent: a scheduled EtcdBackup of this cluster."

@@ -80,3 +80,7 @@
 - apiGroups: ['']
   resources: [events]
   verbs: [list, create, update]
+# During a migration, the operator and the agents check whether the namespace of the cluster is being deleted.
+- apiGroups: ['']
+  resources: [namespaces]
+  verbs: [get]

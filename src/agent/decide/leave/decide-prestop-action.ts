@@ -6,6 +6,8 @@
  * - Its ordinal is at least the desired size, which is read again for this decision.
  * - The desired size is greater than 0.
  * - The StatefulSet is not being deleted.
+ *
+ * A migrating member also leaves if its Pod may never return, because the source would keep counting its vote.
  */
 
 import type { Intent, Self } from '../../../model/agent-observed-state.ts';
@@ -50,6 +52,15 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
       message: `The Pod's termination grace period is ending, so etcd must stop although this member has not left the cluster yet. The leader's agent will remove the member. If the other members have no quorum without it, scale the cluster to ${view.self.ordinal + 1} or more to bring it back.`,
     };
   }
+  const memberId =
+    view.etcd.kind === 'running' ? view.etcd.status.memberId : ownDataOn(view.volume)?.memberId;
+  if (memberId !== undefined && mustLeaveSource(view)) {
+    const verdict = decideDeparture(view, 0, memberId);
+    const message = `This Pod may not return, so member ${memberId} leaves the source of the migration.`;
+    return verdict.kind === 'leave' || verdict.kind === 'move-leader'
+      ? { ...verdict, reason: 'LeavingSource', message }
+      : verdict;
+  }
   const stayReason = view.intent.known ? findReasonToStay(view.self, view.intent.value) : undefined;
   if (view.etcd.kind !== 'running') {
     return decideWithoutEtcd(view, view.etcd, stayReason !== undefined);
@@ -67,6 +78,23 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
       : { kind: 'stay', reason: stayReason.reason, message: stayReason.message };
   }
   return decideDeparture(view, replicas, view.etcd.status.memberId);
+}
+
+/**
+ * Before the cutover, leaving costs only a new join, so the member stays only for a known restart. After the cutover,
+ * it leaves only with its namespace, in which the operator cannot start Pods again.
+ */
+function mustLeaveSource({ migration, isNamespaceDeleting, intent, nowMs, calledAtMs }: LeaveView): boolean {
+  if (migration === undefined || migration.lost !== undefined) {
+    return false;
+  }
+  const mayNotReturn = intent.known
+    ? intent.value.statefulSetDeleting || intent.value.replicas === 0
+    : nowMs - calledAtMs >= LEAVE_UNSEEN_MAX_MS;
+  return (
+    isNamespaceDeleting === true ||
+    (mayNotReturn && ['Joining', 'Paused', 'Aborting'].includes(migration.state))
+  );
 }
 
 /**

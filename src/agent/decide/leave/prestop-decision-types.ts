@@ -6,6 +6,7 @@ import type { LocalEtcd } from '../../../model/local-etcd-state.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { VotersReport } from '../../../model/member-list-query-result.ts';
 import type { Volume } from '../../../model/member-volume-state.ts';
+import type { MigrationRecord } from '../../../model/migration/migration-record.ts';
 
 /** The requests that the preStop hook has sent to etcd so far. */
 export type LeaveRequests = {
@@ -28,6 +29,10 @@ export type LeaveView = LeaveRequests & {
    * deletion cannot be undone, and if the cluster was scaled up again, the replacement Pod joins as a new member.
    */
   readonly intent: Known<Intent>;
+  /** The live migration in progress, as the agent last read it. */
+  readonly migration?: MigrationRecord | undefined;
+  /** Read only during a migration. */
+  readonly isNamespaceDeleting?: boolean;
   readonly etcd: LocalEtcd;
   readonly volume: Volume;
   readonly voters: VotersReport;
@@ -51,6 +56,7 @@ export const LEAVE_REASONS = [
   'LeaveTurn',
   'LeadingStill',
   'ScaledAway',
+  'LeavingSource',
   'DeadlineReached',
 ] as const;
 

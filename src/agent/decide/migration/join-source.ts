@@ -25,6 +25,13 @@ export function migrationOf(view: Pick<MemberView, 'record'>): MigrationRecord |
   return migrationInEffect(versionedRecordOf(view));
 }
 
+/** Returns whether a live migration runs, or may run because the record has not been read. */
+export function mayBeMigrating(view: MemberView): boolean {
+  return versionedRecordOf(view) === undefined
+    ? view.self.isMigrating === true
+    : migrationOf(view) !== undefined;
+}
+
 /** Returns a wait while the source must not be changed yet. */
 export function waitForPreparation(view: MemberView): Decision | undefined {
   const state = migrationOf(view)?.state;

@@ -1,4 +1,4 @@
-/** Aborts a live migration: removes every member of this cluster from the source, one at a time. */
+/** Removes the members of this cluster from the source of a live migration, one at a time. */
 import type { Decision, Stage } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { quorumOf, votersOf } from '../../../model/member.ts';
@@ -24,10 +24,34 @@ export function decideAbort(view: MemberView, stage: Stage): Decision | undefine
     return wait(stage, 'MigrationAborted', 'The migration was aborted before the source was changed.');
   }
   const finding = findQuorum(view.voters);
-  return { ...(finding.found ? leaveSource(view, finding.quorum) : finding.wait), stage };
+  return {
+    ...(finding.found ? leaveSource(view, finding.quorum, 'The migration is being aborted.') : finding.wait),
+    stage,
+  };
 }
 
-function leaveSource({ self: { names } }: MemberView, quorum: Quorum): Decision {
+/** Gives up a vote before the cutover, if the manager of the source has removed a member. See `votersBeforeCutover`. */
+export function returnMajority(view: MemberView): Decision | undefined {
+  const state = migrationOf(view)?.state;
+  const finding = findQuorum(view.voters);
+  if ((state !== 'Joining' && state !== 'Paused') || !finding.found) {
+    return undefined;
+  }
+  const members = votersOf(finding.quorum.members);
+  const ordinals = members.map((member) => ordinalListed(view.self.names, member));
+  const allowed = ordinals.filter((ordinal) => ordinal === undefined).length - 1;
+  if (!ordinals.some((ordinal) => ordinal !== undefined && ordinal >= allowed)) {
+    return undefined;
+  }
+  const decision = leaveSource(
+    view,
+    { ...finding.quorum, members },
+    'The source has fewer members now, and must keep its majority.',
+  );
+  return decision.kind === 'wait' ? undefined : { ...decision, stage: 'serving' };
+}
+
+function leaveSource({ self: { names } }: MemberView, quorum: Quorum, why: string): Decision {
   const own = quorum.members.filter((member) => !isSourceMember(names, member));
   const rank = (member: ContactedMember): number =>
     (member.isLearner || !responds(member) ? ORDINAL_MAX + 1 : 0) + (ordinalListed(names, member) ?? 0);
@@ -49,7 +73,7 @@ function leaveSource({ self: { names } }: MemberView, quorum: Quorum): Decision 
     );
   }
   if (own.some(({ id }) => id === quorum.leader.id)) {
-    const message = `The migration is being aborted. Transferring the leadership to ${target.name}.`;
+    const message = `${why} Transferring the leadership to ${target.name}.`;
     return {
       kind: 'hand-over',
       stage: 'gated',
@@ -59,12 +83,7 @@ function leaveSource({ self: { names } }: MemberView, quorum: Quorum): Decision 
       leaderUrl: quorum.leader.clientUrl,
     };
   }
-  return removeMember(
-    next.id,
-    quorum,
-    'LeavingSource',
-    `The migration is being aborted. Removing member ${next.id} from the source.`,
-  );
+  return removeMember(next.id, quorum, 'LeavingSource', `${why} Removing member ${next.id} from the source.`);
 }
 
 export function responds({ contact }: ContactedMember): boolean {

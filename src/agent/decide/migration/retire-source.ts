@@ -1,4 +1,4 @@
-/** The cutover of a live migration: a new member takes the leadership, and removes source members that have stopped. */
+/** The cutover of a live migration: a new member takes the leadership, and removes released source members that have stopped. */
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
@@ -24,7 +24,9 @@ export function decideCutover(view: MemberView, status: EtcdStatus): Decision | 
   if (quorum.leader.id !== status.memberId) {
     return takeLeadership(view, quorum, status);
   }
-  return migration.state === 'Retiring' ? removeStoppedMember(view, quorum) : undefined;
+  return migration.state === 'Retiring'
+    ? removeStoppedMember(view, quorum, migration.released ?? [])
+    : undefined;
 }
 
 /** Only the responding voter with the lowest ordinal asks, so that the leadership moves once. */
@@ -50,14 +52,20 @@ function takeLeadership(
 }
 
 /**
- * Removes a member only after it has stopped. The watches of a member that is removed first stay silent for up to 8 s,
- * and the start scripts of some charts add a removed member again.
+ * Removes a member only if the user has released it and the leader's etcd no longer hears from it. A failed probe alone
+ * can be a DNS outage or a restart. The watches of a member that is removed while it runs stay silent for up to 8 s, and
+ * the start scripts of some charts add a removed member again.
  */
-function removeStoppedMember(view: MemberView, quorum: Quorum): Decision | undefined {
+function removeStoppedMember(
+  view: MemberView,
+  quorum: Quorum,
+  released: readonly string[],
+): Decision | undefined {
+  const neededMs = TIMEOUTS_MS.silentSourceMember + 2 * (view.self.etcdOptions?.heartbeatIntervalMs ?? 0);
   const stopped = quorum.members.find((member) => {
-    const idleMs = view.nowMs - (view.history.idleSinceMs.get(member.id) ?? view.nowMs);
-    const neededMs = member.contact.kind === 'refuses' ? 0 : TIMEOUTS_MS.silentSourceMember;
-    return isSourceMember(view.self.names, member) && !responds(member) && idleMs >= neededMs;
+    const isReleased = member.peerUrls.some((url) => released.includes(url));
+    const isQuiet = !responds(member) && (view.quietMs?.get(member.id) ?? 0) >= neededMs;
+    return isReleased && isQuiet;
   });
   return (
     stopped &&
@@ -65,7 +73,7 @@ function removeStoppedMember(view: MemberView, quorum: Quorum): Decision | undef
       stopped.id,
       quorum,
       'SourceMemberStopped',
-      `Member ${stopped.id} of the source has stopped. Removing it from the cluster.`,
+      `Member ${stopped.id} of the source is released, and the leader no longer hears from it. Removing it from the cluster.`,
     )
   );
 }

@@ -7,6 +7,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { listsOtherPods } from '../data/detect-copied-volume.ts';
 import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
+import { migrationOf } from '../migration/join-source.ts';
 import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { wait } from '../wait-decisions.ts';
 
@@ -23,10 +24,18 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
 
 /**
  * Returns whether the end of the WAL must be read. Without a quorum, it shows which member has the newest data. Before
- * a start, it shows whether the volume was rolled back.
+ * a start, it shows whether the volume was rolled back, or is ahead of a migration's source.
  */
 export function needsLogEnd(view: MemberView): boolean {
-  const { etcd } = view;
+  const { etcd, volume, voters } = view;
+  const migration =
+    volume.kind === 'readable' && volume.wal.kind === 'present' ? migrationOf(view) : undefined;
+  if (
+    migration !== undefined &&
+    (etcd.kind === 'at-gate' || migration.lost !== undefined || voters.kind === 'silent')
+  ) {
+    return true;
+  }
   switch (etcd.kind) {
     case 'at-gate':
       return isFencedForRecovery(view) || mayBeRolledBack(view) || listsOtherPods(view);

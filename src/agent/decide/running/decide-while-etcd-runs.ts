@@ -10,8 +10,8 @@ import { isSpaceExhausted } from '../disk-space/nospace-alarm.ts';
 import { decideSnapshot } from '../disk-space/trigger-snapshot.ts';
 import { decidePeerUrl } from '../membership/correct-peer-url.ts';
 import { decidePromotion } from '../membership/promotion.ts';
-import { migrationOf } from '../migration/join-source.ts';
-import { decideAbort } from '../migration/leave-source.ts';
+import { mayBeMigrating } from '../migration/join-source.ts';
+import { decideAbort, returnMajority } from '../migration/leave-source.ts';
 import { decideCutover } from '../migration/retire-source.ts';
 import { defragBeforeReady } from '../startup/defrag-at-start.ts';
 import { isSeedOf, markerOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
@@ -180,10 +180,11 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
       `This voter has no leader. The agent makes no changes until a quorum elects one.${describeRequiredVoters(view)}`,
     );
   }
-  if (migrationOf(view) !== undefined) {
+  if (mayBeMigrating(view)) {
     // Housekeeping would act on the members of the source, which still has its own manager.
     return (
       decideAbort(view, 'serving') ??
+      returnMajority(view) ??
       decideCutover(view, status) ??
       protectVolume(view, status) ??
       settled(view, status)

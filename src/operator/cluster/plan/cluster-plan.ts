@@ -5,7 +5,7 @@ import type { SizePlan } from '../../../cluster/scale-down.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isFrozenForMigration } from './plan-migration.ts';
+import { isFrozenForMigration, migrationSizeOf } from './plan-migration.ts';
 import { planSize } from './plan-replica-count.ts';
 import { planRollout, type RolloutPlan } from './plan-rollout.ts';
 import { isSameVersion, isVersionRolling, planVersion, type VersionPlan } from './plan-version.ts';
@@ -32,10 +32,9 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
       rollout: withoutReplacing(rollout, blocked?.message ?? 'Waiting for the restore to finish.'),
     };
   }
-  const replicas = observed.statefulSet?.replicas;
-  if (isFrozenForMigration(observed) && replicas !== undefined) {
-    // Pods that have not joined yet are still replaced, so that a wrong setting can be corrected.
-    return { blocked, size: { replicas }, version: unchangedVersion(observed, version), rollout };
+  if (isFrozenForMigration(observed)) {
+    const size = { replicas: migrationSizeOf(observed) };
+    return { blocked, size, version: unchangedVersion(observed, version), rollout };
   }
   const template = observed.statefulSet?.templateVersion;
   const isRevised = template !== undefined && !isSameVersion(template, version.version);

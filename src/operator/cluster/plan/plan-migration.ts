@@ -3,13 +3,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
-import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
+import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
+import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
 import { podReport } from '../../../cluster/members/describe-pod-state.ts';
 import { whyPodsAreMissing } from '../../../cluster/members/explain-missing-pods.ts';
-import { serviceOf } from '../../../cluster/members/find-unhealthy-members.ts';
-import type { ListedMember } from '../../../cluster/members/last-known-member-list.ts';
-import { membershipOf } from '../../../cluster/members/last-known-member-list.ts';
-import { freshStatus, isHealthyVoter, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
+import { freshStatus, isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../../model/disk-space-budget.ts';
@@ -17,16 +15,16 @@ import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../model/etcd-vers
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { MigrationTarget } from '../../../model/migration/check-source.ts';
 import { checkSource } from '../../../model/migration/check-source.ts';
-import type { SourceMember } from '../../../model/migration/migration-record.ts';
 import type {
   MigrationFacts,
   MigrationStep,
   MigrationWait,
   NewMember,
-} from '../../../model/migration/migration-state-machine.ts';
+} from '../../../model/migration/migration-facts.ts';
+import { votersIn } from '../../../model/migration/migration-facts.ts';
+import type { MigrationRecord } from '../../../model/migration/migration-record.ts';
 import { nextMigrationStep } from '../../../model/migration/migration-state-machine.ts';
-import { withoutSourceMark } from '../../../model/migration/source-members.ts';
-import { objectNamesOf } from '../../../resources/object-names.ts';
+import { notJoined } from '../../../model/migration/migration-waits.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { tlsGoalOf } from './plan-tls.ts';
 import { FAULT_TOLERANT_VOTERS_MIN } from './replace-pods-while-degraded.ts';
@@ -39,9 +37,19 @@ export function isMigrating(observed: ObservedCluster): boolean {
     : spec.migration !== undefined && status?.migration?.state !== 'Completed';
 }
 
-/** Returns whether the size, the version and the TLS mode must stay as they were when the source was checked. */
+/**
+ * Returns whether the size and the version must stay as they were when the source was checked. A record that was
+ * created again returns to the checks although members have joined.
+ */
 export function isFrozenForMigration(observed: ObservedCluster): boolean {
-  return (migrationOfCluster(observed)?.state ?? 'Checking') !== 'Checking';
+  const migration = migrationOfCluster(observed);
+  const mayHaveJoined = formationOf(observed) === 'Formed' && migration?.isUntouched !== true;
+  return migration !== undefined && (migration.state !== 'Checking' || mayHaveJoined);
+}
+
+/** Returns the number of members of a frozen migration. Neither the spec nor the StatefulSet can change it. */
+export function migrationSizeOf(observed: ObservedCluster): number {
+  return migrationOfCluster(observed)?.size ?? Math.max(FAULT_TOLERANT_VOTERS_MIN, desiredSizeOf(observed));
 }
 
 /** Returns the next step, or undefined if there is no migration or its volumes wait for a decision about old data. */
@@ -49,24 +57,52 @@ export function planMigration(
   observed: ObservedCluster,
   backup: MigrationWait | undefined,
 ): MigrationStep | undefined {
+  const input = inputOf(observed, backup);
+  return input && nextMigrationStep(...input);
+}
+
+function inputOf(
+  observed: ObservedCluster,
+  backup: MigrationWait | undefined,
+): readonly [MigrationRecord, MigrationFacts] | undefined {
   const { record, cluster, nowMs, statefulSet } = observed;
   const migration = migrationOfCluster(observed);
   if (migration === undefined || record.kind !== 'present' || record.record.phase === 'Blocked') {
     return undefined;
   }
-  const { action = 'Join', endpoints = migration.endpoints } = cluster.spec.migration ?? {};
-  const size = isFrozenForMigration(observed)
-    ? (statefulSet?.replicas ?? desiredSizeOf(observed))
-    : desiredSizeOf(observed);
+  const {
+    action = 'Join',
+    endpoints = migration.endpoints,
+    releasedMembers = [],
+  } = cluster.spec.migration ?? {};
+  const size = isFrozenForMigration(observed) ? migrationSizeOf(observed) : desiredSizeOf(observed);
   const pods = ordinalsOf(size).map((ordinal) => observed.pods.find((pod) => pod.ordinal === ordinal));
-  return nextMigrationStep(migration, {
-    ...{ nowMs, endpoints, backup, formation: record.record },
-    request: cluster.metadata.deletionTimestamp === undefined ? action : 'Abort',
+  const facts: MigrationFacts = {
+    ...{ nowMs, endpoints, backup, formation: record.record, request: action, released: releasedMembers },
+    isDeleting: cluster.metadata.deletionTimestamp !== undefined,
     members: pods.map((pod, ordinal) => newMemberOf(observed, pod, ordinal)),
-    listedSource: listedSourceOf(observed),
+    listed: confirmedMembersOf(observed),
     minor: statefulSet?.templateVersion?.minor ?? 0,
     source: checkFromAllPods(observed, pods, endpoints),
-  });
+  };
+  return [migration, facts];
+}
+
+/**
+ * Returns why the Pod must not be replaced during the migration, as a clause. Running members are replaced only during
+ * the pause, and a voter only if the source does not need its vote.
+ */
+export function whyMigrationKeepsPod(observed: ObservedCluster, pod: ObservedPod): string | undefined {
+  const input = inputOf(observed, undefined);
+  const isSettled = input?.[0].state === 'Paused' && !observed.pods.some(({ deleting }) => deleting);
+  if (!isSettled || input[0].lost !== undefined || notJoined(...input) !== undefined) {
+    return 'waiting for the migration to pause or to complete';
+  }
+  const voters = votersIn(input[1].listed ?? []);
+  const silent = voters.find(({ responds }) => responds !== true);
+  return silent !== undefined && voters.some(({ ordinal }) => ordinal === pod.ordinal)
+    ? `waiting for ${silent.name} to respond`
+    : undefined;
 }
 
 function newMemberOf(observed: ObservedCluster, pod: ObservedPod | undefined, ordinal: number): NewMember {
@@ -75,8 +111,9 @@ function newMemberOf(observed: ObservedCluster, pod: ObservedPod | undefined, or
   return {
     name,
     state: pod === undefined || status === undefined ? 'unreported' : stateOf(observed, pod, status),
-    isLeader: pod !== undefined && isMember(observed, pod, leaderIdOf(observed)),
+    hasData: status?.hasData === true,
     mayHaveVoted: status?.hasData === true && !status.etcd.isLearner,
+    isAgentOutdated: status !== undefined && status.areMembersConfirmed === undefined,
     report: reportOf(observed, pod),
   };
 }
@@ -86,13 +123,16 @@ function stateOf(
   pod: ObservedPod,
   { decision, hasData }: AgentStatus,
 ): NewMember['state'] {
-  if (decision.reason === ('MigrationAborted' satisfies Reason)) {
-    return 'out';
+  switch (decision.reason as Reason) {
+    case 'MigrationAborted':
+      return 'out';
+    case 'SourceDataLost':
+      return 'source-lost';
+    case 'CutoverAwaited':
+      return pod.deleting ? 'joining' : 'ready-learner';
+    default:
+      return isHealthyVoter(observed, pod) ? 'voter' : hasData ? 'joining' : 'empty';
   }
-  if (decision.reason === ('CutoverAwaited' satisfies Reason) && !pod.deleting) {
-    return 'ready-learner';
-  }
-  return isHealthyVoter(observed, pod) ? 'voter' : hasData ? 'joining' : 'empty';
 }
 
 function reportOf(observed: ObservedCluster, pod: ObservedPod | undefined): string {
@@ -100,24 +140,6 @@ function reportOf(observed: ObservedCluster, pod: ObservedPod | undefined): stri
     (pod === undefined ? whyPodsAreMissing(observed)?.message : podReport(observed, pod)) ??
     'Its Pod is starting.'
   );
-}
-
-/** Returns the source members in the list of a serving voter. */
-export function listedSourceOf(observed: ObservedCluster): readonly SourceMember[] | undefined {
-  const { members, source } = membershipOf(observed);
-  const { name: cluster, namespace } = observed.cluster.metadata;
-  const ownHosts = `.${objectNamesOf(cluster).peerService}.${namespace}.svc.`;
-  const isOwn = ({ ordinal, peerURL }: ListedMember): boolean =>
-    ordinal !== undefined && (serviceOf(peerURL) === undefined || peerURL.includes(ownHosts));
-  return source === 'voter'
-    ? members
-        .filter((member) => !isOwn(member))
-        .map(({ name, peerURL, clientURL }) => ({
-          name: withoutSourceMark(name),
-          peerUrl: peerURL,
-          clientUrl: clientURL,
-        }))
-    : undefined;
 }
 
 /** Requires the same result from every Pod, because each node has its own route to the source. */

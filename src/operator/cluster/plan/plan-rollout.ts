@@ -9,6 +9,7 @@ import { freshStatus, isMember, lastStatus, leaderIdOf } from '../../../cluster/
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
+import { isFrozenForMigration, whyMigrationKeepsPod } from './plan-migration.ts';
 import {
   FAULT_TOLERANT_VOTERS_MIN,
   findEarlyReplacement,
@@ -59,7 +60,9 @@ export function planRollout(observed: ObservedCluster, restart: readonly Observe
   if (next === undefined) {
     return { kind: 'complete' };
   }
-  const waits = whyNotNext(observed, due);
+  const waits = isFrozenForMigration(observed)
+    ? whyMigrationKeepsPod(observed, next)
+    : whyNotNext(observed, due);
   if (waits === undefined) {
     return replace(next, why, whyIsNext(observed, next));
   }

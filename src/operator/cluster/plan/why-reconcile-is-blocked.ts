@@ -45,7 +45,7 @@ export function whyBlocked(
     !isCommitted(migration)
   ) {
     return invalid(
-      'spec.migration was removed before the cutover. Delete this EtcdCluster, which aborts the migration',
+      'spec.migration was removed before the cutover. Put the field back, or delete this EtcdCluster, which aborts the migration',
     );
   }
   if (unbuildable !== undefined) {

@@ -1,10 +1,13 @@
 /** Writes the next state of a live migration. The agents make the membership changes that each state calls for. */
 
+import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
 import type { RecordClient } from '../../../adapters/kube/object-client-interface.ts';
 import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
+import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
 import { formatFormationRecord } from '../../../model/cluster-formation-record.ts';
-import { isCommitted, MIGRATION_KEY } from '../../../model/migration/migration-record.ts';
-import type { MigrationWait } from '../../../model/migration/migration-state-machine.ts';
+import type { MigrationWait } from '../../../model/migration/migration-facts.ts';
+import type { MigrationRecord } from '../../../model/migration/migration-record.ts';
+import { MIGRATION_KEY } from '../../../model/migration/migration-record.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
@@ -13,58 +16,60 @@ import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { planMigration } from '../plan/plan-migration.ts';
-import type { Announce } from '../plan/reconcile-result.ts';
-import type { Step } from './run-reconcile-steps.ts';
+import type { ReconcileStepResult, Step } from './run-reconcile-steps.ts';
 import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
-type MigrationContext = SafetyBackupDeps & {
+export type MigrationContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;
   readonly records: Pick<RecordClient, 'update'>;
 };
 
 /** Backups are not watched for a cluster, and an abort can end by a timeout. */
 const POLL_MS = 2_000;
-/** A cluster without a running agent can never leave the source, and must still be deletable. */
-const ABORT_MS_MAX = 5 * 60_000;
 
 export const advanceMigration: Step<MigrationContext> = {
   name: 'migration',
   run: async (context, signal) => {
-    const { observed, records } = context;
-    const { record, namespace, name } = observed;
+    const { observed } = context;
     const isBackingUp =
       migrationOfCluster(observed)?.state === 'BackingUp' &&
       observed.cluster.metadata.deletionTimestamp === undefined;
     const step = planMigration(observed, isBackingUp ? await backUpSource(context, signal) : undefined);
-    if (step === undefined || record.kind !== 'present' || step.kind === 'wait') {
+    if (step === undefined || step.kind === 'wait') {
       const { reason, message } = step?.kind === 'wait' ? step.awaited : { reason: undefined, message: '' };
       const isPolled = reason === 'BackingUp' || reason === 'BackupMissing' || reason === 'MembersLeaving';
       return isPolled
         ? { kind: 'wait', why: message, afterMs: POLL_MS, awaited: { reason, message } }
         : CONTINUE;
     }
-    // The cached ConfigMap is trimmed, and the update must keep its labels and owner.
-    const live = await context.reader.read(
-      CONFIG_MAP,
-      { namespace, name: objectNamesOf(name).formation },
-      signal,
-    );
-    if (live.kind !== 'done') {
-      return unlessChanged('the formation ConfigMap', live);
-    }
-    const before: Readonly<Record<string, string>> = Object(live.value['data']);
-    const data = {
-      ...before,
-      record: formatFormationRecord(step.formation, before['record']),
-      [MIGRATION_KEY]: JSON.stringify(step.migration),
-    };
-    const metadata = { ...live.value.metadata, resourceVersion: record.resourceVersion };
-    return unlessChanged(
-      'the formation ConfigMap',
-      await records.update(CONFIG_MAP, { ...live.value, metadata, data }, signal),
-    );
+    return writeMigration(context, step, signal);
   },
 };
+
+/** Writes the entry by compare-and-swap. `edit` can change the metadata of the ConfigMap in the same write. */
+export async function writeMigration(
+  { observed: { record, namespace, name }, reader, records }: MigrationContext,
+  step: { readonly migration: MigrationRecord; readonly formation: FormationRecord },
+  signal: AbortSignal,
+  edit = (live: LiveObject): LiveObject => live,
+): Promise<ReconcileStepResult> {
+  // The cached ConfigMap is trimmed, and the update must keep its labels and owners.
+  const live = await reader.read(CONFIG_MAP, { namespace, name: objectNamesOf(name).formation }, signal);
+  if (live.kind !== 'done' || record.kind !== 'present') {
+    return unlessChanged('the formation ConfigMap', live);
+  }
+  const before: Readonly<Record<string, string>> = Object(live.value['data']);
+  const data = {
+    ...before,
+    record: formatFormationRecord(step.formation, before['record']),
+    [MIGRATION_KEY]: JSON.stringify(step.migration),
+  };
+  const metadata = { ...edit(live.value).metadata, resourceVersion: record.resourceVersion };
+  return unlessChanged(
+    'the formation ConfigMap',
+    await records.update(CONFIG_MAP, { ...live.value, metadata, data }, signal),
+  );
+}
 
 /** Starts the backup of the source, and returns what the migration waits for. A failed backup is never skipped. */
 async function backUpSource(
@@ -101,35 +106,3 @@ async function backUpSource(
       };
   }
 }
-
-/** Delays the deletion of a cluster until its members have left the source, which would otherwise keep their votes. */
-export const leaveSourceBeforeDeletion: Step<MigrationContext & { readonly announce: Announce }> = {
-  name: 'migration',
-  run: async (context, signal) => {
-    const { observed, announce } = context;
-    const migration = migrationOfCluster(observed);
-    if (
-      migration === undefined ||
-      migration.state === 'Aborted' ||
-      isCommitted(migration) ||
-      planMigration(observed, undefined) === undefined
-    ) {
-      return CONTINUE;
-    }
-    const isOverdue =
-      observed.nowMs - Date.parse(observed.cluster.metadata.deletionTimestamp ?? '') > ABORT_MS_MAX;
-    if (isOverdue || observed.statefulSet === undefined) {
-      if (migration.state !== 'Checking' && migration.state !== 'BackingUp') {
-        announce(
-          'SourceNotLeft',
-          `The cluster is deleted, but its members may still be listed in the source. Run \`etcdctl member list\` on the source, and remove every member whose peer URL contains ${objectNamesOf(observed.name).peerService}.`,
-        );
-      }
-      return CONTINUE;
-    }
-    const end = await advanceMigration.run(context, signal);
-    return end.kind === 'continue'
-      ? { kind: 'wait', why: 'waiting for the migration to be aborted', afterMs: POLL_MS }
-      : end;
-  },
-};

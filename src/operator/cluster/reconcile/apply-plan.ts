@@ -26,6 +26,7 @@ import { deleteVolumes } from './delete-volumes.ts';
 import { ensureClusterFinalizer } from './ensure-finalizer.ts';
 import { ensureRecord } from './ensure-formation-config-map.ts';
 import { growVolumes } from './grow-volumes.ts';
+import { migrationOwnerUidOf, reconcileMigrationOwner } from './migration-owner.ts';
 import { protectPvcsFromPruning } from './protect-pvcs.ts';
 import { type ClusterAuthOutcome, type ReconcileAuthDeps, reconcileClusterAuth } from './reconcile-auth.ts';
 import {
@@ -85,6 +86,7 @@ const STEPS: readonly ReconcileStep[] = [
   applyObjects,
   removeSurplus,
   rollOut,
+  reconcileMigrationOwner,
   advanceMigration,
   deleteVolumes,
   protectPvcsFromPruning,
@@ -122,6 +124,7 @@ export async function applyClusterPlan(
     spec,
     volumeBytes: bytesWhileGrowing(observed),
     isMigrating: isMigrating(observed),
+    migrationOwnerUid: migrationOwnerUidOf(observed),
   };
   const resolved = resolveSpec(source, deps.settings, tls.resolved);
   if ('reason' in resolved) {

@@ -20,9 +20,11 @@ import type {
 import type { CertificateReconciler } from '../../tls/certificate-reconciler.ts';
 import type { OperatorIdentities } from '../../tls/operator-client-certificates.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { isMigrating } from '../plan/plan-migration.ts';
 import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
 import type { TlsResult } from '../plan/reconcile-result.ts';
 import { certificateProblem, type SecretsAccess } from './describe-tls-secret-failure.ts';
+import { migrationOwnerUidOf } from './migration-owner.ts';
 
 export type ReconcileCertificatesDeps = {
   readonly certificates: CertificateReconciler;
@@ -131,6 +133,7 @@ function certificatesOf(
 ): ClusterCertificateOptions {
   const { name, namespace, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
+  const migrationOwnerUid = isMigrating(observed) ? migrationOwnerUidOf(observed) : undefined;
   return {
     names,
     namespace,
@@ -144,7 +147,8 @@ function certificatesOf(
     statuses: observed.pods.map((pod) => freshStatus(observed, pod)),
     isInUse: observed.pods.some(({ etcdRuns, tls }) => etcdRuns && !isPlain(tls)),
     isRenewOnly: false,
-    metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
+    metadataOf: (secret) =>
+      objectMetadata({ names, namespace, ownerUid, migrationOwnerUid, version }, secret),
   };
 }
 

@@ -6,13 +6,15 @@
 import type { ObjectWriter, RecordClient } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
+import { objectNamesOf } from '../../../resources/object-names.ts';
 import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
-import { leaveSourceBeforeDeletion } from './advance-migration.ts';
 import { FINALIZER } from './ensure-finalizer.ts';
 import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
+import { leaveSourceBeforeDeletion } from './leave-source-before-deletion.ts';
+import { migrationOwnerUidOf, removeMigrationOwner } from './migration-owner.ts';
 import {
   CONTINUE,
   failed,
@@ -115,6 +117,7 @@ const TEARDOWN_STEPS: readonly Step<TeardownContext>[] = [
   awaitPods,
   deleteBackedUpVolumes,
   removeRecord,
+  { name: 'migration-owner', run: (context, signal) => removeMigrationOwner(context, 'Background', signal) },
   removeFinalizer,
 ];
 
@@ -153,9 +156,14 @@ async function checkOrphaned(
   if (statefulSet === undefined || statefulSet.deleting) {
     return false;
   }
-  const found = await reader.read(STATEFUL_SET, { namespace, name }, signal);
+  // A foreground deletion also removes the cluster from the owners of objects that have a second owner.
+  const [type, witness] =
+    migrationOwnerUidOf(observed) === undefined
+      ? [STATEFUL_SET, name]
+      : [CONFIG_MAP, objectNamesOf(name).config];
+  const found = await reader.read(type, { namespace, name: witness }, signal);
   if (found.kind === 'done') {
     return ownerUidOf(found.value) !== observed.uid;
   }
-  return found.kind === 'not-found' ? false : failed('the StatefulSet', found);
+  return found.kind === 'not-found' ? false : failed(`${type.kind} ${witness}`, found);
 }

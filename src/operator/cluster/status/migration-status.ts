@@ -1,17 +1,17 @@
 /** Reports a live migration in `status.migration` and in the conditions. */
 
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
-import type { MigrationStatus } from '../../../api/types/migration.ts';
+import type { MigrationStatus, SourceMemberStatus } from '../../../api/types/migration.ts';
 import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
-import { healthGapsOf } from '../../../cluster/members/find-unhealthy-members.ts';
+import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
+import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
+import type { MigrationReason, MigrationWait } from '../../../model/migration/migration-facts.ts';
+import { isSourceUntouched, silentIn, sourceIn, votersIn } from '../../../model/migration/migration-facts.ts';
 import type { MigrationRecord, MigrationState } from '../../../model/migration/migration-record.ts';
-import { isCommitted } from '../../../model/migration/migration-record.ts';
-import type { MigrationReason, MigrationWait } from '../../../model/migration/migration-state-machine.ts';
-import { nextToStop } from '../../../model/migration/migration-state-machine.ts';
-import { hasSourceMark } from '../../../model/migration/source-members.ts';
+import { isAborting, isCommitted } from '../../../model/migration/migration-record.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { listedSourceOf, planMigration } from '../plan/plan-migration.ts';
+import { planMigration } from '../plan/plan-migration.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import type { Finding } from './conditions/format-status-conditions.ts';
 
@@ -21,37 +21,64 @@ export function migrationStatusOf(
   { awaited }: Pick<Reconciled, 'awaited'>,
 ): MigrationStatus | undefined {
   const { record, cluster } = observed;
-  const stored = record.kind === 'present' ? record.migration : undefined;
-  const migration = migrationOfCluster(observed);
-  if (stored === undefined || (migration === undefined && cluster.spec.migration === undefined)) {
-    return record.kind === 'present' ? undefined : cluster.status?.migration;
+  if (record.kind !== 'present') {
+    return cluster.status?.migration;
   }
-  const state = migration?.state ?? 'Completed';
-  const listed = state === 'Completed' ? [] : listedSourceOf(observed);
-  const wait = migration === undefined ? COMPLETED : waitOf(observed, migration, awaited);
-  const canStop =
-    state === 'Retiring' &&
-    healthGapsOf(observed).every(({ pod, name }) => pod === undefined && hasSourceMark(name));
-  const next = canStop ? nextToStop(listed ?? []) : undefined;
+  const stored = record.migration;
+  const migration = migrationOfCluster(observed);
+  // Until a restore has formed its cluster, it can be rolled back to the cluster of the source.
+  const isSuspended = stored?.state !== 'Completed' && record.record.phase !== 'Formed';
+  const hasEnded = migration === undefined && !isSuspended;
+  if (stored === undefined || (hasEnded && cluster.spec.migration === undefined)) {
+    return undefined;
+  }
+  const wait = migration === undefined ? endOf(stored, hasEnded) : waitOf(observed, migration, awaited);
   return {
-    state,
+    state: hasEnded ? 'Completed' : stored.state,
     reason: wait.reason,
-    message: `${wait.message}${hintOf(observed, state, wait.reason)}`,
-    wayBack: wayBackOf(observed, state),
-    sourceMembers: stored.members.map(({ name, peerUrl }) => ({
-      name,
-      peerURL: peerUrl,
-      removed: listed?.every((each) => each.peerUrl !== peerUrl) ?? false,
-    })),
-    ...(next === undefined ? {} : { memberToStop: next.name }),
+    message: `${wait.message}${migration === undefined ? '' : hintOf(observed, migration, wait)}`,
+    wayBack: hasEnded ? MIGRATE_AWAY : wayBackOf(observed, stored, record.record),
+    sourceMembers: sourceMembersOf(observed, stored),
+    ...(wait.memberToStop === undefined ? {} : { memberToStop: wait.memberToStop }),
   };
 }
 
-const COMPLETED: MigrationWait = {
-  reason: 'MigrationCompleted',
-  message:
-    'All members of the source have been removed. Delete its workload, so that it cannot start again as an empty cluster, and remove spec.migration.',
-};
+/** A member counts as removed only after a confirmed list of the source's cluster has lacked it. */
+function sourceMembersOf(observed: ObservedCluster, stored: MigrationRecord): readonly SourceMemberStatus[] {
+  const isComparable = migrationOfCluster(observed) !== undefined && stored.lost === undefined;
+  const listed = isComparable ? confirmedMembersOf(observed) : undefined;
+  const before = observed.cluster.status?.migration?.sourceMembers ?? [];
+  const names = new Map([
+    ...before.map(({ peerURL, name }) => [peerURL, name] as const),
+    ...[...sourceIn(listed ?? []), ...stored.members].map(({ peerUrl, name }) => [peerUrl, name] as const),
+  ]);
+  return [...names].map(([peerURL, name]) => ({
+    name,
+    peerURL,
+    removed:
+      stored.state === 'Completed' ||
+      (listed?.every(({ peerUrl }) => peerUrl !== peerURL) ??
+        before.some((each) => each.peerURL === peerURL && each.removed)),
+  }));
+}
+
+/** Describes a migration that has completed, or whose cluster a restore or recovery replaces. */
+function endOf({ state }: MigrationRecord, hasEnded: boolean): MigrationWait {
+  if (!hasEnded) {
+    return {
+      reason: 'SourceUnchecked',
+      message:
+        'A restore or recovery is replacing the cluster. If it is rolled back, the migration continues.',
+    };
+  }
+  return {
+    reason: 'MigrationCompleted',
+    message:
+      state === 'Completed'
+        ? 'All members of the source have been removed. Delete its workload, so that it cannot start again as an empty cluster, and remove spec.migration.'
+        : 'A restore or recovery has ended the migration. The new members form a cluster of their own, to which the remaining members of the source do not belong. Move your clients to the new members, and remove spec.migration.',
+  };
+}
 
 function waitOf(
   observed: ObservedCluster,
@@ -63,9 +90,18 @@ function waitOf(
     reason: reason === 'BackupMissing' ? reason : 'BackingUp',
     message,
   });
-  return step?.kind === 'wait'
+  if (step === undefined) {
+    return {
+      reason: 'SourceUnchecked',
+      message: 'Waiting for a decision about the data on the existing volumes.',
+    };
+  }
+  return step.kind === 'wait'
     ? step.awaited
-    : { reason: REASONS_OF_STATES[state], message: `Finishing the step ${state}.` };
+    : {
+        reason: step.migration.lost === undefined ? REASONS_OF_STATES[state] : 'SourceDataLost',
+        message: `Finishing the step ${state}.`,
+      };
 }
 
 const REASONS_OF_STATES: Readonly<Record<MigrationState, MigrationReason>> = {
@@ -80,37 +116,67 @@ const REASONS_OF_STATES: Readonly<Record<MigrationState, MigrationReason>> = {
   Aborted: 'MigrationAborted',
 };
 
-function commandOf({ cluster: { metadata } }: ObservedCluster, flag: string): string {
+export function migrateCommandOf({ cluster: { metadata } }: ObservedCluster, flag: string): string {
   return `\`kubectl etcd --namespace ${metadata.namespace} migrate ${metadata.name} ${flag}\``;
 }
 
-function hintOf(observed: ObservedCluster, state: MigrationState, reason: MigrationReason): string {
-  const action = observed.cluster.spec.migration?.action;
-  if (action === 'Abort' && isCommitted({ state })) {
-    return ' spec.migration.action is Abort, which has no effect after the cutover was confirmed.';
-  }
-  return reason === 'ConfirmationAwaited' ? ` To confirm, run ${commandOf(observed, '--cut-over')}.` : '';
+function hintOf(observed: ObservedCluster, migration: MigrationRecord, wait: MigrationWait): string {
+  const { name, namespace, deletionTimestamp } = observed.cluster.metadata;
+  const { action, releasedMembers = [] } = observed.cluster.spec.migration ?? {};
+  const known = sourceMembersOf(observed, migration).map((member) => member.name);
+  const unknown = known.length === 0 ? [] : releasedMembers.filter((each) => !known.includes(each));
+  const patch = JSON.stringify({
+    spec: { migration: { releasedMembers: [...releasedMembers, wait.memberToRelease] } },
+  });
+  const isDeleting = deletionTimestamp !== undefined;
+  return [
+    wait.reason === 'ConfirmationAwaited' && ` To confirm, run ${migrateCommandOf(observed, '--cut-over')}.`,
+    wait.reason === 'SourceDataLost' &&
+      !isDeleting &&
+      ` To continue with their data as a new cluster, run \`kubectl etcd --namespace ${namespace} recover ${name}\`.`,
+    wait.memberToRelease !== undefined &&
+      ` To release it, run \`kubectl --namespace ${namespace} patch etcdcluster ${name} --type=merge --patch '${patch.replaceAll("'", "'\\''")}'\`.`,
+    unknown.length > 0 &&
+      ` The source has no member named ${unknown.join(', ')}; correct spec.migration.releasedMembers.`,
+    action === 'Abort' &&
+      isCommitted(migration) &&
+      !isDeleting &&
+      ' spec.migration.action is Abort, which after the cutover takes effect only if you delete this EtcdCluster.',
+  ]
+    .filter((hint) => hint !== false)
+    .join('');
 }
 
-function wayBackOf(observed: ObservedCluster, state: MigrationState): string {
-  switch (state) {
-    case 'Checking':
-    case 'BackingUp':
-      return 'The source has not been changed. Delete this EtcdCluster.';
-    case 'Joining':
-    case 'Paused':
-      return `Move your clients back to the source, and run ${commandOf(observed, '--abort')}. The new members then leave the source.`;
-    case 'Aborting':
-    case 'Aborted':
-      return 'The source keeps all data, including the writes that went through the new members.';
-    default:
-      return 'The cutover is confirmed and cannot be aborted. To leave again, add your own members to this cluster; see "Migrate away from quorate" in the manual.';
+const MIGRATE_AWAY =
+  'To leave again, add your own members to this cluster; see "Migrate away from quorate" in the manual.';
+
+function wayBackOf(
+  observed: ObservedCluster,
+  migration: MigrationRecord,
+  formation: FormationRecord,
+): string {
+  const abort = migrateCommandOf(observed, '--abort');
+  if (formation.phase === 'Blocked') {
+    return 'The existing volumes may hold voting members of the source, which it needs for a quorum. Unless the earlier migration was aborted, adopt the volumes first.';
   }
+  if (migration.lost !== undefined) {
+    return `To keep the source as it is now, without the data that it has lost, run ${abort}.`;
+  }
+  if (migrationOfCluster(observed) !== undefined && isSourceUntouched(migration, formation)) {
+    return 'The source has not been changed. Delete this EtcdCluster.';
+  }
+  if (isAborting(migration)) {
+    return 'The source keeps all data, including the writes that went through the new members.';
+  }
+  return isCommitted(migration)
+    ? `The cutover is confirmed. While members of the source remain, you can move your clients back, delete this EtcdCluster, and run ${abort}.`
+    : `Move your clients back to the source, and run ${abort}. The new members then leave the source.`;
 }
 
 /** Reasons that only the user can resolve, and that stop the migration. */
 const FAILURES: readonly string[] = [
   'SourceUnfit',
+  'SourceDataLost',
   'BackupMissing',
   'MigrationAborted',
 ] satisfies MigrationReason[];
@@ -140,11 +206,13 @@ export function withMigration(
   }
   const step = { reason: status.reason as MigrationReason, message: status.message };
   const other = plan.blocked ?? plan.problem;
+  const hasOnlyCopy = status.state === 'Retiring' || status.reason === 'SourceDataLost';
   const expected = {
     status: 'False',
     reason: 'MigrationUnderWay',
     message: 'The source of the migration is still part of the cluster.',
   } as const;
+  const loss = hasOnlyCopy ? {} : expected;
   return findings.map((finding): Finding => {
     switch (finding.type) {
       case 'Available':
@@ -157,9 +225,19 @@ export function withMigration(
           : finding;
       case 'QuorumLost':
       case 'DataLost':
-        return status.state === 'Retiring' ? finding : { ...finding, ...expected };
+        return { ...finding, ...loss };
+      case 'Degraded':
+        return status.state === 'Retiring' ? finding : withSourceHealth(observed, finding);
       default:
         return finding;
     }
   });
+}
+
+function withSourceHealth(observed: ObservedCluster, degraded: Finding): Finding {
+  const names = silentIn(votersIn(sourceIn(confirmedMembersOf(observed) ?? []))).map(({ name }) => name);
+  const message = `These members of the source do not respond: ${names.join(', ')}.`;
+  return degraded.status === 'True' || names.length === 0
+    ? degraded
+    : { ...degraded, status: 'True', reason: 'VotersUnhealthy', message };
 }

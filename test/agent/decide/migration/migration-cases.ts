@@ -1,7 +1,7 @@
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
 import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import type { ContactedMember } from '../../../../src/model/member-list-query-result.ts';
-import type { MigrationState } from '../../../../src/model/migration/migration-record.ts';
+import type { MigrationRecord, MigrationState } from '../../../../src/model/migration/migration-record.ts';
 import { newMigrationRecord } from '../../../../src/model/migration/migration-record.ts';
 import {
   aHistory,
@@ -23,9 +23,9 @@ import {
 import type { DecisionCase } from '../decision-case.ts';
 import { aLearner } from '../membership/promotion-cases.ts';
 
-const STOPPED = { contact: { kind: 'refuses' } } as const;
+export const STOPPED = { contact: { kind: 'refuses' } } as const;
 
-function aSourceMember(index: number, fields: Partial<ContactedMember> = {}): ContactedMember {
+export function aSourceMember(index: number, fields: Partial<ContactedMember> = {}): ContactedMember {
   return aMember(index, {
     id: id(`b${index}`),
     // The source uses the names of this cluster's Pods.
@@ -36,13 +36,19 @@ function aSourceMember(index: number, fields: Partial<ContactedMember> = {}): Co
   });
 }
 
-const SOURCE = [aSourceMember(0), aSourceMember(1), aSourceMember(2)];
+export const SOURCE = [aSourceMember(0), aSourceMember(1), aSourceMember(2)];
 
-function inState(state: MigrationState, minor = 6, size = 3): Pick<MemberView, 'record'> {
-  const members = SOURCE.slice(0, size).map(
-    ({ name, peerUrls: [peerUrl = ''], clientUrls: [clientUrl = ''] }) => ({ name, peerUrl, clientUrl }),
-  );
-  const migration = { ...newMigrationRecord([], 1, ''), state, minor, members };
+export function inState(
+  state: MigrationState,
+  minor = 6,
+  more: Partial<MigrationRecord> = {},
+): Pick<MemberView, 'record'> {
+  const members = SOURCE.map(({ name, peerUrls: [peerUrl = ''], clientUrls: [clientUrl = ''] }) => ({
+    name,
+    peerUrl,
+    clientUrl,
+  }));
+  const migration = { ...newMigrationRecord([], 1, ''), state, minor, members, ...more };
   return { record: known({ record: formed({ maxLearners: 1 }), resourceVersion: '7', migration }, NOW_MS) };
 }
 
@@ -67,7 +73,7 @@ function aCaughtUp(state: MigrationState, source = SOURCE, fields: Partial<Membe
 }
 
 /** Returns the view of ordinal 1 as a voter. The first of `members` leads. */
-function aVoter(state: MigrationState, members: readonly ContactedMember[]): MemberView {
+export function aVoter(state: MigrationState, members: readonly ContactedMember[]): MemberView {
   return aMemberView({
     ...inState(state),
     volume: dataVolume(),
@@ -77,7 +83,7 @@ function aVoter(state: MigrationState, members: readonly ContactedMember[]): Mem
   });
 }
 
-const LEADING = [aMember(1), aMember(0), aMember(2)];
+export const LEADING = [aMember(1), aMember(0), aMember(2)];
 
 export const MIGRATION_CASES: readonly DecisionCase[] = [
   {
@@ -151,11 +157,6 @@ export const MIGRATION_CASES: readonly DecisionCase[] = [
     behaviour: 'does not remove a source member that runs',
     view: aVoter('Retiring', [...LEADING, ...SOURCE]),
     expected: 'settled Serving',
-  },
-  {
-    behaviour: 'removes a source member that has stopped',
-    view: aVoter('Retiring', [...LEADING, aSourceMember(0, STOPPED)]),
-    expected: 'remove-orphan SourceMemberStopped',
   },
   {
     behaviour: 'does not remove a stopped source member before the cutover',

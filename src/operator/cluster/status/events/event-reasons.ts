@@ -59,7 +59,7 @@ export const EVENT_REASONS = {
   SourceNotLeft: {
     type: 'Warning',
     meaning:
-      'The cluster was deleted during a migration, and its members could not be removed from the source.',
+      'A migrating cluster was deleted with the annotation `etcd.etcd.io/abandon-source`, and its members may still be listed in the source.',
   },
   ClusterRolledBack: {
     type: 'Warning',
