@@ -46,7 +46,7 @@ const root = join(import.meta.dirname, '..', '..');
 const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
   goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
-  goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*}'),
+  goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*,e2e/exclusive/migrating.test.ts}'),
   goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),
   ...[FLUX_HELM_CONTROLLER, FLUX_SOURCE_CONTROLLER].map((tool) => ({
     name: tool.name,
@@ -92,7 +92,7 @@ const TOOLS: readonly TestTool[] = [
   },
   earlierRelease(FORMAT_1_COMMIT, 'test/e2e/exclusive/earlier-release.test.ts'),
   earlierRelease(RESTORE_FORMAT_1_COMMIT, 'test/e2e/exclusive/format-1-restores.test.ts'),
-  earlierRelease(CHART_FORMAT_1_COMMIT, 'test/e2e/exclusive/chart-incidents.test.ts'),
+  earlierRelease(CHART_FORMAT_1_COMMIT, 'test/e2e/exclusive/{chart-incidents,migration-upgrades}.test.ts'),
 ];
 
 /**

@@ -1,4 +1,5 @@
 /** Tests that the webhook enforces every validation rule, on a real API server whose schemas have no rules. */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -9,7 +10,7 @@ import { openWebhook, type Webhook } from '../../src/operator/webhook/open-webho
 import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';
 import { RESTORE_CASES, RESTORE_CHANGES } from '../api/restore-cases.ts';
-import { NAMESPACE, type RuleCase, type TransitionCase } from '../api/rule-case.ts';
+import { NAMESPACE, type RuleCase, statusFor, type TransitionCase } from '../api/rule-case.ts';
 import { type CapturedLog, captureLog } from '../support/captured-log.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
 import { startRealApiServer } from '../support/real-api-server.ts';
@@ -127,7 +128,7 @@ function describeSameVerdicts<Spec>(
         const made = await create(api, anObject(kind, old));
         assert.equal(made.status, 201, messageOf(made));
         // Some rules apply only after the cluster has formed.
-        const formed = { ...Object(made.body), status: { clusterID: 'c1' } };
+        const formed = { ...Object(made.body), status: statusFor(old) };
         const seen = await api.send('PUT', `${pathOf(made.body)}/status`, formed);
         assert.equal(seen.status, 200, messageOf(seen));
         const metadata = valueAt(seen.body, 'metadata');

@@ -19,7 +19,7 @@ import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';
 import { CRON_LINES } from '../api/cron-cases.ts';
 import { RESTORE_CASES, RESTORE_CHANGES } from '../api/restore-cases.ts';
-import { NAMESPACE, type RuleCase, type TransitionCase } from '../api/rule-case.ts';
+import { NAMESPACE, type RuleCase, statusFor, type TransitionCase } from '../api/rule-case.ts';
 import { aResolvedBackup } from '../resources/backup/resolved-backup-fixture.ts';
 import { type RealApiAnswer, valueAt } from '../support/real-api-server-client.ts';
 import {
@@ -63,7 +63,7 @@ function describeSameVerdicts<Spec>(
         // Mark the object as reconciled and formed, so that rules for new objects do not apply.
         const seen = await server.client.send('PUT', `${pathOf(made.body)}/status`, {
           ...Object(made.body),
-          status: { observedGeneration: 1, clusterID: 'c1' },
+          status: { observedGeneration: 1, ...statusFor(old) },
         });
         assert.equal(seen.status, 200, messageOf(seen));
         const metadata = valueAt(seen.body, 'metadata');

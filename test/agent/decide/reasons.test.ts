@@ -13,6 +13,7 @@ import { leaveCases } from './leave/leave-table.ts';
 import { PEER_URL_CASES } from './membership/correct-peer-url-cases.ts';
 import { PROMOTION_CASES } from './membership/promotion-cases.ts';
 import { MIGRATION_CASES } from './migration/migration-cases.ts';
+import { SOURCE_SAFETY_CASES } from './migration/source-safety-cases.ts';
 import { RESTORE_CASES } from './restore/restore-cases.ts';
 import { RESTORE_ROLLBACK_CASES } from './restore/restore-rollback-cases.ts';
 import { ROLLBACK_PEERS_CASES } from './restore/rollback-peers-cases.ts';
@@ -54,6 +55,7 @@ const CASES: readonly DecisionCase[] = [
   ...ROLLBACK_PEERS_CASES,
   ...RESTORE_CASES,
   ...MIGRATION_CASES,
+  ...SOURCE_SAFETY_CASES,
 ];
 
 /**

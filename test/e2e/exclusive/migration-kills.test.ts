@@ -5,7 +5,7 @@ import { applySecret } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { BITNAMI, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
 import { openPage, runCommands } from '../support/manual-page.ts';
-import { assertMoved, membershipOf, TARGET, untilState } from '../support/migration-steps.ts';
+import { assertMoved, editMigration, membershipOf, TARGET, untilState } from '../support/migration-steps.ts';
 import type { Testbed } from '../support/testbed.ts';
 import { startClients } from '../support/unchanged-clients.ts';
 
@@ -35,17 +35,6 @@ async function begin(testbed: Testbed) {
   return { source, before, clients };
 }
 
-function setAction({ space }: Testbed, action: string): Promise<string> {
-  return space.kubectl.must([
-    'patch',
-    'etcdcluster',
-    TARGET,
-    '--type=merge',
-    '-p',
-    JSON.stringify({ spec: { migration: { action } } }),
-  ]);
-}
-
 for (const [victim, kill] of Object.entries(KILLS)) {
   e2eTest(
     `a migration finishes although ${victim} is killed in each state`,
@@ -57,7 +46,7 @@ for (const [victim, kill] of Object.entries(KILLS)) {
         testbed.note(`killing ${victim} in ${testbed.space.view.cluster(TARGET)?.status?.migration?.state}`);
         await kill(testbed, turn);
         if (state === 'Paused') {
-          await setAction(testbed, 'CutOver');
+          await editMigration(testbed, { action: 'CutOver' });
         }
       }
       await runCommands(testbed, `kubectl etcd migrate ${TARGET} --cut-over --service etcd`);
@@ -73,7 +62,7 @@ e2eTest(
   async (testbed) => {
     const { source, before, clients } = await begin(testbed);
     await untilState(testbed, 'Paused');
-    await setAction(testbed, 'Abort');
+    await editMigration(testbed, { action: 'Abort' });
     await untilState(testbed, 'Aborting', 'Aborted');
     await Promise.all([KILLS['the operator']?.(testbed, 0), KILLS['a new Pod']?.(testbed, 2)]);
     await openPage(testbed, 'how-to/migrating.md').run('Abort a migration');

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { bareContainer, barePod } from './bare-pod.ts';
-import { clusterOf } from './test-cluster.ts';
+import { PLAIN_SET, startForeignEtcd } from './foreign-etcd.ts';
+import { applyCluster, clusterOf } from './test-cluster.ts';
 import type { Testbed } from './testbed.ts';
 import type { Clients } from './unchanged-clients.ts';
 
@@ -30,6 +31,31 @@ export function untilState({ space }: Testbed, ...states: readonly string[]): Pr
     () => states.includes(stateOf()),
     300_000,
   );
+}
+
+/** Starts a source without TLS, and migrates it until the pause. `place` has the namespace of the source. */
+export async function pauseMigration(testbed: Testbed, size: 1 | 3, place = testbed.space) {
+  const source = await startForeignEtcd({ ...testbed, space: place }, { ...PLAIN_SET, size });
+  const before = await membershipOf(source.etcdctl);
+  const migration = { endpoints: [`http://etcd.${place.namespace}.svc:2379`], skipBackup: true };
+  const cluster = await applyCluster(testbed, { name: TARGET, spec: { migration, security: {} } });
+  await untilState(testbed, 'Paused');
+  return { source, before, cluster };
+}
+
+export function editMigration({ space }: Testbed, migration: object): Promise<string> {
+  const patch = JSON.stringify({ spec: { migration } });
+  return space.kubectl.must(['patch', 'etcdcluster', TARGET, '--type=merge', '-p', patch]);
+}
+
+/** Waits until the status or the migration has such a message, and returns the commands in it. */
+export async function untilMessage({ space }: Testbed, pattern: RegExp): Promise<readonly string[]> {
+  const find = () => {
+    const { message = '', migration } = space.view.cluster(TARGET)?.status ?? {};
+    return [migration?.message ?? '', message].find((text) => pattern.test(text));
+  };
+  const text = await space.view.until(`the status matches ${pattern}`, find, 180_000);
+  return [...text.matchAll(/`(kubectl [^`]+)`/g)].map(([, command = '']) => command);
 }
 
 /** Stops each member that the status names, as a user does, until the migration has completed. */
