@@ -219,7 +219,7 @@ export const SHARDS: readonly TestGroup[] = [
   }),
   e2eShard(
     'e2e-migration',
-    'the migration pages as written, under load; aborting; migrating away',
+    'the migration page as written, under load; aborting; migrating away',
     ['exclusive/migrating', 'exclusive/leaving-quorate'],
     PLAIN,
   ),
@@ -227,6 +227,12 @@ export const SHARDS: readonly TestGroup[] = [
     'e2e-migration-kills',
     'migrations with the operator or a Pod killed in each state',
     ['exclusive/migration-kills'],
+    PLAIN,
+  ),
+  e2eShard(
+    'e2e-migration-faults',
+    'migrations that are scaled, deleted or upgraded, and sources that lose their data or their DNS name',
+    ['exclusive/migration-faults', 'exclusive/migration-upgrades'],
     PLAIN,
   ),
   e2eShard(

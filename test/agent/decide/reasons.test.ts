@@ -10,6 +10,7 @@ import type { DecisionCase } from './decision-case.ts';
 import { FREE_SPACE_CASES } from './disk-space/low-disk-space-protection-cases.ts';
 import { SPACE_CASES } from './disk-space/nospace-alarm-cases.ts';
 import { leaveCases } from './leave/leave-table.ts';
+import { MIGRATION_LEAVE_CASES } from './leave/migration-leave-cases.ts';
 import { PEER_URL_CASES } from './membership/correct-peer-url-cases.ts';
 import { PROMOTION_CASES } from './membership/promotion-cases.ts';
 import { MIGRATION_CASES } from './migration/migration-cases.ts';
@@ -73,7 +74,9 @@ describe('the lists of reasons', () => {
   });
 
   it('every reason to leave or stay is reached', () => {
-    const leaveCasesReached = leaveCases().map(({ view }) => decideLeave(view).reason);
+    const leaveCasesReached = [...leaveCases(), ...MIGRATION_LEAVE_CASES].map(
+      ({ view }) => decideLeave(view).reason,
+    );
     const reached = new Set(leaveCasesReached);
     assert.deepEqual(
       LEAVE_REASONS.filter((reason) => !reached.has(reason)),

@@ -25,16 +25,22 @@ type RunSection = (
   variables?: Readonly<Record<string, string>>,
 ) => Promise<readonly string[]>;
 
-/** `path` is relative to `docs/`. `unrun` returns the headings of the sections that have not run. */
+/**
+ * `path` is relative to `docs/`. `unrun` returns the headings of the sections that have not run. Every section runs in a
+ * new shell, so `setup` names the section that sets variables for the others.
+ */
 export function openPage(
   testbed: Testbed,
   path: string,
+  setup?: string,
 ): { readonly run: RunSection; readonly unrun: () => readonly string[] } {
   const sections = parseSections(
     readFileSync(join(import.meta.dirname, '..', '..', '..', 'docs', path), 'utf8'),
   );
   const runSteps = createStepRunner(testbed);
   const done = new Set<string>();
+  const prelude = sections.find(({ heading }) => heading === setup)?.steps[0]?.commands ?? '';
+  assert.ok(setup === undefined || prelude !== '', `${path} has no section "${setup}" with commands`);
   return {
     run: (heading, variables = {}) => {
       const section = sections.find((each) => each.heading === heading);
@@ -43,7 +49,9 @@ export function openPage(
       const assignments = Object.entries(variables)
         .map(([name, value]) => `${name}='${value}'\n`)
         .join('');
-      return runSteps(section.steps.map((step) => ({ ...step, commands: assignments + step.commands })));
+      return runSteps(
+        section.steps.map((step) => ({ ...step, commands: assignments + prelude + step.commands })),
+      );
     },
     unrun: () => sections.map(({ heading }) => heading).filter((heading) => !done.has(heading)),
   };
@@ -104,6 +112,7 @@ kubectl() {
     command kubectl --namespace=${namespace} "$@"
   fi
 }
+helm() { "$HELM" --namespace=${namespace} "$@"; }
 `;
 }
 

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { bareContainer, barePod } from './bare-pod.ts';
 import { PLAIN_SET, startForeignEtcd } from './foreign-etcd.ts';
+import { openPage, runCommands } from './manual-page.ts';
 import { applyCluster, clusterOf } from './test-cluster.ts';
 import type { Testbed } from './testbed.ts';
 import type { Clients } from './unchanged-clients.ts';
@@ -41,6 +42,21 @@ export async function pauseMigration(testbed: Testbed, size: 1 | 3, place = test
   const cluster = await applyCluster(testbed, { name: TARGET, spec: { migration, security: {} } });
   await untilState(testbed, 'Paused');
   return { source, before, cluster };
+}
+
+/** Opens the migration page for a source, and runs the plan and the commands that it prints before `kubectl apply`. */
+export async function planByPage(testbed: Testbed, section: string, variables: Record<string, string> = {}) {
+  const page = openPage(testbed, 'how-to/migrating.md', section);
+  const run = (heading: string) => page.run(heading, variables);
+  const lines = await run('Check the source');
+  const printed = lines.filter((line) => /^ {5}kubectl /.test(line));
+  const preparations = printed.slice(
+    0,
+    printed.findIndex((line) => line.includes('apply -f migration.yaml')),
+  );
+  testbed.note(lines.slice(0, 24).join('\n'));
+  await runCommands(testbed, preparations.join('\n'));
+  return { run, unrun: page.unrun, preparations };
 }
 
 export function editMigration({ space }: Testbed, migration: object): Promise<string> {

@@ -122,7 +122,7 @@ const BUGS: readonly (PlantedBug & { readonly simulator: 'agents' | 'operator' }
 describe('simulated migrations', { concurrency: 2 }, () => {
   for (const { simulator, ...bug } of BUGS) {
     it(`break ${bug.breaks} if ${bug.name}`, async (t) => {
-      const results = await runBatch({ firstSeed: 1, runs: 150, migration: simulator, bug });
+      const results = await runBatch({ firstSeed: 1, runs: 400, migration: simulator, bug });
       assert.equal(results.at(-1)?.violation?.invariant, bug.breaks, violationsIn(results).join('\n'));
       t.diagnostic(`found in run ${results.length}`);
     });

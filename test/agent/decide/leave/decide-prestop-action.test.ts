@@ -27,11 +27,12 @@ import {
   STARTING,
 } from '../../../support/member-view-fixture.ts';
 import { leaveCases } from './leave-table.ts';
+import { MIGRATION_LEAVE_CASES } from './migration-leave-cases.ts';
 
 const REFUSES: PeerContact = { kind: 'refuses' };
 
 describe('the decision table of the preStop hook', () => {
-  for (const { behaviour, view, expected } of leaveCases()) {
+  for (const { behaviour, view, expected } of [...leaveCases(), ...MIGRATION_LEAVE_CASES]) {
     it(`${behaviour}: ${expected}`, () => {
       const verdict = decideLeave(view);
       assert.equal(summarize(verdict), expected);
