@@ -4,7 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { dataIn, type LiveObject } from '../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../adapters/pki/certificate-types.ts';
 import { lazyIssuer } from '../adapters/pki/lazy-issuer.ts';
-import { isSignedBy, readCertificate } from '../adapters/pki/read-certificate.ts';
+import { isCompleteChainOf, readCertificate } from '../adapters/pki/read-certificate.ts';
 import {
   USER_SECRET_REMEDIES,
   validateProvidedCertificate,
@@ -79,7 +79,7 @@ export async function writeCertificates(
 function isUsable({ certificate }: KeyPair, ca: KeyPair, request: DesiredLeaf['request']): boolean {
   const facts = readCertificate(certificate);
   return (
-    isSignedBy(certificate, ca.certificate) &&
+    isCompleteChainOf(certificate, ca.certificate) &&
     request.dnsNames.every((host) => facts?.dnsNames.includes(host)) &&
     request.ipAddresses.every((address) => new X509Certificate(certificate).checkIP(address) !== undefined)
   );

@@ -1,19 +1,14 @@
 /** etcd, `chainsTo` and quorate's clients must agree on which certificate chains with intermediate CAs are valid. */
 import assert from 'node:assert/strict';
-import { describe, it, type TestContext } from 'node:test';
-import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
-import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
-import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
+import { describe, it } from 'node:test';
 import type { KeyPair } from '../../src/adapters/pki/certificate-types.ts';
 import { chainsTo, validCertificatesIn } from '../../src/adapters/pki/read-certificate.ts';
 import { maxLearnersOf } from '../../src/model/etcd-version.ts';
-import { clientUrlOf, hostOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
-import { createHttpClient } from '../../src/runtime/http-client.ts';
-import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
+import { hostOf } from '../../src/model/member-names-and-urls.ts';
 import { aForeignCa, aSelfSigned } from '../adapters/pki/third-party-ca.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
-import { aTlsCluster, type TlsCluster } from './tls-cluster.ts';
+import { ACCEPTED, answersOf, aTlsCluster, REJECTED } from './tls-cluster.ts';
 
 /** See `aForeignCa`. */
 const LIFE_OF_FOREIGN_CAS_MS = 1_000 * 86_400_000;
@@ -75,11 +70,10 @@ for (const version of TRIED_ETCD_VERSIONS) {
         const leaf = await cluster.putLeaf({}, signer, Date.now(), intermediates);
         await cluster.putTrust(trusted);
         await cluster.start(0, { kind: 'seed', token: 'chains', maxLearners });
-        const { certificate, key } = await cluster.client({ usages: ['server', 'client'] }, signer);
-        const identity = { certificate: certificate + intermediates, key, ca: trusted };
+        const identity = { ...leaf, ca: trusted };
         assert.deepEqual(await answersOf(t, cluster, identity), isAccepted ? ACCEPTED : REJECTED);
         const trustedNow = validCertificatesIn(trusted, Date.now());
-        assert.equal(chainsTo(leaf.certificate + intermediates, trustedNow), isAccepted);
+        assert.equal(chainsTo(leaf.certificate, trustedNow), isAccepted);
       });
     }
 
@@ -94,20 +88,4 @@ for (const version of TRIED_ETCD_VERSIONS) {
       assert.ok(chainsTo(pair.certificate, pair.certificate));
     });
   });
-}
-
-const ACCEPTED = { client: 'answered', peer: 'answers' };
-const REJECTED = { client: 'unknown', peer: 'silent' };
-
-/** Returns how member 0 responds on each port to a client with this identity. */
-async function answersOf(t: TestContext, { names }: TlsCluster, identity: TlsMaterial) {
-  const clients = createEtcd3Clients(undefined, () => identity);
-  const http = createHttpClient({ identity: () => identity });
-  t.after(async () => {
-    clients.close();
-    await http.close();
-  });
-  const listed = await createEtcd3MemberApi(clients).listMembers(clientUrlOf(names, 0), false, t.signal);
-  const contact = await createPeerHttp(http).contact(peerUrlOf(names, 0), t.signal);
-  return { client: listed.kind, peer: contact.kind };
 }

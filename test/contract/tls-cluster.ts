@@ -2,11 +2,16 @@ import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
+import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
+import { createPeerHttp } from '../../src/adapters/etcd/peer-http.ts';
 import type { EtcdStart, EtcdTls, TlsFiles } from '../../src/adapters/etcd/render-config.ts';
 import { renderConfig } from '../../src/adapters/etcd/render-config.ts';
 import type { KeyPair, LeafRequest } from '../../src/adapters/pki/certificate-types.ts';
+import { certificatesIn } from '../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../src/adapters/pki/x509-issuer.ts';
-import type { ClusterNames } from '../../src/model/member-names-and-urls.ts';
+import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
+import { createHttpClient } from '../../src/runtime/http-client.ts';
 import type { TlsMaterial } from '../../src/runtime/tls-material.ts';
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';
@@ -29,7 +34,7 @@ export type TlsCluster = {
     fields?: Partial<LeafRequest>,
     ca?: KeyPair,
     nowMs?: number,
-    /** Intermediate CAs to append to the certificate. */
+    /** Replaces the intermediate CAs that follow the certificate. */
     intermediates?: string,
   ) => Promise<KeyPair>;
   /** Replaces the members' certificate with an existing key pair. */
@@ -72,11 +77,13 @@ export async function aTlsCluster(t: TestContext, version: string): Promise<TlsC
     fields = {},
     by = ca,
     nowMs = Date.now(),
-    intermediates = '',
+    intermediates = undefined,
   ) => {
     const leaf = await issueLeaf(by, { ...request, ...fields }, nowMs);
-    await putPair({ certificate: leaf.certificate + intermediates, key: leaf.key });
-    return leaf;
+    const [first] = certificatesIn(leaf.certificate);
+    const pair = intermediates === undefined ? leaf : { ...leaf, certificate: first + intermediates };
+    await putPair(pair);
+    return pair;
   };
   const putTrust = (bundle: string): Promise<void> => replace(files.trustedCaFile, bundle);
   await putLeaf();
@@ -126,4 +133,20 @@ export async function aTlsCluster(t: TestContext, version: string): Promise<TlsC
 async function replace(path: string, text: string): Promise<void> {
   await writeFile(`${path}.new`, text);
   await rename(`${path}.new`, path);
+}
+
+export const ACCEPTED = { client: 'answered', peer: 'answers' };
+export const REJECTED = { client: 'unknown', peer: 'silent' };
+
+/** Returns how member 0 responds on each port to a client with this identity. */
+export async function answersOf(t: TestContext, { names }: TlsCluster, identity: TlsMaterial) {
+  const clients = createEtcd3Clients(undefined, () => identity);
+  const http = createHttpClient({ identity: () => identity });
+  t.after(async () => {
+    clients.close();
+    await http.close();
+  });
+  const listed = await createEtcd3MemberApi(clients).listMembers(clientUrlOf(names, 0), false, t.signal);
+  const contact = await createPeerHttp(http).contact(peerUrlOf(names, 0), t.signal);
+  return { client: listed.kind, peer: contact.kind };
 }

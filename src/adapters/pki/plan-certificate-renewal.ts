@@ -7,7 +7,7 @@ export type StoredLeaf = {
   readonly facts: CertificateFacts;
   /** Whether the stored key matches the certificate. */
   readonly hasItsKey: boolean;
-  /** Whether the current CA signed the certificate. */
+  /** Whether the current CA signed the certificate, and its chain is complete and valid. */
   readonly isCurrent: boolean;
   /** Whether the stored trust bundle is up to date. */
   readonly hasTrust: boolean;

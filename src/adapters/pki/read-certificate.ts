@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { CertificateFacts, Usage } from './certificate-types.ts';
+import type { CertificateFacts, KeyPair, Usage } from './certificate-types.ts';
+import { encodedFieldsOf } from './encoded-fields.ts';
 import { isValidAt } from './validity.ts';
 
 /** The extended key usage OIDs (RFC 5280, §4.2.1.12). */
@@ -46,16 +47,54 @@ export function isKeyOf(pem: string, key: string): boolean {
   }
 }
 
-/** Returns whether one of the CAs in `bundle` signed the first certificate in `pem`. */
+/**
+ * Returns whether one of the CAs in `bundle` signed the first certificate in `pem`. This says where the certificate comes
+ * from. `chainsTo` says whether etcd accepts it.
+ */
 export function isSignedBy(pem: string, bundle: string): boolean {
-  const certificate = parse(pem);
+  return certificatesIn(bundle).some((each) => {
+    const ca = parse(each);
+    return ca !== undefined && isCa(ca) && parse(pem)?.verify(ca.publicKey) === true;
+  });
+}
+
+/** Go compares the encoded names, and OpenSSL compares the key identifiers. */
+function isIssuedBy(pem: string, caPem: string): boolean {
+  const [certificate, ca] = [parse(pem), parse(caPem)];
   return (
     certificate !== undefined &&
-    certificatesIn(bundle).some((each) => {
-      const ca = parse(each);
-      return ca?.ca === true && certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
-    })
+    ca !== undefined &&
+    encodedFieldsOf(certificate.raw).issuer.equals(encodedFieldsOf(ca.raw).subject) &&
+    certificate.checkIssued(ca) &&
+    isSignedBy(pem, caPem)
   );
+}
+
+/** Returns the certificates of `ca`, starting with the one that has its key. They can be in any order. */
+export function withSignerFirst({ certificate, key }: KeyPair): string {
+  const all = certificatesIn(certificate);
+  const signer = all.find((each) => isKeyOf(each, key));
+  return [...new Set([signer ?? '', ...all])].join('');
+}
+
+/**
+ * Returns the intermediate CAs from the first certificate in `ca` upward. A certificate is presented with them, because
+ * the other side may trust only the root.
+ */
+export function intermediatesOf(ca: string): string {
+  const all = certificatesIn(ca);
+  const path = all.slice(0, 1);
+  // The array grows during the iteration.
+  for (const certificate of path) {
+    path.push(...all.filter((each) => !path.includes(each) && isIssuedBy(certificate, each)));
+  }
+  return path.filter((each) => !isSelfSigned(parse(each))).join('');
+}
+
+/** Returns whether `ca` has issued `chain` in the form that etcd accepts, with all intermediate CAs. */
+export function isCompleteChainOf(chain: string, ca: string): boolean {
+  const [signer = ''] = certificatesIn(ca);
+  return isIssuedBy(chain, signer) && chain.includes(intermediatesOf(ca));
 }
 
 /**
@@ -69,16 +108,20 @@ export function chainsTo(chain: string, bundle: string): boolean {
   // The array grows during the iteration.
   const reached = [first];
   for (const certificate of reached) {
-    if (isSignedBy(certificate, bundle)) {
+    if (trusted.some((each) => isIssuedBy(certificate, each))) {
       return true;
     }
-    reached.push(...others.filter((each) => !reached.includes(each) && isSignedBy(certificate, each)));
+    reached.push(...others.filter((each) => !reached.includes(each) && isIssuedBy(certificate, each)));
   }
-  return trusted.includes(first) && isSelfSigned(first);
+  return trusted.includes(first) && isSelfSigned(parse(first));
 }
 
-function isSelfSigned(pem: string): boolean {
-  const certificate = parse(pem);
+/** A version 1 certificate has no extensions. Go and OpenSSL accept a self-signed one as a CA. */
+function isCa(certificate: X509Certificate): boolean {
+  return certificate.ca || (encodedFieldsOf(certificate.raw).isVersion1 && isSelfSigned(certificate));
+}
+
+function isSelfSigned(certificate: X509Certificate | undefined): boolean {
   // Node's `checkIssued` would require the certificate to be allowed to sign others.
   return certificate?.issuer === certificate?.subject && certificate?.verify(certificate.publicKey) === true;
 }
@@ -100,7 +143,7 @@ function factsOf(certificate: X509Certificate): CertificateFacts {
     dnsNames: withPrefix('DNS:'),
     ipAddresses: withPrefix('IP Address:'),
     usages: (certificate.keyUsage ?? []).flatMap((oid) => USAGES.get(oid) ?? []),
-    isCa: certificate.ca,
+    isCa: isCa(certificate),
     notBeforeMs: certificate.validFromDate.getTime(),
     notAfterMs: certificate.validToDate.getTime(),
     fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),

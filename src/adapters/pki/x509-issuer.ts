@@ -17,6 +17,7 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509';
 import type { KeyPair, LeafRequest, Usage } from './certificate-types.ts';
+import { intermediatesOf, withSignerFirst } from './read-certificate.ts';
 
 /** Fast, and supported by etcd, Node and OpenSSL. */
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
@@ -54,9 +55,13 @@ export async function issueCa(commonName: string, nowMs: number, lifeMs: number)
   return { certificate: pemOf(certificate), key: await pemOfKey(keys.privateKey) };
 }
 
-/** Issues a certificate that is signed by `ca` and does not outlive it. @throws Error if the CA cannot be parsed */
+/**
+ * Issues a certificate that is signed by `ca` and does not outlive it, followed by the intermediate CAs. @throws Error
+ * if the CA cannot be parsed
+ */
 export async function issueLeaf(ca: KeyPair, request: LeafRequest, nowMs: number): Promise<KeyPair> {
-  const signer = new X509Certificate(ca.certificate);
+  const chain = withSignerFirst(ca);
+  const signer = new X509Certificate(chain);
   const { signingKey, signingAlgorithm } = await signerOf(ca.key);
   const keys = await newKeys();
   const { notBefore, notAfter } = validity(nowMs, request.lifeMs);
@@ -66,7 +71,8 @@ export async function issueLeaf(ca: KeyPair, request: LeafRequest, nowMs: number
       notAfter: notAfter < signer.notAfter ? notAfter : signer.notAfter,
       serialNumber: newSerial(),
       subject: request.commonName === '' ? NAMELESS_SUBJECT : [{ CN: [request.commonName] }],
-      issuer: signer.subject,
+      // The text of a name does not say how the name is encoded, and etcd compares the encodings.
+      issuer: signer.subjectName,
       publicKey: keys.publicKey,
       signingKey,
       signingAlgorithm,
@@ -74,7 +80,7 @@ export async function issueLeaf(ca: KeyPair, request: LeafRequest, nowMs: number
     },
     webcrypto,
   );
-  return { certificate: pemOf(certificate), key: await pemOfKey(keys.privateKey) };
+  return { certificate: pemOf(certificate) + intermediatesOf(chain), key: await pemOfKey(keys.privateKey) };
 }
 
 async function leafExtensions(
@@ -86,12 +92,14 @@ async function leafExtensions(
     ...dnsNames.map((value) => ({ type: 'dns' as const, value })),
     ...ipAddresses.map((value) => ({ type: 'ip' as const, value })),
   ];
+  // Tools compute key identifiers in different ways, so the identifier of the CA is copied.
+  const keyId = signer.getExtension(SubjectKeyIdentifierExtension)?.keyId;
   return [
     new BasicConstraintsExtension(false, undefined, true),
     new KeyUsagesExtension(KeyUsageFlags.digitalSignature, true),
     new ExtendedKeyUsageExtension(usages.map((usage) => USAGES[usage])),
     await SubjectKeyIdentifierExtension.create(keys.publicKey, false, webcrypto),
-    await AuthorityKeyIdentifierExtension.create(signer, false, webcrypto),
+    ...(keyId === undefined ? [] : [new AuthorityKeyIdentifierExtension(keyId)]),
     ...(names.length === 0 ? [] : [new SubjectAlternativeNameExtension(names)]),
   ];
 }

@@ -4,7 +4,13 @@ import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts'
 import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import type { StoredLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
-import { certificatesIn, isKeyOf, isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import {
+  certificatesIn,
+  isCompleteChainOf,
+  isKeyOf,
+  isSignedBy,
+  readCertificate,
+} from '../../adapters/pki/read-certificate.ts';
 import { pairIn, secretOf } from '../../cluster/tls-secrets.ts';
 import type { LeafName, Side } from '../../model/mounted-certificate-state.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
@@ -128,7 +134,7 @@ export function readLeaf(
     facts,
     hasItsKey: isKeyOf(pair.certificate, pair.key),
     isCurrent: [ca.current, signerOf(ca)].some(({ certificate }) =>
-      isSignedBy(pair.certificate, certificate),
+      isCompleteChainOf(pair.certificate, certificate),
     ),
     hasTrust: data.get('ca.crt') === trustBundleOf(ca, side),
   };

@@ -2,7 +2,12 @@
 
 import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
-import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import {
+  certificatesIn,
+  isKeyOf,
+  readCertificate,
+  withSignerFirst,
+} from '../../adapters/pki/read-certificate.ts';
 import {
   type ProvidedCertificates,
   type ProvidedPems,
@@ -67,8 +72,11 @@ async function readCa(
     return { kind: 'own' };
   }
   const data = dataIn(secret);
-  const certificate = certificatesIn(data.get('tls.crt') ?? data.get('ca.crt') ?? '').join('');
-  const pair = { certificate, key: data.get('tls.key') ?? '' };
+  const key = data.get('tls.key') ?? '';
+  const pair = {
+    certificate: withSignerFirst({ certificate: data.get('tls.crt') ?? data.get('ca.crt') ?? '', key }),
+    key,
+  };
   const why = caProblem(pair, nowMs());
   return why === undefined ? { kind: 'ca', pair } : certificateUnusable(`Secret ${caSecret} ${why}`);
 }
@@ -136,6 +144,9 @@ function caProblem(pair: KeyPair, nowMs: number): string | undefined {
   const facts = readCertificate(pair.certificate);
   if (facts === undefined) {
     return 'has no certificate in ca.crt. Store the CA certificate in ca.crt, in PEM format, and its key in tls.key.';
+  }
+  if (/ENCRYPTED( PRIVATE KEY-----)?$/m.test(pair.key)) {
+    return 'has an encrypted key in tls.key. Decrypt the key with `openssl pkey -in ca.key -out tls.key`, and store the result.';
   }
   if (!isKeyOf(pair.certificate, pair.key)) {
     return 'has no key in tls.key that matches the CA, so the operator cannot sign certificates. Add the key, or set certificateSecret in addition to caSecret.';

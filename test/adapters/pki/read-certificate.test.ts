@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
+import { certificatesIn, chainsTo } from '../../../src/adapters/pki/read-certificate.ts';
 import { isValidAt, validityText } from '../../../src/adapters/pki/validity.ts';
 import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { aForeignCa } from './third-party-ca.ts';
@@ -19,7 +19,7 @@ describe('a certificate', () => {
   it('chains to any trusted certificate, through the intermediates in its chain', async () => {
     const root = await aForeignCa('root', 'P-256', NOW_MS);
     const intermediate = await aForeignCa('between', 'P-256', NOW_MS, root);
-    const { certificate } = await issueLeaf(intermediate, REQUEST, NOW_MS);
+    const [certificate = ''] = certificatesIn((await issueLeaf(intermediate, REQUEST, NOW_MS)).certificate);
     assert.ok(
       chainsTo(certificate + intermediate.certificate, root.certificate),
       'intermediate in the chain',

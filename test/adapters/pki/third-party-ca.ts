@@ -2,8 +2,9 @@
  * Third-party CAs for tests: CAs with other key types, intermediate CAs, and self-signed certificates that are not CAs.
  */
 import 'reflect-metadata';
-import { webcrypto } from 'node:crypto';
+import { createPrivateKey, webcrypto } from 'node:crypto';
 import {
+  AuthorityKeyIdentifierExtension,
   BasicConstraintsExtension,
   KeyUsageFlags,
   KeyUsagesExtension,
@@ -93,4 +94,28 @@ async function newKeys(kind: KeyKind): Promise<webcrypto.CryptoKeyPair> {
     throw new Error(`failed to generate a key pair of type ${kind}`);
   }
   return keys;
+}
+
+/**
+ * Signs `leaf` again as commit d8f18d8e did: with an issuer name that was converted to text and back, and with a key
+ * identifier that was computed instead of copied. `ca` has an RSA or P-256 key.
+ */
+export async function aMisissuedLeaf(leaf: KeyPair, ca: KeyPair): Promise<KeyPair> {
+  const { subjectName, notBefore, notAfter, publicKey, extensions } = new X509Certificate(leaf.certificate);
+  const signer = new X509Certificate(ca.certificate);
+  const key = createPrivateKey(ca.key);
+  const signingAlgorithm = ALGORITHMS[key.asymmetricKeyType === 'rsa' ? 'RSA' : 'P-256'];
+  const der = key.export({ type: 'pkcs8', format: 'der' });
+  const certificate = await X509CertificateGenerator.create(
+    {
+      ...{ subject: subjectName, issuer: signer.subject, notBefore, notAfter, publicKey, signingAlgorithm },
+      signingKey: await webcrypto.subtle.importKey('pkcs8', der, signingAlgorithm, false, ['sign']),
+      extensions: [
+        ...extensions.filter((each) => !(each instanceof AuthorityKeyIdentifierExtension)),
+        await AuthorityKeyIdentifierExtension.create(signer, false, webcrypto),
+      ],
+    },
+    webcrypto,
+  );
+  return { certificate: `${certificate.toString('pem')}\n`, key: leaf.key };
 }
