@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
+# Sources: sha256:fc6d4ee9bd0c92fb9ec99740ea43f42153002bdbbef285473d2384bcbbd7ab09
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -9,6 +9,7 @@ export const API_FILES = [
   'pod-template-spec',
   'storage-spec',
   'security-spec',
+  'jwt-spec',
   'migration',
   'cluster-status',
   'etcd-backup',

@@ -35,7 +35,7 @@ export const BITNAMI_VALUES: SchemaNode = closed({
   image: closed({ debug: only(false) }),
   auth: closed({
     rbac: closed({ enabled: BOOLEAN, allowNoneAuthentication: BOOLEAN }),
-    token: closed({ enabled: only(false), type: only('simple') }),
+    token: closed({ enabled: BOOLEAN }),
     ...{ client: PLAIN_TEXT, peer: PLAIN_TEXT },
     tls: FOR_THE_PARENT,
   }),

@@ -25,6 +25,7 @@ import { podTemplate } from '../../src/resources/pod-template.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { POD_ADDRESS_VARIABLE, RESTORE_PORT } from '../../src/resources/restore/restore-job-config.ts';
 import { clientService, peerService } from '../../src/resources/services.ts';
+import { etcdOptionsOf, signingKeyPartsOf } from '../../src/resources/token-signing-key.ts';
 import { resolveStandaloneSpec } from '../generate-standalone.ts';
 import { chartAlerts } from '../monitoring/rule-file.ts';
 
@@ -49,6 +50,7 @@ export function chartParts(): object {
     clientPorts: clientService(plain).spec.ports,
     jobs: jobsOf(plain),
     tlsVolumes: tlsVolumes(NAME, tlsModeOf('tls-generated')),
+    jwt: jwtParts(),
     paths: { storeSecrets: SECRETS_PATH, backups: BACKUPS_PATH },
     storeSecrets: Object.fromEntries(
       (['S3', 'GCS', 'Azure', 'Local'] as const).map((type) => [type, storeItemsOf(type)]),
@@ -68,6 +70,12 @@ function resolvedFor(security: ChartSecurity): ResolvedSpec {
     settings: { ...base.settings, clusterDomain: DOMAIN },
     tls: security === 'none' ? undefined : tls,
   };
+}
+
+function jwtParts(): object {
+  const spec = { security: { auth: { enabled: true, jwt: { signingKeySecret: { name: '' } } } } };
+  const flag = etcdOptionsOf(spec)?.extraArgs?.['auth-token']?.replace(/,sign-method=.*/, '');
+  return { flag, ...signingKeyPartsOf(spec) };
 }
 
 /** The digests restart the members during a CA rotation, which the chart does not do. */
@@ -136,7 +144,16 @@ function chartRules(): object {
     rule('secrets', [], 'create'),
     rule(
       'secrets',
-      [NAME, caSecret, serverSecret, peerSecret, agentSecret, clientSecret, connectionSecret],
+      [
+        NAME,
+        `${NAME}-jwt-token`,
+        caSecret,
+        serverSecret,
+        peerSecret,
+        agentSecret,
+        clientSecret,
+        connectionSecret,
+      ],
       'get',
       'update',
     ),

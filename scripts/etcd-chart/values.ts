@@ -3,6 +3,7 @@
 import { connectionKeysOf } from '../../src/api/connection-secret-keys.ts';
 import { REPOSITORY_DEFAULT } from '../../src/api/validation/image-rules.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
+import { SIGN_METHODS, SIGNING_KEY_FILE, TOKEN_TTL } from '../../src/resources/token-signing-key.ts';
 import { BACKUP_VALUES } from './backup-values.ts';
 import type { SchemaNode } from './schema-builders.ts';
 import {
@@ -100,6 +101,24 @@ const SECURITY = {
       ),
       existingSecret: value('', 'A Secret of yours that has the password.'),
       existingSecretPasswordKey: value('', 'The key of the password. The default is `etcd-root-password`.'),
+    }),
+    token: section('The tokens of clients that use a password. JWTs stay valid when members restart.', {
+      type: value(
+        '',
+        '`simple` or `jwt`. The default is `jwt` if `signMethod`, `ttl` or `privateKey.existingSecret` is set, or if Helm finds the Secret `NAME-jwt-token`.',
+        { enum: ['', 'simple', 'jwt'] },
+      ),
+      privateKey: section('The key that signs JWTs.', {
+        existingSecret: value(
+          '',
+          'A Secret of yours that has the key. By default, a key is generated once and stored in the Secret `NAME-jwt-token`.',
+        ),
+        filename: value(SIGNING_KEY_FILE, 'The entry of the Secret.', { pattern: '^[-._a-zA-Z0-9]+$' }),
+      }),
+      signMethod: value('', 'The signing method of JWTs. The default is `RS256`.', {
+        enum: ['', ...SIGN_METHODS],
+      }),
+      ttl: value('', 'How long a JWT is valid. The default is `10m`.', { pattern: `^$|${TOKEN_TTL.source}` }),
     }),
   }),
   tls: section('Mutual TLS for clients and members. Only `extraSANs` can change after the installation.', {

@@ -90,6 +90,7 @@ export const CONDITION_REASONS = [
   'OptionsInvalid',
   'StepNotSupported',
   'PasswordUnusable',
+  'SigningKeyUnusable',
   'ClusterDomainWrong',
   'ObjectRefused',
   'NameTaken',

@@ -40,6 +40,10 @@ const configSchema = v.object({
   /** Whether `rootPasswordSecret` belongs to the user. */
   isPasswordProvided: v.boolean(),
   tlsSecret: text,
+  /** The key that signs JWTs. `isProvided` says whether its Secret belongs to the user. */
+  signingKey: v.exactOptional(v.object({ name: text, key: text, signMethod: text, isProvided: v.boolean() })),
+  /** Set if the values select simple tokens, or set the etcd flag `auth-token`. */
+  declinesJwt: v.exactOptional(v.boolean()),
   extraSANs: v.array(text),
   skipsHealthChecks: v.boolean(),
   backup: v.nullable(backupSchema),

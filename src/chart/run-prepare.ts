@@ -19,6 +19,7 @@ import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
 import { checkOldStatefulSet, handOverPods, surveyOldCluster } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
 import { writeSecrets } from './write-secrets.ts';
+import { findSigningKeyProblem } from './write-signing-key.ts';
 
 /** Shorter than Helm's default timeout of five minutes, so that Helm shows the reason. */
 const WAIT_MS_MAX = 2 * 60_000;
@@ -169,7 +170,8 @@ async function findObjection(
   const problem =
     objection?.kind === 'refuse' || isAppliedAgain || config.skipsHealthChecks
       ? undefined
-      : await findCertificateToRefuse(context, restarts, signal);
+      : ((await findCertificateToRefuse(context, restarts, signal)) ??
+        (restarts ? await findSigningKeyProblem(context, signal) : undefined));
   return problem === undefined ? objection : { kind: 'refuse', message: `${problem} ${TO_SKIP_CHECKS}` };
 }
 
@@ -180,7 +182,7 @@ async function switchFromOldChart(
   signal: AbortSignal,
 ): Promise<Objection> {
   const { config, http } = context;
-  const unfit = checkOldStatefulSet(config, liveSet);
+  const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
   if (unfit !== undefined) {
     return { kind: 'refuse', message: unfit };
   }

@@ -19,6 +19,7 @@ import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import { DATA_VOLUME } from '../resources/object-names.ts';
 import { PORTS } from '../resources/ports.ts';
+import { parseJwtFlag, readForeignEtcdContainer } from '../resources/read/foreign-etcd-container.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { readStatefulSet } from '../resources/read/parse-kubernetes-objects.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
@@ -58,10 +59,8 @@ type OldCluster = {
 const USE_MIGRATION = 'Use a live migration to an EtcdCluster, or restore a snapshot into a new release.';
 
 /** Returns why the StatefulSet of another chart cannot be switched, or undefined if it can. Pure. */
-export function checkOldStatefulSet(
-  { name, size, security }: ChartConfig,
-  set: LiveObject,
-): string | undefined {
+export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): string | undefined {
+  const { name, size, security } = config;
   const { spec } = v.parse(setSchema, set);
   const etcd = spec.template.spec.containers.find((container) => container.name === ETCD_CONTAINER);
   if (
@@ -86,8 +85,32 @@ export function checkOldStatefulSet(
   }
   const replicas = readStatefulSet(set)?.replicas;
   return replicas === size
-    ? undefined
+    ? checkOldTokens(config, set)
     : `The size must not change during the switch. Set replicaCount=${replicas}.`;
+}
+
+/** Old and new members serve together during the switch, so they must accept each other's JWTs. */
+function checkOldTokens(
+  { name, security, signingKey, declinesJwt }: ChartConfig,
+  set: LiveObject,
+): string | undefined {
+  const old = readForeignEtcdContainer(Object(set['spec']).template.spec);
+  const { keyPath, signMethod } = parseJwtFlag(old.flagOf('auth-token')) ?? {};
+  const entry = old.secretAt(keyPath);
+  const isSame =
+    signingKey?.name === entry?.name &&
+    signingKey?.key === entry?.key &&
+    signingKey?.signMethod === signMethod;
+  if (entry === undefined || security === 'none' || declinesJwt === true || isSame) {
+    return undefined;
+  }
+  const values = [
+    `type=jwt`,
+    `signMethod=${signMethod}`,
+    `privateKey.filename=${entry.key}`,
+    `privateKey.existingSecret=${entry.name === `${name}-jwt-token` ? '""' : entry.name}`,
+  ].map((each) => `auth.token.${each}`);
+  return `The new members would reject the tokens of the old members. To keep the signing key, set ${values.join(', ')}. To make clients authenticate again, set auth.token.type=simple.`;
 }
 
 /** Queries the peer port of every old member, which needs no password. */

@@ -22,6 +22,7 @@ import { type ChartContext, readObject } from './job-context.ts';
 import type { ReleaseFacts } from './observe-release.ts';
 import { readOwn, store, type WriteMode } from './own-secrets.ts';
 import { writeCertificates } from './write-certificates.ts';
+import { writeSigningKey } from './write-signing-key.ts';
 
 /** Set in the hook if the values contain the root password, because Helm creates that Secret after the hook. */
 const PASSWORD_VARIABLE = 'QUORATE_ROOT_PASSWORD';
@@ -40,6 +41,7 @@ export async function writeSecrets(
   await replaceRetiredPassword(context, release, published, signal);
   await ensurePasswordSecret(context, release, signal);
   const desired = await readDesiredPassword(context, signal);
+  const keyProblem = await writeSigningKey(context, signal);
   const certificateProblem = await writeCertificates(context, release, mode, signal);
   const missing = certificateProblem ?? desired.why;
   // An application must not start with a connection Secret that lacks its credentials.
@@ -66,7 +68,7 @@ export async function writeSecrets(
     isNew ? 'update' : mode,
     signal,
   );
-  return missing;
+  return missing ?? keyProblem;
 }
 
 /** Returns neither field if authentication is disabled. */

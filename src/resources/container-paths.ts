@@ -14,6 +14,9 @@ export const GATE_PATH = `${GATE_DIRECTORY}/etcd.yaml`;
 /** The mount path of the certificates, with one subdirectory each for client, peer and agent. */
 export const TLS_PATH = '/etc/quorate/tls';
 
+/** The mount path of the key that signs JWTs. Only the etcd container has it. */
+export const SIGNING_KEY_DIRECTORY = '/etc/quorate/token';
+
 /** The mount path of the credentials for the source of a live migration. */
 export const SOURCE_PATH = '/etc/quorate/source';
 

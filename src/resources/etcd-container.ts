@@ -7,6 +7,7 @@ import { tlsMountsOf } from './pod-tls-volumes.ts';
 import { GATE_VOLUME } from './pod-volumes.ts';
 import { PORTS } from './ports.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
+import { signingKeyPartsOf } from './token-signing-key.ts';
 
 /** The name of the etcd container, for `kubectl logs` and for programs that read a Pod's status. */
 export const ETCD_CONTAINER = 'etcd';
@@ -37,6 +38,7 @@ export function etcdContainer(resolved: ResolvedSpec): Container {
       { name: DATA_VOLUME, mountPath: VOLUME_PATH },
       { name: GATE_VOLUME, mountPath: GATE_DIRECTORY, readOnly: true },
       ...tlsMountsOf(resolved, 'etcd'),
+      ...signingKeyPartsOf(spec).mounts,
     ],
     lifecycle: { preStop: { httpGet: { path: '/leave', port: PORTS.agent } } },
     ...etcdProbesOf(version),

@@ -2,6 +2,7 @@ import { DATA_VOLUME } from './object-names.ts';
 import { type TlsVolume, tlsVolumesOf } from './pod-tls-volumes.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 import { migrationPartsOf } from './source-credentials.ts';
+import { signingKeyPartsOf } from './token-signing-key.ts';
 import { emptyDirLimitOf } from './volume-size-for-agent.ts';
 
 /** The name of the volume that contains the gate. */
@@ -60,6 +61,7 @@ export function volumesOf(resolved: ResolvedSpec): readonly Volume[] {
     gateVolume,
     apiAccess,
     ...tlsVolumesOf(resolved),
+    ...signingKeyPartsOf(spec).volumes,
     ...migrationPartsOf(resolved).volumes,
   ];
   return spec.storage?.medium === 'Ephemeral'

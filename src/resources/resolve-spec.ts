@@ -16,6 +16,7 @@ import { validatePodPatch } from './pod-template.ts';
 import type { ClusterSource, ResolvedSpec } from './resolved-spec.ts';
 import { etcdOptionsText } from './serialize-etcd-options.ts';
 import type { ResolvedTls } from './tls-mode.ts';
+import { etcdOptionsOf } from './token-signing-key.ts';
 
 /**
  * Applies defaults and checks the inputs of the object builders, or returns the problem that prevents building. The
@@ -41,7 +42,7 @@ export function resolveSpec(
   if (typeof image !== 'string') {
     return image;
   }
-  const options = etcdOptionsText(spec.etcd, version);
+  const options = etcdOptionsText(etcdOptionsOf(spec), version);
   if (typeof options !== 'string') {
     return options;
   }

@@ -114,6 +114,18 @@ export const AUTH_CASES: readonly RuleCase<EtcdClusterSpec>[] = [
     invalid: [withAuth({ users: [{ name: 'root', passwordSecret }] })],
     valid: [withAuth({ rootPasswordSecret: passwordSecret })],
   }),
+  ...casesOf<EtcdClusterSpec>('one-token-setting', {
+    invalid: [
+      {
+        ...withAuth({ jwt: { signingKeySecret: { name: 'key' } } }),
+        etcd: { extraArgs: { 'auth-token': 'simple' } },
+      },
+    ],
+    valid: [
+      withAuth({ jwt: { signingKeySecret: { name: 'key' }, signMethod: 'ES256', ttl: '1h30m' } }),
+      { ...withAuth({}), etcd: { extraArgs: { 'auth-token': 'jwt,priv-key=/key,sign-method=ES256' } } },
+    ],
+  }),
   ...casesOf<EtcdClusterSpec>('operator-is-no-user', {
     invalid: [withAuth({ users: [{ name: 'app' }, { name: 'quorate-operator' }] })],
     valid: [withAuth({ users: [{ name: 'operator' }, { name: 'etcd-client' }] })],

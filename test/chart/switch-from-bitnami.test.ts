@@ -10,11 +10,19 @@ function oldSet(variables: readonly string[], container = {}, claim = 'data') {
   const spec = {
     replicas: 3,
     volumeClaimTemplates: [{ metadata: { name: claim } }],
-    template: { spec: { containers } },
+    template: { spec: { containers, volumes: [{ name: 'jwt', secret: { secretName: 'signing' } }] } },
   };
   return { metadata: { name: 'demo', uid: 'uid', resourceVersion: '1' }, spec };
 }
 const PRE_STOP = { lifecycle: { preStop: {} } };
+const WITH_JWT = oldSet([], {
+  env: [
+    { name: 'ETCD_ROOT_PASSWORD' },
+    { name: 'ETCD_AUTH_TOKEN', value: 'jwt,priv-key=/jwt/key,sign-method=RS256' },
+  ],
+  volumeMounts: [{ name: 'jwt', mountPath: '/jwt/' }],
+});
+const signingKey = { name: 'signing', key: 'key', signMethod: 'RS256', isProvided: true };
 
 for (const [title, change, set, expected] of [
   ['a release without authentication', {}, oldSet([], PRE_STOP), /^$/],
@@ -26,6 +34,15 @@ for (const [title, change, set, expected] of [
     oldSet(['ETCD_ROOT_PASSWORD'], PRE_STOP),
     /removeMemberOnContainerTermination/,
   ],
+  ['JWTs that the values drop', { security: 'password' }, WITH_JWT, /type=jwt.*existingSecret=signing/],
+  ['JWTs with the same key', { security: 'password', signingKey }, WITH_JWT, /^$/],
+  [
+    'JWTs with another method',
+    { security: 'password', signingKey: { ...signingKey, signMethod: 'PS256' } },
+    WITH_JWT,
+    /signMethod=RS256/,
+  ],
+  ['JWTs that the values decline', { security: 'password', declinesJwt: true }, WITH_JWT, /^$/],
   ['peer TLS', {}, oldSet(['ETCD_PEER_AUTO_TLS']), /uses TLS/],
   ['no persistent volume', {}, oldSet([], {}, 'other'), /no PVC template/],
   ['another size', { size: 5 }, oldSet([]), /replicaCount=3/],

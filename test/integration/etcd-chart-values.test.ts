@@ -136,7 +136,36 @@ it('accepts the values of Mayastor', () => {
   assert.equal(set.spec.volumeClaimTemplates[0].spec.storageClassName, 'mayastor-etcd-localpv');
 });
 
+it('issues JWTs with the values of the Bitnami chart, and otherwise leaves the tokens alone', () => {
+  const flagOf = (values: object) => render(values).options.extraArgs['auth-token'];
+  const start = 'jwt,priv-key=/etc/quorate/token/jwt-token.pem';
+  assert.equal(
+    flagOf({ auth: { token: { enabled: true, type: 'jwt' } } }),
+    `${start},sign-method=RS256,ttl=10m`,
+  );
+  for (const token of [{}, null, { type: 'simple', ttl: '1h' }, { enabled: false, type: 'jwt' }]) {
+    assert.equal(flagOf({ auth: { token } }), undefined);
+  }
+  assert.equal(flagOf({ extraArgs: { 'auth-token': 'jwt,priv-key=/own' } }), 'jwt,priv-key=/own');
+  const privateKey = { existingSecret: 'signing', filename: 'key' };
+  const { pod, options, all } = render({ auth: { token: { privateKey, signMethod: 'ES256', ttl: '60m' } } });
+  assert.equal(options.extraArgs['auth-token'], `${start},sign-method=ES256,ttl=60m`);
+  assert.deepEqual(pod.volumes.at(-1).projected.sources, [
+    { secret: { name: 'signing', items: [{ key: 'key', path: 'jwt-token.pem' }] } },
+  ]);
+  assert.equal(pod.containers[0].volumeMounts.at(-1).mountPath, '/etc/quorate/token');
+  for (const job of all('Job')) {
+    const { signingKey } = parseChartConfig(job.spec.template.spec.containers[0].env.at(-1).value);
+    assert.deepEqual(signingKey, { name: 'signing', key: 'key', signMethod: 'ES256', isProvided: true });
+  }
+});
+
 for (const [values, name] of [
+  [
+    { auth: { token: { type: 'jwt' } }, extraArgs: { 'auth-token': 'simple' } },
+    /auth.token cannot be combined/,
+  ],
+  [{ auth: { token: { ttl: '0s' } } }, /auth.token.ttl/],
   [{ sidecars: [] }, /sidecars/],
   [{ disasterRecovery: { enabled: true } }, /disasterRecovery.enabled/],
   [{ auth: { client: { secureTransport: true } } }, /auth.client.secureTransport/],

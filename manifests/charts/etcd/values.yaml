@@ -82,6 +82,22 @@ auth:
     existingSecret: ""
     # The key of the password. The default is `etcd-root-password`.
     existingSecretPasswordKey: ""
+  # The tokens of clients that use a password. JWTs stay valid when members restart.
+  token:
+    # `simple` or `jwt`. The default is `jwt` if `signMethod`, `ttl` or `privateKey.existingSecret` is set, or
+    # if Helm finds the Secret `NAME-jwt-token`.
+    type: ""
+    # The key that signs JWTs.
+    privateKey:
+      # A Secret of yours that has the key. By default, a key is generated once and stored in the Secret
+      # `NAME-jwt-token`.
+      existingSecret: ""
+      # The entry of the Secret.
+      filename: jwt-token.pem
+    # The signing method of JWTs. The default is `RS256`.
+    signMethod: ""
+    # How long a JWT is valid. The default is `10m`.
+    ttl: ""
 
 # Mutual TLS for clients and members. Only `extraSANs` can change after the installation.
 tls:

@@ -61,6 +61,11 @@ export function isAuthDisabled(text: string): boolean {
   return text.includes('authentication is not enabled');
 }
 
+/** Returns whether etcd rejected a JWT because users or roles have changed since it was issued. */
+export function isTokenOutdated(text: string): boolean {
+  return text.includes('revision of auth store is old');
+}
+
 /** Returns whether etcd rejected a call because its revision is already compacted. */
 export function isAlreadyCompacted(text: string): boolean {
   return text.includes('required revision has been compacted');

@@ -10,8 +10,10 @@ import {
   type IWatchRequest,
   type IWatchResponse,
 } from 'etcd3';
+import { errorText } from '../../runtime/error-text.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { trustAnchors } from '../../runtime/trust-anchors.ts';
+import { isTokenOutdated } from './classify-error.ts';
 
 /** Connections to the members of one cluster, with one client per dialed URL. */
 export type Etcd3Clients = {
@@ -63,6 +65,16 @@ export class HashingEtcd3 extends Etcd3 {
       },
       invalidateMetadata: () => tokens.invalidate(),
     };
+    // etcd3 gets a new token only after the error for an invalid token. etcd has not applied the rejected call.
+    const exec = this.pool.exec.bind(this.pool);
+    this.pool.exec = <T>(...call: Parameters<typeof exec>) =>
+      exec<T>(...call).catch((error: unknown) => {
+        if (!isTokenOutdated(errorText(error))) {
+          throw error;
+        }
+        tokens.invalidate();
+        return exec<T>(...call);
+      });
   }
 
   leaseTimeToLive(lease: bigint, options: CallOptions): Promise<ILeaseTimeToLiveResponse> {

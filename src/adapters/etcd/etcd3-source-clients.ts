@@ -21,7 +21,7 @@ type SourceCredentials = {
 
 /** A password costs etcd one bcrypt hash, which takes seconds on a busy machine. */
 const AUTHENTICATE_MS = 5_000;
-/** The result of an authentication is reused for this long. A JWT is invalid after any change to users or roles. */
+/** The result of an authentication is reused for this long. */
 const TOKEN_MS = 60_000;
 /** A failure is also reused, so that a wrong password does not keep the source busy. */
 const FAILURE_MS = 2_000;

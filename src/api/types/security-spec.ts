@@ -1,5 +1,6 @@
 /** The security settings of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
 import type { ConnectionSecretSpec } from './connection-secret-spec.ts';
+import type { JwtSpec } from './jwt-spec.ts';
 import type { LocalReference, SubdomainName } from './kubernetes.ts';
 import type { TimeSpan } from './times.ts';
 
@@ -130,6 +131,11 @@ export interface AuthSpec {
    * @assumed false
    */
   readonly keepRootPassword?: boolean;
+  /**
+   * Makes etcd issue JSON Web Tokens to clients that authenticate with a password. If not set, etcd issues simple
+   * tokens, which a member forgets when it restarts. Cannot be combined with `auth-token` in `spec.etcd.extraArgs`.
+   */
+  readonly jwt?: JwtSpec;
   /**
    * The etcd users, in addition to root.
    * @listMapKey name

@@ -135,6 +135,15 @@ const AUTH_RULES: readonly Rule<EtcdClusterSpec>[] = [
       'security.auth.keepRootPassword leaves the password of root unchanged, but rootPasswordSecret sets that password: remove one of the two fields',
   },
   {
+    name: 'one-token-setting',
+    field: 'spec',
+    cel: `!(${celHas('self.security.auth.jwt')}) || !(${celHas('self.etcd.extraArgs')}) || !('auth-token' in self.etcd.extraArgs)`,
+    isSatisfied: ({ spec }) =>
+      spec.security?.auth?.jwt === undefined || spec.etcd?.extraArgs?.['auth-token'] === undefined,
+    message:
+      'security.auth.jwt sets the etcd option auth-token, but etcd.extraArgs also has that option: remove one of the two',
+  },
+  {
     name: 'root-has-its-own-secret',
     field: 'spec.security.auth',
     cel: `!has(self.users) || self.users.all(user, user.name != '${ROOT}')`,

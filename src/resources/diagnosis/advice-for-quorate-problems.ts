@@ -102,7 +102,14 @@ export const QUORATE_ROWS = [
   { cause: 'SecretsForbidden', reasons: ['SecretsForbidden'], command: grantSecretsAccess },
   {
     cause: 'SpecInvalid',
-    reasons: ['SpecInvalid', 'VersionUnsupported', 'RepositoryInvalid', 'OptionsInvalid', 'PasswordUnusable'],
+    reasons: [
+      'SpecInvalid',
+      'VersionUnsupported',
+      'RepositoryInvalid',
+      'OptionsInvalid',
+      'PasswordUnusable',
+      'SigningKeyUnusable',
+    ],
     command: runOnCluster('edit'),
   },
   {

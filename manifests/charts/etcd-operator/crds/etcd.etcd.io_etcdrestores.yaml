@@ -875,6 +875,54 @@ spec:
                                 generating a password. Cannot be combined with `rootPasswordSecret`. When
                                 absent: false."
                               type: boolean
+                            jwt:
+                              description: Makes etcd issue JSON Web Tokens to clients that authenticate with a password. If not set, etcd
+                                issues simple tokens, which a member forgets when it restarts. Cannot be
+                                combined with `auth-token` in `spec.etcd.extraArgs`.
+                              type: object
+                              required:
+                                - signingKeySecret
+                              properties:
+                                signingKeySecret:
+                                  description: The Secret with the key that signs the tokens. etcd reads the key only at startup. To replace the
+                                    key, name another Secret here, which restarts the members.
+                                  type: object
+                                  required:
+                                    - name
+                                  properties:
+                                    key:
+                                      description: "The entry of the Secret that has the signing key. When absent: jwt-token.pem."
+                                      type: string
+                                      pattern: ^[-._a-zA-Z0-9]+$
+                                      maxLength: 253
+                                    name:
+                                      description: The name of the object.
+                                      type: string
+                                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                      maxLength: 253
+                                signMethod:
+                                  description: "The signing method. `RS` and `PS` need an RSA key, and `ES` needs an ECDSA key with the curve
+                                    P-256, P-384 or P-521 respectively, in PEM format. `HS` uses the bytes of
+                                    the key as they are. When absent: RS256."
+                                  type: string
+                                  enum:
+                                    - RS256
+                                    - RS384
+                                    - RS512
+                                    - PS256
+                                    - PS384
+                                    - PS512
+                                    - ES256
+                                    - ES384
+                                    - ES512
+                                    - HS256
+                                    - HS384
+                                    - HS512
+                                ttl:
+                                  description: "How long a token is valid, such as `10m` or `1h30m`. When absent: 5m."
+                                  type: string
+                                  pattern: ^[1-9][0-9]{0,5}[smh]([0-9]{1,2}[sm]){0,2}$
+                                  maxLength: 13
                             users:
                               description: The etcd users, in addition to root.
                               type: array
@@ -1902,6 +1950,10 @@ spec:
                         self.storage.medium == 'Ephemeral')"
                       message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
                         least 1 member, or delete the cluster"
+                    - rule: "!(has(self.security) && has(self.security.auth) && has(self.security.auth.jwt)) || !(has(self.etcd) &&
+                        has(self.etcd.extraArgs)) || !('auth-token' in self.etcd.extraArgs)"
+                      message: "security.auth.jwt sets the etcd option auth-token, but etcd.extraArgs also has that option: remove
+                        one of the two"
                     - rule: "!has(self.ipFamilies) || self.ipFamilies.size() < 2 || (self.ipFamilies[0] != self.ipFamilies[1] &&
                         (!has(self.ipFamilyPolicy) || self.ipFamilyPolicy != 'SingleStack'))"
                       message: "ipFamilies with two entries must list IPv4 and IPv6 once each, and cannot be used with

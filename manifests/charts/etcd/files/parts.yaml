@@ -1229,6 +1229,22 @@ tlsVolumes:
                 - key: "ca.crt"
                   path: "ca.crt"
     mountPath: "/etc/quorate/tls/client"
+jwt:
+  flag: "jwt,priv-key=/etc/quorate/token/jwt-token.pem"
+  volumes:
+    - name: "token-signing-key"
+      projected:
+        defaultMode: 288
+        sources:
+          - secret:
+              name: ""
+              items:
+                - key: "jwt-token.pem"
+                  path: "jwt-token.pem"
+  mounts:
+    - name: "token-signing-key"
+      mountPath: "/etc/quorate/token"
+      readOnly: true
 paths:
   storeSecrets: "/etc/quorate/store"
   backups: "/backups"
@@ -1391,6 +1407,7 @@ rules:
         - "secrets"
       resourceNames:
         - "__NAME__"
+        - "__NAME__-jwt-token"
         - "__NAME__-ca"
         - "__NAME__-server-tls"
         - "__NAME__-peer-tls"
@@ -1478,6 +1495,7 @@ rules:
         - "secrets"
       resourceNames:
         - "__NAME__"
+        - "__NAME__-jwt-token"
         - "__NAME__-ca"
         - "__NAME__-server-tls"
         - "__NAME__-peer-tls"

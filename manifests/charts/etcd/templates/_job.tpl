@@ -96,7 +96,7 @@
 {{- if eq .task "backup" -}}
 {{- $secrets = list -}}
 {{- else if ne .task "agent" -}}
-{{- $secrets = append $secrets .root.Values.tls.existingSecret -}}
+{{- $secrets = concat $secrets (list .root.Values.tls.existingSecret (include "etcd.token" .root | fromJson).privateKey.existingSecret) -}}
 {{- else if ne (include "etcd.security" .root) "none" -}}
 {{- $rules = concat $rules $all.password -}}
 {{- end -}}

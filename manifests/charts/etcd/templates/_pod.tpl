@@ -91,6 +91,15 @@
 {{- end -}}
 {{- end -}}
 
+{{- with include "etcd.signingKey" . | default "{}" | fromJson -}}
+{{- $jwt := (include "etcd.parts" $ | fromYaml).jwt -}}
+{{- $secret := (first (first $jwt.volumes).projected.sources).secret -}}
+{{- $_ := set $secret "name" .name -}}
+{{- $_ := set (first $secret.items) "key" .key -}}
+{{- $_ := set $spec "volumes" (concat $spec.volumes $jwt.volumes) -}}
+{{- $_ := set $etcd "volumeMounts" (concat $etcd.volumeMounts $jwt.mounts) -}}
+{{- end -}}
+
 {{- if $values.volumePermissions.enabled -}}
 {{- $owner := printf "%d:%d" (int $values.containerSecurityContext.runAsUser) (int $values.podSecurityContext.fsGroup) -}}
 {{- $data := first $etcd.volumeMounts -}}

@@ -50,8 +50,8 @@ true
 {{- if kindIs "float64" . }}{{ int64 . }}{{ else }}{{ . }}{{ end -}}
 {{- end -}}
 
-{{/* The etcd flags that the values set, as JSON. etcd ignores ETCD_* variables if it has a configuration file. */}}
-{{- define "etcd.flags" -}}
+{{/* The etcd flags that the values name, as JSON. etcd ignores ETCD_* variables if it has a configuration file. */}}
+{{- define "etcd.namedFlags" -}}
 {{- $flags := dict -}}
 {{- with include "etcd.text" .Values.autoCompactionRetention -}}
 {{- $flags = dict "auto-compaction-retention" . "auto-compaction-mode" ($.Values.autoCompactionMode | default "periodic") -}}
@@ -64,6 +64,45 @@ true
 {{- end -}}
 {{- end -}}
 {{- range $name, $value := .Values.extraArgs }}{{ $_ := set $flags $name (include "etcd.text" $value) }}{{ end -}}
+{{- toJson $flags -}}
+{{- end -}}
+
+{{/* The values auth.token as JSON. With --reuse-values, a release of an older chart has no defaults for them. */}}
+{{- define "etcd.token" -}}
+{{- $defaults := dict "type" "" "privateKey" (dict "existingSecret" "" "filename" "jwt-token.pem") -}}
+{{- merge (.Values.auth.token | default dict | deepCopy) $defaults | toJson -}}
+{{- end -}}
+
+{{/* Not empty if the values rule out JWTs with a key that the chart mounts. */}}
+{{- define "etcd.declinesJwt" -}}
+{{- $token := include "etcd.token" . | fromJson -}}
+{{- if or (eq $token.type "simple") (not (dig "enabled" true $token)) -}}
+true
+{{- else if hasKey (include "etcd.namedFlags" . | fromJson) "auth-token" -}}
+{{- if or $token.type $token.signMethod $token.ttl $token.privateKey.existingSecret }}{{ fail "auth.token cannot be combined with the etcd flag auth-token (ETCD_AUTH_TOKEN) in extraArgs or extraEnvVars. Remove one of them." }}{{ end -}}
+true
+{{- end -}}
+{{- end -}}
+
+{{/* The key that signs JWTs as JSON, or nothing. The Bitnami chart issues JWTs by default, and leaves its Secret. */}}
+{{- define "etcd.signingKey" -}}
+{{- $token := include "etcd.token" . | fromJson -}}
+{{- $provided := $token.privateKey.existingSecret -}}
+{{- $name := $provided | default (printf "%s-jwt-token" (include "etcd.fullname" .)) -}}
+{{- if and (include "etcd.hasAuth" .) (not (include "etcd.declinesJwt" .)) -}}
+{{- if or $token.type $token.signMethod $token.ttl $provided (lookup "v1" "Secret" .Release.Namespace $name) -}}
+{{- dict "name" $name "key" $token.privateKey.filename "signMethod" ($token.signMethod | default "RS256") "isProvided" (not (empty $provided)) | toJson -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* All etcd flags that the values set, as JSON. */}}
+{{- define "etcd.flags" -}}
+{{- $flags := include "etcd.namedFlags" . | fromJson -}}
+{{- with include "etcd.signingKey" . -}}
+{{- $start := (include "etcd.parts" $ | fromYaml).jwt.flag -}}
+{{- $_ := set $flags "auth-token" (printf "%s,sign-method=%s,ttl=%s" $start (fromJson .).signMethod ((include "etcd.token" $ | fromJson).ttl | default "10m")) -}}
+{{- end -}}
 {{- toJson $flags -}}
 {{- end -}}
 
@@ -134,6 +173,8 @@ true
 {{- range $field, $value := dict "name" (include "etcd.fullname" .) "namespace" .Release.Namespace "clusterDomain" $values.clusterDomain "size" (int $values.replicaCount) "version" (include "etcd.version" .) "options" (include "etcd.options" . | fromJson) "volumeSize" $values.persistence.size "isPasswordProvided" (not (empty $values.auth.rbac.existingSecret)) "tlsSecret" $values.tls.existingSecret "extraSANs" $values.tls.extraSANs "skipsHealthChecks" $values.skipHealthChecks "backup" nil -}}
 {{- $_ := set $config $field $value -}}
 {{- end -}}
+{{- with include "etcd.signingKey" . }}{{ $_ := set $config "signingKey" (fromJson .) }}{{ end -}}
+{{- if include "etcd.declinesJwt" . }}{{ $_ := set $config "declinesJwt" true }}{{ end -}}
 {{- with include "etcd.store" . -}}
 {{- $backup := pick $values.backup "credentialsSecret" "caSecret" "encryptionKeySecret" "compression" -}}
 {{- $_ := set $backup "store" (fromJson .) -}}

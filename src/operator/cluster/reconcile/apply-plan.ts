@@ -21,6 +21,7 @@ import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-object
 import { applyOldDataDecision } from './apply-preexisting-data-decision.ts';
 import { awaitRestore, freezeForRestore } from './await-restore.ts';
 import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
+import { checkSigningKey } from './check-signing-key.ts';
 import { createMemberPvcs } from './create-pvcs.ts';
 import { deleteVolumes } from './delete-volumes.ts';
 import { ensureClusterFinalizer } from './ensure-finalizer.ts';
@@ -78,6 +79,7 @@ const STEPS: readonly ReconcileStep[] = [
   beginRecovery,
   applyOldDataDecision,
   freezeForRestore,
+  checkSigningKey,
   correctStorage,
   replaceClaimTemplate,
   createMemberPvcs,
