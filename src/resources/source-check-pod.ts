@@ -22,6 +22,7 @@ const SECONDS_MAX = 300;
 export const sourceCheckConfigSchema = v.object({
   endpoints: v.array(v.string()),
   hasPeerAutoTls: v.boolean(),
+  caFile: v.optional(v.string(), 'ca.crt'),
 });
 
 export const sourceCheckResultSchema = v.object({
@@ -31,6 +32,8 @@ export const sourceCheckResultSchema = v.object({
   quotaBytes: v.exactOptional(v.number()),
   /** The key of the CA Secret that holds the CA's private key. */
   caKey: v.exactOptional(v.string()),
+  /** The keys of the CA Secret that hold the certificates of that CA and of the CAs above it. */
+  caFiles: v.exactOptional(v.array(v.string())),
 });
 
 export type SourceCheckResult = v.InferOutput<typeof sourceCheckResultSchema>;
@@ -40,6 +43,8 @@ export type SourceConnection = {
   readonly endpoints: readonly string[];
   readonly rootPasswordSecret?: PasswordReference | undefined;
   readonly caSecret?: string | undefined;
+  /** The key of `caSecret` that the source's Pod mounts as its trusted CAs. Undefined for any other Secret. */
+  readonly caFile?: string | undefined;
   readonly certificateSecret?: string | undefined;
   readonly clientCertificateSecret?: string | undefined;
   readonly hasPeerAutoTls: boolean;
@@ -54,6 +59,7 @@ export function sourceCheckPod(
     endpoints,
     rootPasswordSecret,
     caSecret,
+    caFile,
     certificateSecret,
     clientCertificateSecret,
     hasPeerAutoTls,
@@ -76,7 +82,7 @@ export function sourceCheckPod(
     image,
     imagePullPolicy: 'IfNotPresent',
     command: [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, SOURCE_CHECK_TASK],
-    env: [jsonVariable(SOURCE_CHECK_VARIABLE, { endpoints, hasPeerAutoTls })],
+    env: [jsonVariable(SOURCE_CHECK_VARIABLE, { endpoints, hasPeerAutoTls, caFile })],
     resources: { requests: { cpu: '50m', memory: '128Mi' }, limits: { cpu: '1', memory: '256Mi' } },
     volumeMounts: mounted.map(({ volume, mountPath }) => ({ name: volume.name, mountPath, readOnly: true })),
     securityContext: CONTAINER_SECURITY,

@@ -11,32 +11,43 @@ export type AccessReviewRequest = {
   readonly resource: string;
   /** Defaults to all namespaces. */
   readonly namespace?: string | undefined;
+  /** `NAMESPACE:NAME`. Defaults to the current user. An admin of `namespace` may ask about a ServiceAccount. */
+  readonly serviceAccount?: string;
 };
 
 const REVIEW_TIMEOUT_MS = 10_000;
 /** The response has a dozen short fields, plus the authorizer's reason. */
 const REVIEW_BYTES_MAX = 64 * 1024;
-const PATH = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
+const API_PATH = '/apis/authorization.k8s.io/v1';
 
 const reviewSchema = v.object({ status: v.object({ allowed: v.boolean() }) });
 
-/** Returns whether the current user may perform the action, like `kubectl auth can-i`. */
+/** Returns whether the user may perform the action, like `kubectl auth can-i`. */
 export async function checkAccess(
   transport: Pick<ApiTransport, 'exchange'>,
-  { verb, group, resource: path, namespace }: AccessReviewRequest,
+  { verb, group, resource: path, namespace, serviceAccount }: AccessReviewRequest,
   signal: AbortSignal,
 ): Promise<Outcome<boolean>> {
   const [resource, subresource] = path.split('/');
   const resourceAttributes = { verb, group, resource, subresource, namespace };
   const body = JSON.stringify({
     apiVersion: 'authorization.k8s.io/v1',
-    kind: 'SelfSubjectAccessReview',
-    spec: { resourceAttributes },
+    ...(serviceAccount === undefined
+      ? { kind: 'SelfSubjectAccessReview', spec: { resourceAttributes } }
+      : {
+          kind: 'LocalSubjectAccessReview',
+          metadata: { namespace },
+          spec: { resourceAttributes, ...subjectOf(serviceAccount) },
+        }),
   });
+  const reviews =
+    serviceAccount === undefined
+      ? 'selfsubjectaccessreviews'
+      : `namespaces/${namespace}/localsubjectaccessreviews`;
   const answer = await transport.exchange(
     {
       method: 'POST',
-      path: PATH,
+      path: `${API_PATH}/${reviews}`,
       body,
       contentType: 'application/json',
       timeoutMs: REVIEW_TIMEOUT_MS,
@@ -48,4 +59,13 @@ export async function checkAccess(
     const parsed = v.safeParse(reviewSchema, json);
     return parsed.success ? parsed.output.status.allowed : undefined;
   });
+}
+
+/** Returns the user and the groups as which a ServiceAccount authenticates. */
+function subjectOf(serviceAccount: string): object {
+  const [namespace] = serviceAccount.split(':');
+  return {
+    user: `system:serviceaccount:${serviceAccount}`,
+    groups: ['system:authenticated', 'system:serviceaccounts', `system:serviceaccounts:${namespace}`],
+  };
 }

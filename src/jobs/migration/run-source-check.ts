@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -34,6 +34,7 @@ import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { TLS_FILES } from '../../runtime/tls-material.ts';
 import { openResolver } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+import { findSourceCa } from './find-source-ca.ts';
 
 /** The first attempt also opens connections and authenticates, which can exceed the timeouts on a busy node. */
 const ATTEMPTS_MAX = 3;
@@ -45,14 +46,14 @@ export async function runSourceCheck(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  const { endpoints, hasPeerAutoTls } = v.parse(
+  const { endpoints, hasPeerAutoTls, caFile } = v.parse(
     sourceCheckConfigSchema,
     JSON.parse(environment[SOURCE_CHECK_VARIABLE] ?? ''),
   );
   const search = /^search\s+([^.\s]+)\.svc\.(\S+)/m.exec(await readFile('/etc/resolv.conf', 'utf8'));
   const [, namespace = 'default', clusterDomain = 'cluster.local'] = search ?? [];
   const resolver = await openResolver({ namespace, clusterDomain });
-  const { identity, caKey } = await memberIdentity();
+  const { identity, ...caEntries } = await memberIdentity(caFile);
   const credentials = await readSourceCredentials(SOURCE_PATH);
   const clients = createSourceClients(
     credentials,
@@ -84,7 +85,7 @@ export async function runSourceCheck(
     report,
     clusterDomain,
     ...(quota === undefined ? {} : { quotaBytes: Number(quota) }),
-    ...(caKey === undefined ? {} : { caKey }),
+    ...caEntries,
   };
   logger.info({ result }, 'source checked');
   await once(signal, 'abort');
@@ -98,24 +99,26 @@ function hasProblem(report: SourceReport): boolean {
 }
 
 /** Returns the certificate that a new member would present: the user's, or a temporary one from the user's CA. */
-async function memberIdentity(): Promise<{ readonly identity?: TlsMaterial; readonly caKey?: string }> {
-  const read = (directory: string, name: string): string | undefined =>
-    existsSync(join(directory, name)) ? readFileSync(join(directory, name), 'utf8') : undefined;
-  const ca = read(CHECK_CA_PATH, TLS_FILES.ca);
-  const [certificate, key] = [TLS_FILES.certificate, TLS_FILES.key].map((name) =>
-    read(CHECK_CERTIFICATE_PATH, name),
-  );
-  const caKey = [TLS_FILES.key, 'ca.key'].find((name) => read(CHECK_CA_PATH, name) !== undefined);
+async function memberIdentity(
+  caFile: string,
+): Promise<{ readonly identity?: TlsMaterial } & Pick<SourceCheckResult, 'caKey' | 'caFiles'>> {
+  if (!existsSync(CHECK_CA_PATH)) {
+    return {};
+  }
+  const [entries, provided] = [readEntries(CHECK_CA_PATH), readEntries(CHECK_CERTIFICATE_PATH)];
+  const [ca, certificate, key] = [
+    entries.get(caFile),
+    provided.get(TLS_FILES.certificate),
+    provided.get(TLS_FILES.key),
+  ];
   if (ca !== undefined && certificate !== undefined && key !== undefined) {
     return { identity: { certificate, key, ca } };
   }
-  if (ca === undefined || caKey === undefined) {
-    if (existsSync(CHECK_CA_PATH)) {
-      throw new Error(
-        'the CA Secret must contain ca.crt and the private key of the CA (tls.key or ca.key), unless a certificate Secret with tls.crt and tls.key is specified too',
-      );
-    }
-    return {};
+  const found = findSourceCa(entries, caFile);
+  if (ca === undefined || found === undefined) {
+    throw new Error(
+      `the CA Secret does not have both ${caFile} and the unencrypted private key of that CA. Specify a Secret that has both with --ca-secret, or a certificate for the new members (tls.crt and tls.key) with --certificate-secret`,
+    );
   }
   // Without subject alternative names, etcd does not compare the certificate with the address of this Pod.
   const request = {
@@ -125,10 +128,12 @@ async function memberIdentity(): Promise<{ readonly identity?: TlsMaterial; read
     usages: ['client'] as const,
     lifeMs: CERTIFICATE_MS,
   };
-  const leaf = await lazyIssuer.leaf(
-    { certificate: ca, key: read(CHECK_CA_PATH, caKey) ?? '' },
-    request,
-    Date.now(),
-  );
-  return { identity: { ...leaf, ca }, caKey };
+  const leaf = await lazyIssuer.leaf(found.pair, request, Date.now());
+  return { identity: { ...leaf, ca }, caKey: found.caKey, caFiles: [...found.caFiles] };
+}
+
+/** Returns the entries of a mounted Secret. The kubelet's own directories start with two dots. */
+function readEntries(directory: string): ReadonlyMap<string, string> {
+  const names = existsSync(directory) ? readdirSync(directory).filter((name) => !name.startsWith('..')) : [];
+  return new Map(names.map((name) => [name, readFileSync(join(directory, name), 'utf8')]));
 }

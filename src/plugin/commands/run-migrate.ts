@@ -80,7 +80,7 @@ function printStatus(status: MigrationStatus, output: OutputFormat): void {
 }
 
 function printPlan({ checks, steps, manifest }: MigrationPlan, output: OutputFormat): void {
-  const marks = { passed: 'ok     ', failed: 'FAILED ', unchecked: 'unknown' };
+  const marks = { passed: 'ok     ', failed: 'FAILED ', warning: 'warning', unchecked: 'unknown' };
   const lines = [
     ...checks.map(({ about, verdict, message }) => `${marks[verdict]}  ${about}: ${message}`),
     '',

@@ -1,4 +1,4 @@
-/** Builds the EtcdCluster that fits a source, and the commands that copy the source's Secrets. Pure. */
+/** Builds the EtcdCluster that fits a source. Pure. */
 
 import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
@@ -12,6 +12,7 @@ import { joiningMinorOf } from '../../model/migration/migration-record.ts';
 import type { SurveyedSource } from '../../model/migration/source-report.ts';
 import { CLAIM } from '../../resources/kubernetes-resource-kinds.ts';
 import type { SourceCheckResult, SourceConnection } from '../../resources/source-check-pod.ts';
+import type { SourceTokens } from './take-over-secrets.ts';
 
 export type ManifestInput = {
   readonly name: string;
@@ -19,6 +20,7 @@ export type ManifestInput = {
   readonly connection: SourceConnection;
   readonly probed: SourceCheckResult;
   readonly flagOf: (name: string) => string | undefined;
+  readonly tokens: SourceTokens;
   /** The PVC template of the source's StatefulSet. */
   readonly volume: { readonly bytes: number; readonly storageClassName: string | undefined };
   /** The Services that select the Pods of the source. */
@@ -86,19 +88,23 @@ function optionsFrom(flagOf: ManifestInput['flagOf']): EtcdOptionsSpec {
 }
 
 function securityFor(input: ManifestInput, source: SurveyedSource): SecuritySpec {
-  const { name, connection } = input;
-  const { caSecret, certificateSecret, rootPasswordSecret, endpoints } = connection;
+  const { name, connection, tokens } = input;
+  const { caSecret, caFile, certificateSecret, rootPasswordSecret, endpoints } = connection;
   const hasClientTls = endpoints.some((url) => url.startsWith('https:'));
   const hasPeerTls =
     caSecret !== undefined &&
     source.members.some(({ peerUrl }) => peerUrl.startsWith('https:')) &&
     !connection.hasPeerAutoTls;
+  const caCopy = `${name}-source-ca`;
   const issued = {
-    ...(caSecret === undefined ? {} : { caSecret: `${name}-source-ca` }),
+    ...(caSecret === undefined ? {} : { caSecret: caCopy }),
     ...(hasClientTls ? { extraSANs: oldNamesOf(input) } : {}),
   };
   const tls: TlsSpec = {
-    ...(certificateSecret === undefined || caSecret === undefined ? issued : { certificateSecret, caSecret }),
+    // A Secret that the source mounts is deleted with the source.
+    ...(certificateSecret === undefined || caSecret === undefined
+      ? issued
+      : { certificateSecret, caSecret: caFile === undefined ? caSecret : caCopy }),
     ...(hasClientTls ? {} : { clientTLSEnabled: false }),
     ...(hasPeerTls ? {} : { peerTLSEnabled: false }),
   };
@@ -109,8 +115,17 @@ function securityFor(input: ManifestInput, source: SurveyedSource): SecuritySpec
     ...(rootPasswordSecret === undefined
       ? { keepRootPassword: true }
       : { rootPasswordSecret: { name: `${name}-source-root` } }),
+    ...jwtFor(name, tokens),
   };
   return { ...(hasClientTls || hasPeerTls ? { tls } : {}), ...(source.isAuthEnabled ? { auth } : {}) };
+}
+
+function jwtFor(name: string, { jwt }: SourceTokens): Pick<AuthSpec, 'jwt'> {
+  if (jwt === undefined) {
+    return {};
+  }
+  const { key: _, ...settings } = jwt;
+  return { jwt: { signingKeySecret: { name: `${name}-source-jwt` }, ...settings } };
 }
 
 /** Returns the names under which clients may know the source, so that they can keep using those names. */
@@ -157,28 +172,4 @@ export function migrationManifest(
       { apiVersion, kind: ETCD_CLUSTER.kind, metadata: { name, namespace }, spec },
     ],
   };
-}
-
-/** Returns the commands that copy the Secrets that the new cluster keeps using. No secret value is on a command line. */
-export function copySecretCommands(
-  { connection, probed }: ManifestInput,
-  { security }: EtcdClusterSpec,
-  kubectl: string,
-): readonly string[] {
-  const file = (name: string, secret: string, key: string): string =>
-    `--from-file=${name}=<(${kubectl} get secret ${secret} -o go-template='{{index .data "${key}" | base64decode}}')`;
-  const { rootPasswordSecret: password, caSecret } = connection;
-  const [passwordCopy, caCopy] = [security?.auth?.rootPasswordSecret?.name, security?.tls?.caSecret];
-  return [
-    ...(password && passwordCopy
-      ? [
-          `${kubectl} create secret generic ${passwordCopy} ${file('password', password.name, password.key ?? 'password')}`,
-        ]
-      : []),
-    ...(caSecret && caCopy && probed.caKey
-      ? [
-          `${kubectl} create secret generic ${caCopy} ${file('ca.crt', caSecret, 'ca.crt')} ${file('tls.key', caSecret, probed.caKey)}`,
-        ]
-      : []),
-  ];
 }

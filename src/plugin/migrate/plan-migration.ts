@@ -20,12 +20,14 @@ import type { Access } from '../connect-to-kubernetes.ts';
 import { OPERATOR_SELECTOR } from '../inspect/find-operators.ts';
 import { listAll } from '../inspect/list-all.ts';
 import { CtlError } from '../plugin-error.ts';
+import { checkSecretsAccess } from './check-secrets-access.ts';
 import type { ManifestInput } from './migration-manifest.ts';
-import { clusterSpecFor, copySecretCommands, migrationManifest } from './migration-manifest.ts';
+import { clusterSpecFor, migrationManifest } from './migration-manifest.ts';
 import type { PlanCheck } from './probe-source.ts';
 import { probeSource } from './probe-source.ts';
 import type { PlanStep, RecognizedSource } from './recognize-source.ts';
 import { recognizeSource } from './recognize-source.ts';
+import { copySecretCommands, tokensOf } from './take-over-secrets.ts';
 
 export type PlanOptions = {
   readonly from?: { readonly kind: 'StatefulSet' | 'Service'; readonly name: string };
@@ -58,7 +60,7 @@ export async function planMigrationOf(
   await checkNameIsFree(api, namespace, name);
   const { pods, workload, services, client } = await findSource(api, namespace, options.from);
   const recognized = pods[0] && recognizeSource({ pod: pods[0], workload }, prefixes.kubectl);
-  const connection = connectionOf(options, recognized?.connection);
+  const connection = connectionOf(options, recognized);
   const image = options.image ?? (await findOperatorImage(access, signal));
   const request = {
     name,
@@ -78,12 +80,35 @@ export async function planMigrationOf(
     connection,
     probed,
     flagOf,
+    tokens: recognized?.tokens ?? tokensOf(undefined),
     services,
     volume: volumeOf(workload),
     backupName: options.backup,
   };
   const spec = report.kind === 'surveyed' ? clusterSpecFor(input, report) : {};
-  const checks: readonly PlanCheck[] = [
+  const secrets = spec.security && (await checkSecretsAccess(access, prefixes.kubectl, signal));
+  const checks = [
+    ...sourceChecks(input, spec, recognized),
+    probed.reachesPods,
+    ...(secrets ? [secrets.check] : []),
+  ];
+  if (checks.some(({ verdict }) => verdict === 'failed')) {
+    return { checks, steps: [] };
+  }
+  const steps = [
+    ...(recognized?.stopManager ?? []),
+    ...(secrets?.steps ?? []),
+    ...migrationSteps(input, spec, client, prefixes),
+  ];
+  return { checks, steps, manifest: migrationManifest(input, spec) };
+}
+
+function sourceChecks(
+  { probed, tokens }: ManifestInput,
+  spec: EtcdClusterSpec,
+  recognized: RecognizedSource | undefined,
+): readonly PlanCheck[] {
+  return [
     {
       about: 'manager',
       verdict: recognized === undefined ? 'unchecked' : 'passed',
@@ -92,18 +117,13 @@ export async function planMigrationOf(
           ? 'Stop any tool that manages the members of the source.'
           : `The source is run by ${recognized.manager}.`,
     },
-    ...checkSource(report, targetOf(spec)).map(({ isPassed, ...check }) => ({
+    ...checkSource(probed.report, targetOf(spec)).map(({ isPassed, ...check }) => ({
       ...check,
       verdict: isPassed ? ('passed' as const) : ('failed' as const),
     })),
-    probed.reachesPods,
     checkTimeouts(spec, recognized),
+    ...(spec.security?.auth === undefined ? [] : [tokens.check]),
   ];
-  if (checks.some(({ verdict }) => verdict === 'failed')) {
-    return { checks, steps: [] };
-  }
-  const steps = [...(recognized?.stopManager ?? []), ...migrationSteps(input, spec, client, prefixes)];
-  return { checks, steps, manifest: migrationManifest(input, spec) };
 }
 
 function migrationSteps(
@@ -113,7 +133,7 @@ function migrationSteps(
   prefixes: CommandPrefixes,
 ): readonly PlanStep[] {
   const { name } = input;
-  const copies = copySecretCommands(input, spec, prefixes.kubectl);
+  const copies = copySecretCommands(input, spec.security ?? {}, prefixes.kubectl);
   return [
     ...(copies.length === 0
       ? []
@@ -127,7 +147,10 @@ function migrationSteps(
     {
       title:
         'Save the manifest as migration.yaml, review it, and apply it. The new members join, and the migration pauses:',
-      commands: [`${prefixes.kubectl} apply -f migration.yaml`, `${prefixes.program} migrate ${name}`],
+      commands: [
+        `${prefixes.kubectl} apply -f migration.yaml`,
+        `${prefixes.kubectl} wait etcdcluster/${name} --for=jsonpath='{.status.migration.state}'=Paused --timeout=10m`,
+      ],
     },
     {
       title:
@@ -196,13 +219,21 @@ async function findSource(api: CheckedApi, namespace: string, from: PlanOptions[
   };
 }
 
-function connectionOf(options: PlanOptions, recognized: SourceConnection | undefined): SourceConnection {
+function connectionOf(options: PlanOptions, source: RecognizedSource | undefined): SourceConnection {
+  const recognized = source?.connection;
+  // With a client certificate, a source whose peers need no certificates can be migrated without its CA.
+  const needsCa =
+    source?.hasPeerCa === true ||
+    options.clientCertificateSecret === undefined ||
+    options.certificateSecret !== undefined;
+  const ca = options.caSecret === undefined && needsCa ? recognized : undefined;
   const [name, key] = options.rootPasswordSecret?.split(':') ?? [];
   return {
     endpoints: options.endpoints ?? recognized?.endpoints ?? [],
     rootPasswordSecret:
       name === undefined ? recognized?.rootPasswordSecret : { name, ...(key === undefined ? {} : { key }) },
-    caSecret: options.caSecret ?? recognized?.caSecret,
+    caSecret: options.caSecret ?? ca?.caSecret,
+    caFile: ca?.caFile,
     certificateSecret: options.certificateSecret,
     clientCertificateSecret: options.clientCertificateSecret,
     hasPeerAutoTls: options.peerAutoTls ?? recognized?.hasPeerAutoTls ?? false,

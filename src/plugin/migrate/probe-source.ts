@@ -27,7 +27,8 @@ type ProbedSource = SourceCheckResult & { readonly reachesPods: PlanCheck };
 
 export type PlanCheck = {
   readonly about: string;
-  readonly verdict: 'passed' | 'failed' | 'unchecked';
+  /** Only `failed` prevents the migration. */
+  readonly verdict: 'passed' | 'failed' | 'warning' | 'unchecked';
   readonly message: string;
 };
 
@@ -116,7 +117,12 @@ async function awaitResult(
         (stuck ?? events.at(-1))?.['message'] ??
         lines.findLast((line) => 'msg' in line)?.['msg'] ??
         `the Pod is ${phase}`;
-      throw new CtlError('SOURCE_UNCHECKED', `the temporary Pod ${name} could not check the source: ${why}.`);
+      const remedy =
+        stuck === undefined ? '' : ' Name another Secret with --root-password-secret or --ca-secret.';
+      throw new CtlError(
+        'SOURCE_UNCHECKED',
+        `the temporary Pod ${name} could not check the source: ${why}.${remedy}`,
+      );
     }
   }
 }

@@ -1,13 +1,14 @@
 /** Derives the settings and the manager of a source from its Kubernetes objects. Pure. */
 
-import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ChartAnnotation } from '../../resources/chart-annotation.ts';
 import { readChartAnnotation } from '../../resources/chart-annotation.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import { PORTS } from '../../resources/ports.ts';
+import { readForeignEtcdContainer } from '../../resources/read/foreign-etcd-container.ts';
 import type { SourceConnection } from '../../resources/source-check-pod.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
+import { type SourceTokens, tokensOf } from './take-over-secrets.ts';
 
 export type RecognizedSource = {
   /** What manages the source, such as `the Bitnami chart`. */
@@ -17,6 +18,9 @@ export type RecognizedSource = {
   readonly connection: SourceConnection;
   /** Returns the value of an etcd flag of the source, such as `heartbeat-interval`. */
   readonly flagOf: (name: string) => string | undefined;
+  readonly tokens: SourceTokens;
+  /** Whether the members verify each other's certificates, which needs a CA whatever the clients use. */
+  readonly hasPeerCa: boolean;
   /** The name of the container that runs etcd. */
   readonly container: string;
 };
@@ -35,59 +39,28 @@ const OPERATORS: Readonly<Record<string, string>> = {
   'druid.gardener.cloud': 'etcd-druid',
 };
 
-const containerSchema = v.object({
-  name: v.string(),
-  image: v.optional(v.string(), ''),
-  command: v.optional(v.array(v.string()), []),
-  args: v.optional(v.array(v.string()), []),
-  env: v.optional(
-    v.array(
-      v.object({
-        name: v.string(),
-        value: v.optional(v.string()),
-        valueFrom: v.optional(
-          v.object({ secretKeyRef: v.optional(v.object({ name: v.string(), key: v.string() })) }),
-        ),
-      }),
-    ),
-    [],
-  ),
-});
-
 export function recognizeSource(objects: SourceObjects, kubectl: string): RecognizedSource {
   const { pod, workload } = objects;
-  const containers = v.parse(v.array(containerSchema), Object(pod['spec'])['containers']);
-  const etcd = containers.find(({ name }) => name === 'etcd') ?? containers[0];
-  const { name: container = 'etcd', image = '', command = [], args = [], env = [] } = etcd ?? {};
+  const etcd = readForeignEtcdContainer(pod['spec']);
   const ownChart = readChartAnnotation(workload);
-  const flagOf = (name: string): string | undefined => {
-    if (ownChart !== undefined) {
-      return ownChart.flags[name];
-    }
-    const flag = new RegExp(`--${name}(?:[= ](?!--)["']?([^\\s"']+)|(?=\\s|$))`).exec(
-      [...command, ...args].join(' '),
-    );
-    return flag === null
-      ? env.find((each) => each.name === `ETCD_${name.toUpperCase().replaceAll('-', '_')}`)?.value
-      : (flag[1] ?? 'true');
-  };
+  const flagOf = ownChart === undefined ? etcd.flagOf : (name: string) => ownChart.flags[name];
   const chart = { ...pod.metadata.labels, ...workload?.metadata.labels }['helm.sh/chart'] ?? '';
-  const isBitnami =
-    !ownChart && (image.includes('bitnami') || env.some(({ name }) => name === 'BITNAMI_DEBUG'));
+  const isBitnami = !ownChart && (etcd.image.includes('bitnami') || etcd.hasVariable('BITNAMI_DEBUG'));
   const isKamaji = chart.startsWith('kamaji-etcd') || flagOf('initial-cluster-token') === 'kamaji';
-  const name = workload?.metadata.name ?? '';
-  const usesPasswordFile = isBitnami && env.some((each) => each.name === 'ETCD_ROOT_PASSWORD_FILE');
+  const ownCa = caSecretOf(workload?.metadata.name ?? '', ownChart);
+  const peerCa = etcd.secretAt(flagOf('peer-trusted-ca-file'));
+  const ca = peerCa ?? etcd.secretAt(flagOf('trusted-ca-file'));
   return {
     ...managerOf(objects, { isBitnami, isKamaji, chart }, kubectl),
-    container,
+    container: etcd.name,
     flagOf,
+    tokens: tokensOf(ownChart === undefined ? etcd : { ...etcd, flagOf, mayHideFlag: () => false }),
+    hasPeerCa: (ownCa ?? peerCa) !== undefined,
     connection: {
       endpoints: [clientUrlOf(pod, flagOf)],
-      rootPasswordSecret:
-        ownChart?.rootPasswordSecret ??
-        env.find((each) => each.name === 'ETCD_ROOT_PASSWORD')?.valueFrom?.secretKeyRef ??
-        (usesPasswordFile ? { name, key: 'etcd-root-password' } : undefined),
-      caSecret: isKamaji ? `${name}-certs` : caSecretOf(name, ownChart),
+      rootPasswordSecret: ownChart?.rootPasswordSecret ?? etcd.rootPassword,
+      caSecret: ownCa ?? ca?.name,
+      caFile: ca?.key,
       hasPeerAutoTls: flagOf('peer-auto-tls') === 'true',
     },
   };

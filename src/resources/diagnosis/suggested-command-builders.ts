@@ -115,13 +115,18 @@ export const renewCertificate: CommandBuilder = ({ programs: { kubectl }, cluste
     : undefined;
 };
 
+/** Returns the command that lets the operator manage the Secrets in the namespace of `kubectl`. */
+export function secretsBindingCommand(
+  kubectl: string,
+  { clusterRole, serviceAccount }: { readonly clusterRole: string; readonly serviceAccount: string },
+): string {
+  return `${kubectl} create rolebinding ${clusterRole} --clusterrole=${clusterRole} --serviceaccount=${serviceAccount}`;
+}
+
 /** Lets the operator manage Secrets. With several operators, the plugin cannot know which one needs the access. */
 export const grantSecretsAccess: CommandBuilder = ({ programs, operators = [] }) => {
   const access = operators.length === 1 ? operators[0]?.secretsAccess : undefined;
-  return (
-    access &&
-    `${programs.kubectl} create rolebinding ${access.clusterRole} --clusterrole=${access.clusterRole} --serviceaccount=${access.serviceAccount}`
-  );
+  return access && secretsBindingCommand(programs.kubectl, access);
 };
 
 /** Returns the first operator, if operators are installed and none of them is available. */

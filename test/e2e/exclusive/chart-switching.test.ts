@@ -6,11 +6,14 @@ import { join } from 'node:path';
 import { e2eTest } from '../support/e2e-test.ts';
 import type { Layout } from '../support/foreign-etcd.ts';
 import { BITNAMI, objectsOf, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
+import { bitnamiSecretsOf } from '../support/foreign-secrets.ts';
 import type { HelmRelease } from '../support/helm-release.ts';
 import { NAME, openRelease } from '../support/helm-release.ts';
-import { openPage } from '../support/manual-page.ts';
+import { openPage, runCommands } from '../support/manual-page.ts';
 import { assertMoved, membershipOf, TARGET } from '../support/migration-steps.ts';
+import { runPlanUntilPaused } from '../support/printed-plan.ts';
 import type { Testbed } from '../support/testbed.ts';
+import { startTokenClient } from '../support/token-client.ts';
 import { startClients } from '../support/unchanged-clients.ts';
 
 const LAYOUT: Layout = { ...BITNAMI, name: NAME, headless: `${NAME}-headless` };
@@ -23,14 +26,14 @@ async function installOldChart({ folder, space }: Testbed, release: HelmRelease)
     join(chart, 'Chart.yaml'),
     JSON.stringify({ apiVersion: 'v2', name: 'parent', version: '0.1.0' }),
   );
-  const secret = {
+  const secrets = Object.entries(bitnamiSecretsOf(NAME, ROOT_PASSWORD)).map(([name, stringData]) => ({
     apiVersion: 'v1',
     kind: 'Secret',
-    metadata: { name: NAME },
-    data: { 'etcd-root-password': btoa(ROOT_PASSWORD) },
-  };
+    metadata: { name },
+    stringData,
+  }));
   const objects = [
-    secret,
+    ...secrets,
     ...objectsOf(
       LAYOUT,
       space.namespace,
@@ -62,7 +65,10 @@ e2eTest(
       ],
     });
     await release.assertRefused({ auth: { rbac: { create: false } } }, /Set auth.rbac.create=true/);
+    const tokens = await startTokenClient(testbed);
+    const token = await tokens.logIn(NAME, ROOT_PASSWORD);
     await release.apply({});
+    assert.equal(await tokens.use(NAME, token), 'accepted');
     // An old member does not transfer leadership before it stops, so etcd can cancel a watch.
     await clients.finishWrites();
     assert.deepEqual(await membershipOf(release.etcdctl), before);
@@ -72,7 +78,12 @@ e2eTest(
     await testbed.space.kubectl.must(['delete', 'pod/clients', 'configmap/clients']);
     clients = await startClients(testbed, source, [`http://${NAME}:2379`]);
     const { run } = openPage(testbed, 'install/etcd-chart.md');
-    await run('Move to the operator');
+    await runPlanUntilPaused(testbed, await run('Move to the operator'));
+    assert.equal(await tokens.use(`${TARGET}-client`, await tokens.logIn(NAME, ROOT_PASSWORD)), 'accepted');
+    await runCommands(testbed, `kubectl etcd migrate ${TARGET} --cut-over --service ${NAME} --yes`);
+    await testbed.space.kubectl.must(['delete', 'statefulset', NAME]);
+    const patch = JSON.stringify([{ op: 'remove', path: '/spec/migration' }]);
+    await testbed.space.kubectl.must(['patch', 'etcdcluster', TARGET, '--type=json', '--patch', patch]);
     await assertMoved(testbed, before.clusterId, clients);
     assert.equal(
       JSON.parse(await testbed.space.kubectl.must(['get', 'etcd', TARGET, '-o=json'])).spec.etcd

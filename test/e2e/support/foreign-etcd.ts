@@ -1,11 +1,15 @@
 /** etcd clusters that quorate does not manage, laid out as other charts and operators lay them out. */
 
 import assert from 'node:assert/strict';
-import { createPrivateKey } from 'node:crypto';
-import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { REPOSITORY_DEFAULT } from '../../../src/api/validation/image-rules.ts';
 import { bareContainer } from './bare-pod.ts';
-import { applySecret, newCa } from './certificate-fixtures.ts';
+import { applySecret } from './certificate-fixtures.ts';
+import {
+  applyKamajiCertificates,
+  BITNAMI_SECRET_VARIABLES,
+  bitnamiSecretsOf,
+  secretVolumesOf,
+} from './foreign-secrets.ts';
 import type { Testbed, TestNamespace } from './testbed.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -111,7 +115,7 @@ export async function startForeignEtcd(
     pods,
     urls,
     etcdctl,
-    rootAccess: { variables, ...certificateVolumesOf(layout) },
+    rootAccess: { variables, ...secretVolumesOf(name, flavor === 'kamaji' ? flavor : undefined) },
   };
 }
 
@@ -120,7 +124,9 @@ async function createObjects(space: TestNamespace, layout: Layout, hosts: readon
   if (flavor === 'kamaji') {
     await applyKamajiCertificates(space, name, hosts);
   } else if (flavor === 'bitnami') {
-    await applySecret(space, name, { 'etcd-root-password': ROOT_PASSWORD });
+    for (const [secret, entries] of Object.entries(bitnamiSecretsOf(name, ROOT_PASSWORD))) {
+      await applySecret(space, secret, entries);
+    }
   }
   const items = objectsOf(
     layout,
@@ -134,40 +140,6 @@ async function createObjects(space: TestNamespace, layout: Layout, hosts: readon
 
 function imageOf({ version }: Layout): string {
   return `${REPOSITORY_DEFAULT}:${version}`;
-}
-
-function certificateVolumesOf({ flavor, name }: Layout) {
-  return flavor === 'kamaji'
-    ? {
-        volumes: [{ name: 'pki', secret: { secretName: `${name}-certs` } }],
-        volumeMounts: [{ name: 'pki', mountPath: '/pki' }],
-      }
-    : { volumes: [], volumeMounts: [] };
-}
-
-async function applyKamajiCertificates(
-  space: TestNamespace,
-  name: string,
-  hosts: readonly string[],
-): Promise<void> {
-  const ca = await newCa('kamaji');
-  const leaf = (commonName: string, dnsNames: readonly string[]) =>
-    issueLeaf(
-      ca,
-      { commonName, dnsNames, ipAddresses: [], usages: ['server', 'client'], lifeMs: 86_400_000 },
-      Date.now(),
-    );
-  const [member, root] = await Promise.all([leaf('etcd', hosts), leaf('root', [])]);
-  // cfssl, which the chart uses, does not write PKCS #8.
-  const key = String(createPrivateKey(ca.key).export({ type: 'sec1', format: 'pem' }));
-  await applySecret(space, `${name}-certs`, {
-    'ca.crt': ca.certificate,
-    'ca.key': key,
-    'peer.pem': member.certificate,
-    'peer-key.pem': member.key,
-    'root.pem': root.certificate,
-    'root-key.pem': root.key,
-  });
 }
 
 export function objectsOf(layout: Layout, namespace: string, pods: readonly string[]): readonly unknown[] {
@@ -240,20 +212,16 @@ export function foreignPodSpec(layout: Layout, namespace: string, pods: readonly
     ETCD_INITIAL_CLUSTER: pods.map((pod) => `${pod}=${peer}://${hostOf(pod)}:2380`).join(),
     ETCD_INITIAL_CLUSTER_TOKEN: flavor ?? 'plain',
     ...(flavor === 'kamaji' ? { ...tls('ETCD_'), ...tls('ETCD_PEER_') } : {}),
+    ...(flavor === 'bitnami' ? BITNAMI_SECRET_VARIABLES : {}),
     ...(hasPeerAutoTls ? { ETCD_PEER_AUTO_TLS: 'true' } : {}),
     ...layout.variables,
   };
-  const { volumes, volumeMounts } = certificateVolumesOf(layout);
-  const password = {
-    name: 'ETCD_ROOT_PASSWORD',
-    valueFrom: { secretKeyRef: { name, key: 'etcd-root-password' } },
-  };
+  const { volumes, volumeMounts } = secretVolumesOf(name, flavor);
   const etcd = {
     ...bareContainer('etcd', imageOf(layout), ['etcd']),
     env: [
       { name: 'POD', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
       ...Object.entries(variables).map(([key, value]) => ({ name: key, value })),
-      ...(flavor === 'bitnami' ? [password] : []),
     ],
     ports: [{ name: 'client', containerPort: 2379 }],
     readinessProbe: { httpGet: { path: '/health', port: 2381 }, periodSeconds: 1, timeoutSeconds: 3 },

@@ -29,9 +29,12 @@ function recognize(
 }
 
 describe('the source of a migration', () => {
-  it('is recognized as the Bitnami chart, with its password file and its timeouts', () => {
+  it('is recognized as the Bitnami chart, with its password and its timeouts', () => {
     const env = [
-      { name: 'ETCD_ROOT_PASSWORD_FILE', value: '/secret' },
+      {
+        name: 'ETCD_ROOT_PASSWORD',
+        valueFrom: { secretKeyRef: { name: 'etcd', key: 'etcd-root-password' } },
+      },
       { name: 'ETCD_ELECTION_TIMEOUT', value: '2500' },
     ];
     const { manager, connection, flagOf } = recognize({ image: 'bitnamilegacy/etcd:3.5', env }, {});
@@ -48,7 +51,6 @@ describe('the source of a migration', () => {
     ];
     const { manager, connection } = recognize({ args }, { labels: { 'helm.sh/chart': 'kamaji-etcd-0.9.0' } });
     assert.equal(manager, 'the kamaji-etcd chart');
-    assert.equal(connection.caSecret, 'etcd-certs');
     assert.deepEqual(connection.endpoints, ['https://etcd-0.peers.shop.svc.example.org:2379']);
   });
 
