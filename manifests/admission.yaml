@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:4f4542ea15d5ec6c794b87c9de903dfbec94576e0d074ba7585b71cb0e5a08c6
+# Sources: sha256:a24e19882b723440f9dc100750f4e0c3ea1ee5f304d1a780793787f9dc472376
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:4f4542ea15d5ec6c794b87c9de903dfbec94576e0d074ba7585b71cb0e5a08c6
+# Sources: sha256:a24e19882b723440f9dc100750f4e0c3ea1ee5f304d1a780793787f9dc472376
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

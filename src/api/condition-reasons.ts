@@ -91,6 +91,7 @@ export const CONDITION_REASONS = [
   'OptionsInvalid',
   'StepNotSupported',
   'PasswordUnusable',
+  'SigningKeyUnusable',
   'ClusterDomainWrong',
   'ObjectRefused',
   'NameTaken',

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { ETCD_3_4 } from '../../../scripts/tools/ensure-conda-tool.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { PLAIN_SET, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { openPage, runCommands } from '../support/manual-page.ts';
-import { assertMoved, membershipOf, readFromVolume, TARGET } from '../support/migration-steps.ts';
+import { runCommands } from '../support/manual-page.ts';
+import { assertMoved, membershipOf, planByPage, readFromVolume, TARGET } from '../support/migration-steps.ts';
 import { startClients } from '../support/unchanged-clients.ts';
 
 e2eTest(
@@ -19,8 +19,7 @@ e2eTest(
     await source.etcdctl('snapshot', 'save', '/volume/saved.db');
     const before = await membershipOf(source.etcdctl);
     const clients = await startClients(testbed, source, ['http://etcd:2379']);
-    const { run } = openPage(testbed, 'how-to/migrate-from-a-statefulset.md');
-    await run('Check the source');
+    const { run } = await planByPage(testbed, 'From a StatefulSet');
     await runCommands(
       testbed,
       "sed 's/version: v3.5.*/version: v3.6.16/' migration.yaml | kubectl apply -f -",

@@ -1,12 +1,22 @@
-/** Runs each migration page of the manual as written, while clients with the old addresses keep working. */
+/** Runs the migration page as written for each source, while clients with the old addresses keep working. */
 
 import assert from 'node:assert/strict';
+import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
+import { HELM } from '../../../scripts/tools/go-tools.ts';
+import { CERTIFICATES_BINDING } from '../support/certificates-binding.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { sortWarnings } from '../support/expected-warning.ts';
 import type { ForeignEtcd, Layout } from '../support/foreign-etcd.ts';
 import { BITNAMI, KAMAJI, PLAIN_SET, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
-import { openPage, runCommands } from '../support/manual-page.ts';
-import { assertMoved, membershipOf, stopNamedMembers, TARGET } from '../support/migration-steps.ts';
+import { writeForeignChart } from '../support/foreign-release.ts';
+import { runCommands } from '../support/manual-page.ts';
+import {
+  assertMoved,
+  membershipOf,
+  planByPage,
+  stopNamedMembers,
+  TARGET,
+} from '../support/migration-steps.ts';
 import { clusterOf } from '../support/test-cluster.ts';
 import type { Testbed } from '../support/testbed.ts';
 import type { Clients } from '../support/unchanged-clients.ts';
@@ -14,7 +24,8 @@ import { startClients } from '../support/unchanged-clients.ts';
 
 type Case = {
   readonly layout: Layout;
-  readonly page: string;
+  /** The heading of the section for the source. */
+  readonly section: string;
   readonly endpoints: (source: ForeignEtcd) => readonly string[];
 };
 
@@ -22,16 +33,24 @@ const SERVICE = () => ['http://etcd:2379'];
 
 async function migrate(
   testbed: Testbed,
-  { layout, page, endpoints }: Case,
+  { layout, section, endpoints }: Case,
   whilePaused?: (source: ForeignEtcd) => Promise<unknown>,
-): Promise<Clients> {
+): Promise<Clients & { readonly run: (heading: string) => Promise<unknown> }> {
   const { view, kubectl } = testbed.space;
-  const source = await startForeignEtcd(testbed, layout);
+  // A default installation gives the operator no access to the Secrets of a namespace.
+  await kubectl.must(['delete', 'rolebinding', CERTIFICATES_BINDING, '--ignore-not-found']);
+  const isRelease = layout.flavor === 'bitnami';
+  const variables = { HELM: await ensureGoTool(HELM), RELEASE: 'old' };
+  if (isRelease) {
+    await runCommands(
+      testbed,
+      `HELM=${variables.HELM}; helm install old ${writeForeignChart(testbed, layout)}`,
+    );
+  }
+  const source = await startForeignEtcd(testbed, layout, isRelease);
   const before = await membershipOf(source.etcdctl);
   const clients = await startClients(testbed, source, endpoints(source));
-  const { run, unrun } = openPage(testbed, `how-to/${page}.md`);
-
-  testbed.note((await run('Check the source', { ENDPOINTS: source.urls.join() })).slice(0, 14).join('\n'));
+  const { run } = await planByPage(testbed, section, { ...variables, ENDPOINTS: source.urls.join() });
   assert.deepEqual(await membershipOf(source.etcdctl), before, 'the plan changes nothing');
   await run('Add the new members');
   const { members } = await membershipOf(source.etcdctl);
@@ -45,15 +64,18 @@ async function migrate(
 
   const stopping = layout.isBare && stopNamedMembers(testbed, (pod) => kubectl.must(['delete', 'pod', pod]));
   await Promise.all([run('Cut over'), stopping]);
+  if (isRelease) {
+    await run('Uninstall the old release');
+    assert.equal(await kubectl.must(['get', 'statefulset', 'etcd', '--ignore-not-found']), '');
+  }
   await run('Clean up');
-  assert.deepEqual(unrun(), []);
   await assertMoved(testbed, before.clusterId, clients);
   const warnings = sortWarnings(view.events(), []).failing.filter(({ about }) => about.includes(TARGET));
   assert.deepEqual(
     warnings.map(({ reason, message }) => `${reason}: ${message}`),
     [],
   );
-  return clients;
+  return { ...clients, run };
 }
 
 e2eTest(
@@ -62,7 +84,7 @@ e2eTest(
   async (testbed) => {
     const clients = await migrate(testbed, {
       layout: BITNAMI,
-      page: 'migrate-from-bitnami',
+      section: 'From the Bitnami chart',
       endpoints: SERVICE,
     });
     assert.deepEqual((await clients.etcdctl('user', 'list')).trim().split('\n'), ['app', 'root']);
@@ -80,6 +102,10 @@ e2eTest(
       'greeting',
     ];
     assert.match(await testbed.space.kubectl.must(command), /hello/);
+    await testbed.space.kubectl.must(['delete', 'service', 'etcd', 'etcd-headless']);
+    await clients.run('Create deleted Services again');
+    assert.match(await testbed.space.kubectl.must(command), /hello/);
+    assert.match(await clients.etcdctl('get', 'greeting'), /hello/);
     const { spec, status } = clusterOf(testbed, testbed.space, TARGET).object();
     assert.equal(spec.etcd?.electionTimeoutMs, 2_000);
     assert.equal(status?.conditions?.find(({ type }) => type === 'TLSReady')?.reason, 'PasswordsUnencrypted');
@@ -92,7 +118,7 @@ e2eTest(
   async (testbed) => {
     const clients = await migrate(testbed, {
       layout: KAMAJI,
-      page: 'migrate-from-kamaji-etcd',
+      section: 'From kamaji-etcd',
       endpoints: ({ urls }) => urls,
     });
     assert.deepEqual((await clients.etcdctl('user', 'list')).trim().split('\n'), ['app', 'root']);
@@ -103,7 +129,7 @@ e2eTest(
 e2eTest('a StatefulSet with one member migrates', { minutes: 10 }, async (testbed) => {
   await migrate(testbed, {
     layout: { ...PLAIN_SET, size: 1 },
-    page: 'migrate-from-a-statefulset',
+    section: 'From a StatefulSet',
     endpoints: SERVICE,
   });
 });
@@ -111,7 +137,7 @@ e2eTest('a StatefulSet with one member migrates', { minutes: 10 }, async (testbe
 e2eTest('the bare Pods of another operator migrate from peer auto-TLS', { minutes: 10 }, async (testbed) => {
   await migrate(testbed, {
     layout: { ...PLAIN_SET, isBare: true, hasPeerAutoTls: true },
-    page: 'migrate-from-an-operator',
+    section: 'From another operator',
     endpoints: SERVICE,
   });
 });
@@ -121,7 +147,7 @@ e2eTest('a cluster that is known only by its endpoints migrates', { minutes: 10 
     testbed.space.kubectl.must(['set', 'selector', 'service/etcd', `etcd.etcd.io/cluster=${TARGET}`]);
   await migrate(
     testbed,
-    { layout: { ...PLAIN_SET, isBare: true }, page: 'migrate-from-machines', endpoints: SERVICE },
+    { layout: { ...PLAIN_SET, isBare: true }, section: 'From machines', endpoints: SERVICE },
     moveClients,
   );
 });

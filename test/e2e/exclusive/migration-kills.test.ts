@@ -1,11 +1,17 @@
 /** Kills the operator or one Pod in each state of a migration, which must then finish or abort cleanly. */
 
 import assert from 'node:assert/strict';
-import { applySecret } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { BITNAMI, ROOT_PASSWORD, startForeignEtcd } from '../support/foreign-etcd.ts';
+import { BITNAMI, startForeignEtcd } from '../support/foreign-etcd.ts';
 import { openPage, runCommands } from '../support/manual-page.ts';
-import { assertMoved, editMigration, membershipOf, TARGET, untilState } from '../support/migration-steps.ts';
+import {
+  assertMoved,
+  editMigration,
+  membershipOf,
+  planByPage,
+  TARGET,
+  untilState,
+} from '../support/migration-steps.ts';
 import type { Testbed } from '../support/testbed.ts';
 import { startClients } from '../support/unchanged-clients.ts';
 
@@ -29,8 +35,7 @@ async function begin(testbed: Testbed) {
   const source = await startForeignEtcd(testbed, BITNAMI);
   const before = await membershipOf(source.etcdctl);
   const clients = await startClients(testbed, source, ['http://etcd:2379']);
-  await openPage(testbed, 'how-to/migrate-from-bitnami.md').run('Check the source');
-  await applySecret(testbed.space, `${TARGET}-source-root`, { password: ROOT_PASSWORD });
+  await planByPage(testbed, 'From the Bitnami chart');
   await runCommands(testbed, 'kubectl apply -f migration.yaml');
   return { source, before, clients };
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Layout, objectsOf } from './foreign-etcd.ts';
 import type { Testbed } from './testbed.ts';
 
-/** Writes a chart that has the objects of `layout`, with etcd's own image, and returns its path. */
+/** Writes a chart that has the objects of the Bitnami chart, with etcd's own image, and returns its path. */
 export function writeForeignChart(
   { folder, space }: Testbed,
   layout: Layout,
@@ -18,7 +18,7 @@ export function writeForeignChart(
   );
   writeFileSync(
     join(chart, 'templates', 'all.yaml'),
-    [...more, ...objectsOf(layout, space.namespace, pods)]
+    [...secrets, ...objectsOf(layout, space.namespace, pods)]
       .map((each) => JSON.stringify(each))
       .join('\n---\n'),
   );

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { bareContainer, barePod } from './bare-pod.ts';
 import { PLAIN_SET, startForeignEtcd } from './foreign-etcd.ts';
-import { openPage, runCommands } from './manual-page.ts';
+import { openPage } from './manual-page.ts';
+import { runPlanPreparations } from './printed-plan.ts';
 import { applyCluster, clusterOf } from './test-cluster.ts';
 import type { Testbed } from './testbed.ts';
 import type { Clients } from './unchanged-clients.ts';
@@ -49,14 +50,9 @@ export async function planByPage(testbed: Testbed, section: string, variables: R
   const page = openPage(testbed, 'how-to/migrating.md', section);
   const run = (heading: string) => page.run(heading, variables);
   const lines = await run('Check the source');
-  const printed = lines.filter((line) => /^ {5}kubectl /.test(line));
-  const preparations = printed.slice(
-    0,
-    printed.findIndex((line) => line.includes('apply -f migration.yaml')),
-  );
   testbed.note(lines.slice(0, 24).join('\n'));
-  await runCommands(testbed, preparations.join('\n'));
-  return { run, unrun: page.unrun, preparations };
+  await runPlanPreparations(testbed, lines);
+  return { run };
 }
 
 export function editMigration({ space }: Testbed, migration: object): Promise<string> {
