@@ -1,6 +1,5 @@
 /** Decides the next state of a live migration, or what the current state waits for. Pure. */
 
-import { isDeepStrictEqual } from 'node:util';
 import { minorsOf } from './check-source.ts';
 import type { MigrationFacts, MigrationReason, MigrationStep, MigrationWait } from './migration-facts.ts';
 import { isSourceUntouched, silentIn, sourceIn } from './migration-facts.ts';
@@ -12,7 +11,7 @@ import { statusesIn } from './source-report.ts';
 
 export function nextMigrationStep(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
   const updated = { ...migration, ...factsToRecord(migration, facts) };
-  if (!isDeepStrictEqual(updated, migration)) {
+  if (JSON.stringify(updated) !== JSON.stringify(migration)) {
     return { kind: 'write', migration: updated, formation: facts.formation };
   }
   return (
@@ -128,7 +127,7 @@ function awaitConfirmation(migration: MigrationRecord, facts: MigrationFacts): M
 /** Checks the source before the backup, and again after it, because the backup can wait for the user indefinitely. */
 function check(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
   const { endpoints, source, formation } = facts;
-  if (!isDeepStrictEqual(endpoints, migration.endpoints)) {
+  if (endpoints.join() !== migration.endpoints.join()) {
     return write(migration, facts, { endpoints: [...endpoints] });
   }
   // The remedies change the size or the version, which only the state Checking allows.

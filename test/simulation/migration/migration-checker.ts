@@ -10,7 +10,7 @@ import { linkAgeStartMs } from '../network.ts';
 import type { FactOf, World, WorldFact } from '../world.ts';
 import type { SourceCluster } from './source-cluster.ts';
 
-type MigrationInvariant =
+export type MigrationInvariant =
   | 'checksComeFirst'
   | 'sourceKeepsMajority'
   | 'sourceReachesQuorum'

@@ -1,5 +1,5 @@
 /** Known bugs of restores, each as an edit of the production source text. The simulator must catch all of them. */
-import type { MigrationInvariant } from '../migration/source-cluster.ts';
+import type { MigrationInvariant } from '../migration/migration-checker.ts';
 import type { Focus } from './create-run.ts';
 import type { Invariant } from './invariant-checker.ts';
 

@@ -7,8 +7,8 @@ import { formationOf } from '../../../cluster/members/cluster-formation-state.ts
 import { isCommitted } from '../../../model/migration/migration-record.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import { migrateCommandOf, migrationStatusOf } from '../plan/describe-migration.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
-import { migrateCommandOf, migrationStatusOf } from '../status/migration-status.ts';
 import { advanceMigration, type MigrationContext } from './advance-migration.ts';
 import type { Step } from './run-reconcile-steps.ts';
 import { CONTINUE } from './run-reconcile-steps.ts';

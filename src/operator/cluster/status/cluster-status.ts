@@ -16,12 +16,12 @@ import { objectNamesOf } from '../../../resources/object-names.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
+import { migrationStatusOf } from '../plan/describe-migration.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterPhase } from './cluster-phase.ts';
 import { servingPods } from './conditions/evaluate-all-conditions.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
 import { conditionsOf, type Finding, worstMessage } from './conditions/format-status-conditions.ts';
-import { migrationStatusOf } from './migration-status.ts';
 import { quorumLossOf } from './quorum-loss-status.ts';
 
 /** Operator settings, and values that are derived from the cluster's name. */
