@@ -22,6 +22,7 @@ describe('resolveSpec', () => {
       agent: 'demo-agent',
       config: 'demo-config',
       formation: 'demo-formation',
+      migrationOwner: 'demo-migration-owner',
       peerService: 'demo-peer',
       clientService: 'demo-client',
       caSecret: 'demo-ca',
