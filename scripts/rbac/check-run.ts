@@ -50,7 +50,7 @@ const EXPECTED_DENIALS: PermissionExceptions = {
 /** A test runs the plugin with this ServiceAccount, in place of a user. */
 const PLUGIN_USER_ACCOUNT = /:plugin-user$/;
 
-/** The names of all clusters are normalized to this name, so that one Role represents them all. */
+/** The names of all clusters and of their namespaces are normalized to this name, so that one Role represents them all. */
 const CLUSTER = 'demo';
 
 export function checkRunPermissions(audited: AuditedRun): PermissionReport {
@@ -177,14 +177,14 @@ function asAgentCall(
   if (cluster === '' || !isTestNamespace(namespace)) {
     return undefined;
   }
-  const { name } = call;
+  const name = call.resource === 'namespaces' && call.name === namespace ? cluster : call.name;
   const rest = name?.startsWith(cluster) === true ? name.slice(cluster.length) : undefined;
   return { ...call, name: rest === undefined ? name : `${CLUSTER}${rest}` };
 }
 
 function agentPermissions(): readonly Permission[] {
   const spec = { maintenance: { defrag: { schedule: '@yearly' } } };
-  const source = { name: CLUSTER, namespace: undefined, uid: 'any', spec };
+  const source = { name: CLUSTER, namespace: CLUSTER, uid: 'any', spec, isMigrating: true };
   const resolved = resolveSpec(source, NO_SETTINGS, 'plain');
   if ('reason' in resolved) {
     throw new Error(resolved.message);

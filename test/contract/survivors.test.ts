@@ -17,6 +17,7 @@ import { isNewer } from '../../src/model/last-wal-entry.ts';
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';
 import { claimLoopbackAddresses, type LoopbackAddresses } from '../support/loopback-address.ts';
+import { until } from '../support/poll-until.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 
 /** Recoveries per etcd version. `make soak` runs 100 across all three versions. */
@@ -36,6 +37,62 @@ for (const version of TRIED_ETCD_VERSIONS) {
 for (const version of TRIED_ETCD_VERSIONS) {
   test(`etcd ${version} on the data of a lost cluster dials its old members only through the proxy`, (t) =>
     assertDialsProxy(t, version));
+}
+
+for (const version of TRIED_ETCD_VERSIONS) {
+  test(`recovers the data of an etcd ${version} learner`, (t) => recoverLearner(t, version));
+}
+
+async function recoverLearner(t: TestContext, version: string): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-survivor-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  await using addresses = await claimLoopbackAddresses();
+  const clients = createEtcd3Clients();
+  t.after(() => clients.close());
+  const peerUrl = (member: number) => `http://${addresses.of(member)}:2380`;
+  const start = (member: number, extraConfig = {}) =>
+    startEtcd({
+      ...{ version, extraConfig, name: `m${member}`, address: addresses.of(member), signal: t.signal },
+      dataDirectory: join(folder, `m${member}`),
+      until: member === 1 ? 'live' : 'ready',
+    });
+  await using voter = await start(0);
+  await clients.of(voter.clientUrl).put('greeting').value('hello');
+  await clients.of(voter.clientUrl).cluster.memberAdd({ peerURLs: [peerUrl(1)], isLearner: true });
+  const joining = {
+    'initial-cluster': `m0=${peerUrl(0)},m1=${peerUrl(1)}`,
+    'initial-cluster-state': 'existing',
+  };
+  const learner = await start(1, joining);
+  const read = { key: Buffer.from('greeting'), serializable: true };
+  await until(
+    async () =>
+      (
+        await clients
+          .of(learner.clientUrl)
+          .kv.range(read)
+          .catch(() => undefined)
+      )?.count === '1',
+  );
+  await learner.stop('SIGKILL');
+  await voter.stop('SIGKILL');
+
+  const etcd = createSurvivorEtcd(await installedEtcd(version, t.signal), limitsOf(version));
+  await buildFromSurvivor(
+    { etcdutl: await etcdutlOf(version, t.signal), etcd },
+    (to) => cp(join(folder, 'm1'), to, { recursive: true }),
+    {
+      dataDirectory: join(folder, 'm2'),
+      memberName: 'm2',
+      peerUrl: peerUrl(2),
+      token: 'another',
+      bumpsRevision: true,
+    },
+    join(folder, 'work'),
+    t.signal,
+  );
+  await using recovered = await start(2);
+  assert.equal(await clients.of(recovered.clientUrl).get('greeting').string(), 'hello');
 }
 
 /**

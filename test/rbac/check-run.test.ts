@@ -25,6 +25,7 @@ const AGENTS = [
   byAgent({ resource: 'configmaps', name: 'my-etcd-formation' }),
   byAgent({ resource: 'configmaps', name: 'my-etcd-formation', verb: 'update' }),
   byAgent({ resource: 'pods', name: 'my-etcd-2' }),
+  byAgent({ resource: 'namespaces', name: 'e2e-a' }),
   byAgent({ resource: 'pods/eviction', name: 'my-etcd-2', verb: 'create' }),
 ];
 

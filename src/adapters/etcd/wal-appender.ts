@@ -3,8 +3,10 @@
  * to thirty times as fast as API calls (3.5 to 3.7). The WAL must belong to a cluster that has, or will have, a single
  * member.
  */
+
 import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { decimalOf, type EtcdId } from '../../model/member.ts';
 import { crc32c } from './crc32c.ts';
 import { decodeProtobufFields } from './protobuf-fields.ts';
 import { encodeMessage } from './protobuf-writer.ts';
@@ -30,6 +32,8 @@ type WalEnd = {
 type WalAppender = {
   /** `data` is a protobuf-encoded `InternalRaftRequest`. */
   append(data: Uint8Array): Promise<void>;
+  /** Makes a learner a voter. etcd rejects the entry without any effect if the member is a voter already. */
+  promote(memberId: EtcdId): Promise<void>;
   /** Records that a raft snapshot with this `raftpb.ConfState` replaces all entries up to `index`. */
   skipTo(index: bigint, confState: Uint8Array): Promise<void>;
   /**
@@ -84,20 +88,22 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
       await flush();
     }
   };
+  const addEntry = (type: bigint, data: Uint8Array): Promise<void> => {
+    index += 1n;
+    // raftpb.Entry
+    return add(
+      RECORD_TYPE.entry,
+      encodeMessage([
+        [1, type],
+        [2, end.term],
+        [3, index],
+        [4, data],
+      ]),
+    );
+  };
   return {
-    append: async (data) => {
-      index += 1n;
-      // raftpb.Entry
-      await add(
-        RECORD_TYPE.entry,
-        encodeMessage([
-          [1, 0n],
-          [2, end.term],
-          [3, index],
-          [4, data],
-        ]),
-      );
-    },
+    append: (data) => addEntry(0n, data),
+    promote: (memberId) => addEntry(1n, promotionOf(memberId)),
     skipTo: async (snapshotIndex, confState) => {
       index = snapshotIndex;
       // walpb.Snapshot
@@ -129,6 +135,17 @@ function appenderOf(file: FileHandle, end: WalEnd): WalAppender {
       }
     },
   };
+}
+
+/** Returns a `raftpb.ConfChange` of the type AddNode. */
+function promotionOf(memberId: EtcdId): Uint8Array {
+  const id = decimalOf(memberId);
+  return encodeMessage([
+    [1, 0n],
+    [2, 0n],
+    [3, BigInt(id)],
+    [4, Buffer.from(`{"id":${id},"isPromote":true}`)],
+  ]);
 }
 
 async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {

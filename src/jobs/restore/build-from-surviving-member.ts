@@ -3,9 +3,11 @@
  * acknowledged even though no surviving member recorded its commit, so the entire WAL is applied. No data of the
  * surviving member is lost.
  */
+
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
+import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
 import { systemClock } from '../../runtime/clock.ts';
@@ -45,7 +47,13 @@ export async function buildFromSurvivor(
   try {
     const copy = join(folder, 'survivor');
     await copyData(copy);
-    await (await openWalAppender(copy)).finish();
+    const wal = await readWal(copy, signal);
+    const appender = await openWalAppender(copy);
+    // etcd panics if `--force-new-cluster` leaves only a learner.
+    if (wal.kind === 'present') {
+      await appender.promote(wal.memberId);
+    }
+    await appender.finish();
     await applyWal(etcd, copy, signal);
     const file = join(copy, 'member', 'snap', 'db');
     const restored = join(folder, 'data');

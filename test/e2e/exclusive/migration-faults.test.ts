@@ -121,7 +121,7 @@ e2eTest(
   async (testbed) => {
     const { kubectl, view } = testbed.space;
     const { source, before, cluster } = await pauseMigration(testbed, 1);
-    // Nothing may observe the source before its revision has passed the one of the checks.
+    // The operator returns when the revision of the source has passed the one of the checks.
     await testbed.operator.stop();
     const { uid } = view.pod('etcd-0') ?? {};
     await kubectl.must(['delete', 'pvc', 'data-etcd-0', '--wait=false']);
