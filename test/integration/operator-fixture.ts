@@ -8,6 +8,7 @@ import type { ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
+import type { SecretsAccess } from '../../src/operator/cluster/reconcile/describe-tls-secret-failure.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { runControllers } from '../../src/operator/run-controllers.ts';
 import { PORTS } from '../../src/resources/ports.ts';
@@ -110,6 +111,7 @@ export type OperatorOptions = {
   readonly namespaces?: readonly string[];
   /** The user that the operator impersonates. Defaults to an administrator. */
   readonly user?: string;
+  readonly secretsAccess?: SecretsAccess;
   /** Called before the operator makes its first API call. */
   readonly onStart?: (watched: WatchedApi) => void;
 };
@@ -138,7 +140,7 @@ export function startOperator(
       issuer: lazyIssuer,
       openAuthClient,
       settings: someSettings({ kubernetesMinor: 34 }),
-      secretsAccess: undefined,
+      secretsAccess: options.secretsAccess,
       namespaces,
       workers: 8,
       instance: `operator-${randomBytes(3).toString('hex')}`,

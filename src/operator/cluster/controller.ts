@@ -161,7 +161,10 @@ function isSameGeneration(one: ClusterObservation, other: ClusterObservation): b
 }
 
 function resultsOf({ tls, auth, end }: ClusterPlanOutcome): Partial<Reconciled> {
-  const problem = end.kind === 'failed' ? end.problem : undefined;
+  const ofAuth = auth?.result?.kind === 'blocked' ? auth.result.problem : undefined;
+  const problem =
+    (end.kind === 'failed' ? end.problem : undefined) ??
+    (ofAuth?.reason === 'SecretsForbidden' ? ofAuth : undefined);
   const awaited = end.kind === 'wait' ? end.awaited : undefined;
   return {
     ...(tls === undefined ? {} : { tls: tls.result }),

@@ -133,7 +133,8 @@ function replacementFor(before: LiveObject, object: KubeObject): KubeObject {
 /** Converts a failed API call to a `SecretsFailure`. */
 export function secretsFailureOf(failure: Failure): SecretsFailure {
   const why = failureText(failure);
-  return failure.kind === 'refused' && failure.status === 403
+  // Kubernetes also responds with 403 if a ResourceQuota is exceeded, which no RoleBinding can fix.
+  return failure.kind === 'refused' && failure.status === 403 && !why.includes('exceeded quota')
     ? { kind: 'forbidden', message: why }
     : { kind: 'failed', why };
 }

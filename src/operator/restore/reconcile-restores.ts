@@ -4,6 +4,7 @@ import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { clusterFactsOf } from '../../cluster/cluster-state-for-restore.ts';
+import type { Problem } from '../../model/problem-reason-and-message.ts';
 import {
   applyStateChange,
   type ConfigMapData,
@@ -68,7 +69,7 @@ export async function reconcileRestores(
     return { kind: 'again', afterMs: 0 };
   }
   await stopMembers(deps, observed, gathered.facts, signal);
-  const progress = await applyJobAction(deps, action, gathered, signal);
+  const progress = withBlocker(observed, await applyJobAction(deps, action, gathered, signal));
   for (const restore of open) {
     await reportRestore(
       deps,
@@ -79,6 +80,14 @@ export async function reconcileRestores(
     );
   }
   return open.some(({ createdAtMs }) => observed.nowMs - createdAtMs < EARLY_MS) ? EARLY_POLL : POLL;
+}
+
+/** Without access to Secrets, the Job has no certificates to mount, and the operator cannot reach the agents. */
+function withBlocker({ cluster }: ClusterObservation, progress: Problem | undefined): Problem | undefined {
+  const blocker = cluster.status?.conditions?.find(
+    ({ type, reason }) => type === 'TLSReady' && reason === 'SecretsForbidden',
+  );
+  return progress && blocker ? { ...progress, message: `${progress.message} ${blocker.message}` } : progress;
 }
 
 /** Returns whether a cluster without open EtcdRestores still needs an action. */

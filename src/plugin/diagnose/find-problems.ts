@@ -35,12 +35,15 @@ export function findClusterProblems(observation: Observation, member?: string): 
   if (observation.release !== undefined) {
     return findReleaseProblems(observation, [...memberProblems, ...findWarnings(observation)], member);
   }
+  const operatorProblems = findOperatorProblems(observation);
+  const blockers = operatorProblems.length > 0 ? [] : findMissingSecretsAccess(observation);
   if (member !== undefined) {
     const own = [...memberProblems, ...findWarnings(observation)].filter((each) => each.member === member);
-    return own.length > 0 ? own : findUnreadyMember(observation, member);
+    const found = own.length > 0 ? own : findUnreadyMember(observation, member);
+    return found.length === 0 ? [] : [...blockers, ...found];
   }
-  const operatorProblems = findOperatorProblems(observation);
   return distinct([
+    ...blockers,
     ...findDataLoss(observation),
     ...memberProblems,
     ...findHungMembers(observation),
@@ -90,7 +93,15 @@ export function trueCondition({ status }: Observation['cluster'], type: string):
   return status?.conditions?.find((each) => each.type === type && each.status === 'True');
 }
 
-/** Lost data comes first, because fixing the Pods does not bring the data back. */
+/** The operator cannot act on the remedy for any other problem until it has this access. */
+function findMissingSecretsAccess({ cluster }: Observation): readonly ClusterProblem[] {
+  const blocked = cluster.status?.conditions?.find(
+    ({ type, reason }) => type === 'Progressing' && reason === 'SecretsForbidden',
+  );
+  return blocked === undefined ? [] : [{ reason: 'SecretsForbidden', message: blocked.message }];
+}
+
+/** Lost data comes before the Pods, because fixing the Pods does not bring the data back. */
 function findDataLoss({ cluster }: Observation): readonly ClusterProblem[] {
   const lost = trueCondition(cluster, 'DataLost');
   return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];

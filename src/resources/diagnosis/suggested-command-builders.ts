@@ -115,9 +115,14 @@ export const renewCertificate: CommandBuilder = ({ programs: { kubectl }, cluste
     : undefined;
 };
 
-/** Lets the operator manage Secrets. With several operators, the plugin cannot know which one needs the access. */
-export const grantSecretsAccess: CommandBuilder = ({ programs, operators = [] }) => {
-  const access = operators.length === 1 ? operators[0]?.secretsAccess : undefined;
+/** The end of the operator's message, which has the names of its installation. */
+const BINDING_NAMES = /--clusterrole=(?<clusterRole>[\w.:-]+) --serviceaccount=(?<serviceAccount>[\w.:-]+)$/;
+
+/** Lets the operator manage Secrets. Most users cannot read the operator's Deployment, so the message comes first. */
+export const grantSecretsAccess: CommandBuilder = ({ programs, operators = [] }, { message }) => {
+  const { clusterRole, serviceAccount } = BINDING_NAMES.exec(message)?.groups ?? {};
+  const ofOnlyOperator = operators.length === 1 ? operators[0]?.secretsAccess : undefined;
+  const access = clusterRole === undefined ? ofOnlyOperator : { clusterRole, serviceAccount };
   return (
     access &&
     `${programs.kubectl} create rolebinding ${access.clusterRole} --clusterrole=${access.clusterRole} --serviceaccount=${access.serviceAccount}`

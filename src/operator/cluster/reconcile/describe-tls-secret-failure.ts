@@ -23,7 +23,7 @@ export function certificateProblem(
     case 'forbidden':
       return {
         reason: 'SecretsForbidden',
-        message: `The operator is not permitted to access Secrets in namespace ${namespace}. To grant access, ${bindingText(namespace, access)}`,
+        message: `The operator is not permitted to access Secrets in namespace ${namespace}, because its RoleBinding is missing. To grant access, ${bindingText(namespace, access)}`,
       };
     case 'name-taken':
       return nameTaken(`Secret ${failure.secret}`);

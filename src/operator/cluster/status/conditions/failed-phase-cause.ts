@@ -21,8 +21,17 @@ import { migrationFailureOf } from '../migration-status.ts';
 /** Reasons for a blocked plan that are not failures, because the user requested them. */
 const USER_REQUESTED: ReadonlySet<string> = new Set<ConditionReason>(['Deleting', 'Paused']);
 
-/** Returns the cause of the failure, or undefined if the cluster has not failed. */
-export function failureOf(
+/**
+ * Returns the cause of the failure, or undefined if the cluster has not failed. Without access to its certificates, the
+ * operator applies nothing, so the remedy for any other cause has no effect until that access is granted.
+ */
+export function failureOf(observed: ObservedCluster, plan: Reconciled): Problem<ConditionReason> | undefined {
+  const failure = firstFailureOf(observed, plan);
+  const problem = plan.blocked === undefined ? plan.tls?.problem : undefined;
+  return failure !== undefined && problem?.reason === 'SecretsForbidden' ? problem : failure;
+}
+
+function firstFailureOf(
   observed: ObservedCluster,
   { blocked, problem, awaited }: Reconciled,
 ): Problem<ConditionReason> | undefined {
