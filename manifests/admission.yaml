@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
+# Sources: sha256:81e9c3b2983739daa37435ace08ceaf3f00a61d1e46accbf4cdba3b0caf4e6b2
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

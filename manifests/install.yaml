@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
+# Sources: sha256:81e9c3b2983739daa37435ace08ceaf3f00a61d1e46accbf4cdba3b0caf4e6b2
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -1299,8 +1299,9 @@ spec:
                     updateStrategy:
                       description: "With `Replace`, you can change `storageClassName` and decrease `size`. The operator then deletes
                         the volumes that do not match, one at a time, and each member rejoins on a new volume.
-                        This requires at least three healthy members. With `InPlace`, existing volumes are
-                        only expanded. When absent: InPlace."
+                        This requires at least three healthy members. Before each deletion, the operator
+                        checks that a new volume can be provisioned. With `InPlace`, volumes that hold data
+                        are only expanded. When absent: InPlace."
                       type: string
                       enum:
                         - InPlace
@@ -3180,6 +3181,19 @@ spec:
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.updateStrategy) && self.spec.storage.updateStrategy == 'Replace') ||
+                ((has(oldSelf.spec.storage) && has(oldSelf.spec.storage.updateStrategy) &&
+                oldSelf.spec.storage.updateStrategy == 'Replace') && !((has(self.spec.storage) &&
+                has(self.spec.storage.storageClassName) ? [self.spec.storage.storageClassName] :
+                (has(self.spec.storage) && has(self.spec.storage.volumeClaimTemplate) &&
+                has(self.spec.storage.volumeClaimTemplate.spec) &&
+                has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
+                [self.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])) ==
+                (has(oldSelf.spec.storage) && has(oldSelf.spec.storage.storageClassName) ?
+                [oldSelf.spec.storage.storageClassName] : (has(oldSelf.spec.storage) &&
+                has(oldSelf.spec.storage.volumeClaimTemplate) &&
+                has(oldSelf.spec.storage.volumeClaimTemplate.spec) &&
+                has(oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
+                [oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])))) ||
                 (has(self.spec.storage) && has(self.spec.storage.size) ? (type(self.spec.storage.size) == int
                 ? double(self.spec.storage.size) :
                 double(self.spec.storage.size.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9, 'u':
@@ -3233,10 +3247,12 @@ spec:
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.updateStrategy) && self.spec.storage.updateStrategy == 'Replace') ||
-                (has(self.spec.storage) && has(self.spec.storage.storageClassName) ?
-                [self.spec.storage.storageClassName] : (has(self.spec.storage) &&
-                has(self.spec.storage.volumeClaimTemplate) && has(self.spec.storage.volumeClaimTemplate.spec)
-                && has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
+                (has(oldSelf.spec.storage) && has(oldSelf.spec.storage.updateStrategy) &&
+                oldSelf.spec.storage.updateStrategy == 'Replace') || (has(self.spec.storage) &&
+                has(self.spec.storage.storageClassName) ? [self.spec.storage.storageClassName] :
+                (has(self.spec.storage) && has(self.spec.storage.volumeClaimTemplate) &&
+                has(self.spec.storage.volumeClaimTemplate.spec) &&
+                has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
                 [self.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])) ==
                 (has(oldSelf.spec.storage) && has(oldSelf.spec.storage.storageClassName) ?
                 [oldSelf.spec.storage.storageClassName] : (has(oldSelf.spec.storage) &&
@@ -3819,8 +3835,9 @@ spec:
                         updateStrategy:
                           description: "With `Replace`, you can change `storageClassName` and decrease `size`. The operator then deletes
                             the volumes that do not match, one at a time, and each member rejoins on a new
-                            volume. This requires at least three healthy members. With `InPlace`, existing
-                            volumes are only expanded. When absent: InPlace."
+                            volume. This requires at least three healthy members. Before each deletion, the
+                            operator checks that a new volume can be provisioned. With `InPlace`, volumes that
+                            hold data are only expanded. When absent: InPlace."
                           type: string
                           enum:
                             - InPlace

@@ -527,8 +527,9 @@ spec:
                         updateStrategy:
                           description: "With `Replace`, you can change `storageClassName` and decrease `size`. The operator then deletes
                             the volumes that do not match, one at a time, and each member rejoins on a new
-                            volume. This requires at least three healthy members. With `InPlace`, existing
-                            volumes are only expanded. When absent: InPlace."
+                            volume. This requires at least three healthy members. Before each deletion, the
+                            operator checks that a new volume can be provisioned. With `InPlace`, volumes that
+                            hold data are only expanded. When absent: InPlace."
                           type: string
                           enum:
                             - InPlace

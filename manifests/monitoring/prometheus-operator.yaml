@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:947cd67878ed7d6000e8dc38215c28b6985b74dd3da53ebc9359655e0db1e7af
+# Sources: sha256:81e9c3b2983739daa37435ace08ceaf3f00a61d1e46accbf4cdba3b0caf4e6b2
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

@@ -7,6 +7,9 @@ export const DISCARD_ANNOTATION = 'etcd.etcd.io/discard';
 /** While this annotation is `true`, requests to delete the cluster are denied. */
 export const PROTECTION_ANNOTATION = 'etcd.etcd.io/delete-protection';
 
+/** While this annotation is `true`, volumes are replaced without a check that a new volume can be provisioned. */
+export const SKIP_VOLUME_CHECK_ANNOTATION = 'etcd.etcd.io/skip-volume-check';
+
 /**
  * On a cluster that an EtcdRestore created: the name of the EtcdRestore. The cluster starts with the restored data, and
  * waits until the data is ready.

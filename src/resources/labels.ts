@@ -12,7 +12,7 @@ export const MANAGED_BY = 'quorate';
 export const CLUSTER_LABEL = 'etcd.etcd.io/cluster';
 
 /** The role of an object in the cluster. */
-export type Component = 'database' | 'peer' | 'client' | 'defrag';
+export type Component = 'database' | 'peer' | 'client' | 'defrag' | 'volume-check';
 
 /**
  * Returns the labels that select the member Pods. They never change, and must not match other Pods, such as backup

@@ -192,8 +192,10 @@ export const CLUSTER_CHANGES: readonly TransitionCase<EtcdClusterSpec>[] = [
       [sized('1.5Gi'), sized('1535Mi')],
       [requesting('20Gi'), requesting('19Gi')],
       [requesting('20Gi'), sized('19Gi')],
+      [{ storage: { size: '20Gi', updateStrategy: 'Replace' } }, {}],
     ],
     valid: [
+      [{ storage: { size: '20Gi', storageClassName: 'fats', updateStrategy: 'Replace' } }, {}],
       [sized('1Gi'), sized('2Gi')],
       [sized('1Gi'), sized('1024Mi')],
       [sized('1Gi'), sized(1_073_741_824)],
@@ -230,6 +232,7 @@ export const CLUSTER_CHANGES: readonly TransitionCase<EtcdClusterSpec>[] = [
       [claimed({ storageClassName: 'fast' }), claimed({})],
     ],
     valid: [
+      [{ storage: { storageClassName: 'fats', updateStrategy: 'Replace' } }, {}],
       [{ storage: { storageClassName: 'fast' } }, { storage: { storageClassName: 'fast', size: '20Gi' } }],
       [claimed({ storageClassName: 'fast' }), { storage: { storageClassName: 'fast' } }],
     ],

@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { e2eTest } from './support/e2e-test.ts';
 import { assertInvariants } from './support/oracle.ts';
+import { createClusterScoped } from './support/storage-objects.ts';
 import { applyCluster } from './support/test-cluster.ts';
 import { startWriter } from './support/writer.ts';
 
 e2eTest(
-  'volumes move to another StorageClass and shrink, one at a time, after a misspelled class is corrected',
+  'volumes move to another StorageClass and shrink, one at a time, and return to the default class',
   { minutes: 14 },
   async (testbed) => {
     const { space, kubectl } = testbed;
@@ -15,20 +16,11 @@ e2eTest(
     const {
       items: [{ provisioner, volumeBindingMode }],
     } = JSON.parse(await kubectl.must(['get', 'storageclasses', '-o', 'json']));
-    const owner = {
-      apiVersion: 'v1',
-      kind: 'Namespace',
-      name: other,
-      uid: await kubectl.must(['get', 'namespace', other, '-o', 'jsonpath={.metadata.uid}']),
-    };
-    await kubectl.must(['create', '-f', '-'], {
-      input: JSON.stringify({
-        apiVersion: 'storage.k8s.io/v1',
-        kind: 'StorageClass',
-        metadata: { name: other, ownerReferences: [owner] },
-        provisioner,
-        volumeBindingMode,
-      }),
+    await createClusterScoped(testbed, other, {
+      apiVersion: 'storage.k8s.io/v1',
+      kind: 'StorageClass',
+      provisioner,
+      volumeBindingMode,
     });
     const cluster = await applyCluster(testbed, { spec: { size: 3, storage: { size: '4Gi' } } });
     await cluster.untilSettled({ size: 3 });
@@ -36,28 +28,54 @@ e2eTest(
     const writer = await startWriter(cluster);
     await assert.rejects(cluster.edit({ storage: { size: '2Gi' } }), /updateStrategy/);
 
-    await writer.section('the StorageClass does not exist');
-    await cluster.edit({
-      storage: { updateStrategy: 'Replace', size: '2Gi', storageClassName: 'misspelled' },
-    });
+    const volumes = () =>
+      space.kubectl.must([
+        'get',
+        'pvc',
+        '-o',
+        'jsonpath={range .items[*]}{.spec.storageClassName} {.spec.resources.requests.storage},{end}',
+      ]);
+    const untilReplaced = async () => {
+      await cluster.untilSettled({ size: 3 }, 400_000);
+      await space.kubectl.must(['wait', '--for=delete', 'pvc/demo-volume-check', 'job/demo-volume-check']);
+    };
+    const before = await volumes();
+
+    await writer.section('a quota has no room for another volume');
+    await space.kubectl.must(['create', 'quota', 'volumes', '--hard=persistentvolumeclaims=3']);
+    await space.kubectl.must([
+      'wait',
+      '--for=jsonpath={.status.used.persistentvolumeclaims}=3',
+      'quota/volumes',
+    ]);
+    await cluster.edit({ storage: { updateStrategy: 'Replace', size: '2Gi', storageClassName: other } });
     await space.view.until(
-      'the status names the missing class',
-      () => /misspelled/.test(cluster.status().message ?? ''),
+      'the status names the quota',
+      () => /No volume is deleted.*exceeded quota/.test(cluster.status().message ?? ''),
       400_000,
     );
-    assert.equal(cluster.pods().filter(({ ready }) => ready).length, 2);
-    await writer.untilMore(20);
+    assert.equal(await volumes(), before);
 
     await writer.section('the volumes are replaced');
-    await cluster.edit({ storage: { storageClassName: other } });
-    await cluster.untilSettled({ size: 3 }, 400_000);
-    const claims = await space.kubectl.must([
-      'get',
-      'pvc',
-      '-o',
-      'jsonpath={range .items[*]}{.spec.storageClassName} {.spec.resources.requests.storage},{end}',
+    await space.kubectl.must([
+      'patch',
+      'quota/volumes',
+      '-p',
+      '{"spec":{"hard":{"persistentvolumeclaims":"4"}}}',
     ]);
-    assert.equal(claims, `${other} 2Gi,`.repeat(3));
+    await untilReplaced();
+    assert.equal(await volumes(), `${other} 2Gi,`.repeat(3));
+
+    await writer.section('the volumes return to the default class');
+    await space.kubectl.must([
+      'patch',
+      'etcdcluster/demo',
+      '--type=merge',
+      '-p',
+      '{"spec":{"storage":{"storageClassName":null}}}',
+    ]);
+    await untilReplaced();
+    assert.equal(await volumes(), before.replaceAll('4Gi', '2Gi'));
     await assertInvariants(cluster, {
       size: 3,
       writer,

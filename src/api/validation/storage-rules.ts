@@ -137,7 +137,22 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
   },
 ];
 
-const REPLACES = `(${celHas('self.storage.updateStrategy')} && self.storage.updateStrategy == 'Replace')`;
+function celReplaces(root: 'self' | 'oldSelf'): string {
+  return `(${celHas(`${root}.storage.updateStrategy`)} && ${root}.storage.updateStrategy == 'Replace')`;
+}
+
+const SAME_CLASS = `${celStorageClass('self')} == ${celStorageClass('oldSelf')}`;
+
+/** The manifest from before a change of the class has no `updateStrategy`, and must be accepted again. */
+const MAY_REPLACE_OR_REVERT = `${celReplaces('self')} || (${celReplaces('oldSelf')} && !(${SAME_CLASS}))`;
+
+function mayReplaceOrRevert(next: EtcdClusterSpec, before: EtcdClusterSpec): boolean {
+  return replacesVolumes(next) || (replacesVolumes(before) && !isSameClass(next, before));
+}
+
+function isSameClass(next: EtcdClusterSpec, before: EtcdClusterSpec): boolean {
+  return storageClassOf(next.storage) === storageClassOf(before.storage);
+}
 
 /** Returns whether the user allows the operator to replace volumes that do not match the spec. */
 export function replacesVolumes({ storage }: EtcdClusterSpec): boolean {
@@ -160,9 +175,9 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'volumes-only-grow',
     field: 'spec',
     afterFormationOnly: true,
-    cel: `${REPLACES} || ${celVolumeSize('self')} >= ${celVolumeSize('oldSelf')}`,
+    cel: `${MAY_REPLACE_OR_REVERT} || ${celVolumeSize('self')} >= ${celVolumeSize('oldSelf')}`,
     isSatisfied: (next, before) =>
-      replacesVolumes(next.spec) ||
+      mayReplaceOrRevert(next.spec, before.spec) ||
       bytesOf(volumeSizeOf(next.spec.storage)) >= bytesOf(volumeSizeOf(before.spec.storage)),
     message:
       'storage.size (default 10Gi) cannot be decreased, because volumes cannot shrink: keep the current size, or set storage.updateStrategy to Replace to replace the volumes one at a time',
@@ -181,9 +196,9 @@ export const STORAGE_TRANSITIONS: readonly Transition<EtcdClusterSpec>[] = [
     name: 'storage-class-stays',
     field: 'spec',
     afterFormationOnly: true,
-    cel: `${REPLACES} || ${celStorageClass('self')} == ${celStorageClass('oldSelf')}`,
+    cel: `${celReplaces('self')} || ${celReplaces('oldSelf')} || ${SAME_CLASS}`,
     isSatisfied: (next, before) =>
-      replacesVolumes(next.spec) || storageClassOf(next.spec.storage) === storageClassOf(before.spec.storage),
+      replacesVolumes(next.spec) || replacesVolumes(before.spec) || isSameClass(next.spec, before.spec),
     message:
       'storage.storageClassName cannot be changed after the cluster has formed, because existing volumes keep their class: set storage.updateStrategy to Replace to replace the volumes one at a time',
   },

@@ -28,6 +28,8 @@ export type JobSpec = {
 export type JobPod = {
   /** The name of the main container, and the command that it runs. */
   readonly task: JobTask;
+  /** Replaces the command of the task. */
+  readonly command?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly serviceAccount: string;
   readonly environment: readonly EnvironmentVariable[];
@@ -135,7 +137,7 @@ function containerOf(pod: JobPod): Container {
     name: task,
     image: settings.agent.image,
     imagePullPolicy: settings.agent.pullPolicy,
-    command: [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, task],
+    command: pod.command ?? [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, task],
     env: [...environment, ...Object.entries(settings.proxy ?? {}).map(([name, value]) => ({ name, value }))],
     ...(ports === undefined ? {} : { ports }),
     resources: auxiliaryResources(defaultResources, configuredResources),

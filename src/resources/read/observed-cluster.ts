@@ -35,6 +35,9 @@ export type ObservedCluster = {
   readonly pods: readonly ObservedPod[];
   /** The PVCs of this cluster, sorted by ordinal, including those whose Pods no longer exist. */
   readonly claims: readonly ObservedClaim[];
+  /** The PVC template of the StatefulSet, which is as old as the StatefulSet. */
+  readonly claimTemplate?: ObservedClaimTemplate | undefined;
+  readonly volumeCheck?: ObservedVolumeCheck | undefined;
   readonly record: ObservedRecord;
   /** The backup schedules of this cluster. */
   readonly schedules?: readonly ObservedSchedule[];
@@ -135,6 +138,23 @@ export type ObservedClaim = {
   readonly storageClassName?: string;
   readonly requestedBytes: number | undefined;
   readonly capacityBytes: number | undefined;
+};
+
+export type ObservedClaimTemplate = {
+  readonly storageClassName: string | undefined;
+  readonly requestedBytes: number;
+  readonly createdAtMs: number;
+};
+
+/** The temporary PVC that shows whether a new volume can be used. */
+export type ObservedVolumeCheck = Pick<
+  ObservedClaim,
+  'name' | 'uid' | 'deleting' | 'createdAtMs' | 'hasVolume'
+> & {
+  /** The state of the cluster that the check is valid for. */
+  readonly subject: string;
+  readonly storageClassName: string | undefined;
+  readonly hasPassed: boolean;
 };
 
 /** The formation record. A cluster might have formed even if its record is `absent`. */

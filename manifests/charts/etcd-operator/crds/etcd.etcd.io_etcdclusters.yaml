@@ -149,8 +149,9 @@ spec:
                     updateStrategy:
                       description: "With `Replace`, you can change `storageClassName` and decrease `size`. The operator then deletes
                         the volumes that do not match, one at a time, and each member rejoins on a new volume.
-                        This requires at least three healthy members. With `InPlace`, existing volumes are
-                        only expanded. When absent: InPlace."
+                        This requires at least three healthy members. Before each deletion, the operator
+                        checks that a new volume can be provisioned. With `InPlace`, volumes that hold data
+                        are only expanded. When absent: InPlace."
                       type: string
                       enum:
                         - InPlace
@@ -2030,6 +2031,19 @@ spec:
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.updateStrategy) && self.spec.storage.updateStrategy == 'Replace') ||
+                ((has(oldSelf.spec.storage) && has(oldSelf.spec.storage.updateStrategy) &&
+                oldSelf.spec.storage.updateStrategy == 'Replace') && !((has(self.spec.storage) &&
+                has(self.spec.storage.storageClassName) ? [self.spec.storage.storageClassName] :
+                (has(self.spec.storage) && has(self.spec.storage.volumeClaimTemplate) &&
+                has(self.spec.storage.volumeClaimTemplate.spec) &&
+                has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
+                [self.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])) ==
+                (has(oldSelf.spec.storage) && has(oldSelf.spec.storage.storageClassName) ?
+                [oldSelf.spec.storage.storageClassName] : (has(oldSelf.spec.storage) &&
+                has(oldSelf.spec.storage.volumeClaimTemplate) &&
+                has(oldSelf.spec.storage.volumeClaimTemplate.spec) &&
+                has(oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
+                [oldSelf.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])))) ||
                 (has(self.spec.storage) && has(self.spec.storage.size) ? (type(self.spec.storage.size) == int
                 ? double(self.spec.storage.size) :
                 double(self.spec.storage.size.find('^[-+]?[0-9.]+([eE][-+]?[0-9]+)?')) * {'n': 1e-9, 'u':
@@ -2083,10 +2097,12 @@ spec:
             - rule: "!(has(oldSelf.status) && (has(oldSelf.status.clusterID) || has(oldSelf.status.generation) &&
                 oldSelf.status.generation > 1)) || ((has(self.spec.storage) &&
                 has(self.spec.storage.updateStrategy) && self.spec.storage.updateStrategy == 'Replace') ||
-                (has(self.spec.storage) && has(self.spec.storage.storageClassName) ?
-                [self.spec.storage.storageClassName] : (has(self.spec.storage) &&
-                has(self.spec.storage.volumeClaimTemplate) && has(self.spec.storage.volumeClaimTemplate.spec)
-                && has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
+                (has(oldSelf.spec.storage) && has(oldSelf.spec.storage.updateStrategy) &&
+                oldSelf.spec.storage.updateStrategy == 'Replace') || (has(self.spec.storage) &&
+                has(self.spec.storage.storageClassName) ? [self.spec.storage.storageClassName] :
+                (has(self.spec.storage) && has(self.spec.storage.volumeClaimTemplate) &&
+                has(self.spec.storage.volumeClaimTemplate.spec) &&
+                has(self.spec.storage.volumeClaimTemplate.spec.storageClassName) ?
                 [self.spec.storage.volumeClaimTemplate.spec.storageClassName] : [])) ==
                 (has(oldSelf.spec.storage) && has(oldSelf.spec.storage.storageClassName) ?
                 [oldSelf.spec.storage.storageClassName] : (has(oldSelf.spec.storage) &&

@@ -17,6 +17,7 @@ import type {
   ObservedCluster,
   ObservedStatefulSet,
 } from '../../../resources/read/observed-cluster.ts';
+import { volumeCheckNameOf } from '../../../resources/volume-check.ts';
 import type { Clock } from '../../../runtime/clock.ts';
 import type { VersionMark } from '../../objects/detect-external-changes.ts';
 import { isOwnedByOtherCluster } from '../../objects/ownership.ts';
@@ -110,7 +111,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     record: recordOf(record, uid),
     schedules: deps.schedules?.of(key) ?? [],
     advice: deps.advice,
-    claimTemplates: set?.kind === 'set' ? set.value.claimTemplates : undefined,
+    ...storageOf(set, part(CLAIM, volumeCheckNameOf(name))),
     olderClaims: claims
       .filter(({ value, createdAtMs }) => value.hasVolume && createdAtMs < clusterCreatedAtMs)
       .map(({ value }) => value.name),
@@ -121,6 +122,18 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
         const isThere = now?.kind === 'pod' && now.value.uid === before.uid && !now.value.deleting;
         return !before.deleting && !isThere;
       }),
+  };
+}
+
+function storageOf(
+  set: CachedPart | undefined,
+  check: CachedPart | undefined,
+): Pick<ClusterObservation, 'claimTemplates' | 'claimTemplate' | 'volumeCheck'> {
+  const { claimTemplates, claimTemplate } = set?.kind === 'set' ? set.value : {};
+  return {
+    claimTemplates,
+    claimTemplate,
+    volumeCheck: check?.kind === 'volume-check' ? check.value : undefined,
   };
 }
 

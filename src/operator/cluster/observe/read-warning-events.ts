@@ -77,7 +77,10 @@ export class Warnings {
     const clearMs = this.#clearMs.get(cluster) ?? Number.NEGATIVE_INFINITY;
     const oldestMs = Date.parse(this.#clock.timestamp()) - (nowMs - clearMs) - WARNED_BEFORE_MS_MAX;
     const found = await Promise.all(
-      stuck.map(async ({ uid }) => [uid, await this.#newest(namespace, uid, oldestMs, signal)] as const),
+      stuck.map(
+        async ({ uid }) =>
+          [uid, await readNewestWarning(this.#reader, namespace, uid, oldestMs, signal)] as const,
+      ),
     );
     const againAfterMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, stuckMs / 2));
     const problems = new Map(
@@ -92,29 +95,28 @@ export class Warnings {
     this.#lookups.delete(cluster);
     this.#clearMs.delete(cluster);
   }
+}
 
-  /** Returns the newest warning, unless the component that reported it has recorded a later Event. */
-  async #newest(
-    namespace: string,
-    uid: string,
-    oldestMs: number,
-    signal: AbortSignal,
-  ): Promise<PodProblem | undefined> {
-    const fieldSelector = `involvedObject.uid=${uid}`;
-    const query = { namespace, fieldSelector, limit: EVENTS_PER_PAGE };
-    const listed = await listAllPages(this.#reader, EVENT, query, signal);
-    if (listed.kind !== 'done') {
-      return undefined;
-    }
-    const events = listed.value
-      .flatMap((item) => readEvent(item) ?? [])
-      .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
-      .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));
-    const newest = events.find(
-      (event, index) => event.isWarning && !events.slice(0, index).some(({ by }) => by === event.by),
-    );
-    return newest === undefined
-      ? undefined
-      : { reason: newest.reason, message: newest.message, warned: true };
+/** Returns the newest warning about an object, unless the component that reported it has recorded a later Event. */
+export async function readNewestWarning(
+  reader: Pick<ObjectReader, 'list'>,
+  namespace: string,
+  uid: string,
+  oldestMs: number,
+  signal: AbortSignal,
+): Promise<PodProblem | undefined> {
+  const fieldSelector = `involvedObject.uid=${uid}`;
+  const query = { namespace, fieldSelector, limit: EVENTS_PER_PAGE };
+  const listed = await listAllPages(reader, EVENT, query, signal);
+  if (listed.kind !== 'done') {
+    return undefined;
   }
+  const events = listed.value
+    .flatMap((item) => readEvent(item) ?? [])
+    .filter(({ reason, atMs }) => !IGNORED_REASONS.has(reason) && atMs >= oldestMs)
+    .toSorted((a, b) => b.atMs - a.atMs || Number(b.isWarning) - Number(a.isWarning));
+  const newest = events.find(
+    (event, index) => event.isWarning && !events.slice(0, index).some(({ by }) => by === event.by),
+  );
+  return newest === undefined ? undefined : { reason: newest.reason, message: newest.message, warned: true };
 }

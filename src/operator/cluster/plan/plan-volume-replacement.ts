@@ -1,26 +1,36 @@
 /**
  * Moves a running cluster to another StorageClass or to smaller volumes. A member whose volume is deleted rejoins as it
- * does after losing a volume, so only one volume is deleted at a time, and only in a fully healthy cluster.
+ * does after losing a volume, so only one volume is deleted at a time, and only if all other members are healthy,
+ * and only after a new volume has passed a check.
  */
 
 import { parseQuantity } from '../../../api/quantity.ts';
-import type { EtcdClusterSpec } from '../../../api/types/etcd-cluster.ts';
-import { replacesVolumes, storageClassOf, volumeSizeOf } from '../../../api/validation/storage-rules.ts';
+import { replacesVolumes } from '../../../api/validation/storage-rules.ts';
 import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
 import {
   formatHealthGaps,
   healthGapsOf,
   isSettled,
 } from '../../../cluster/members/find-unhealthy-members.ts';
+import { hasQuorum } from '../../../cluster/members/has-quorum.ts';
 import { freshStatus, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
 import { quotaFitting, VOLUME_BYTES_MIN } from '../../../model/disk-space-budget.ts';
+import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type {
   ObservedClaim,
   ObservedCluster,
   ObservedPod,
 } from '../../../resources/read/observed-cluster.ts';
+import {
+  desiredBytesOf,
+  findOutdatedVolumes,
+  hasOutdatedTemplate,
+  isNewVolumeChecked,
+  type OutdatedVolume,
+} from './find-outdated-volumes.ts';
 import { isMigrating } from './plan-migration.ts';
 import { FAULT_TOLERANT_VOTERS_MIN } from './replace-pods-while-degraded.ts';
 
@@ -28,35 +38,30 @@ type VolumeReplacement =
   | { readonly kind: 'none' }
   | { readonly kind: 'waiting'; readonly message: string }
   | { readonly kind: 'unsafe'; readonly message: string }
+  /** A new volume must pass a check first. */
+  | { readonly kind: 'check'; readonly message: string }
+  /** The StatefulSet must get the new PVC template first. */
+  | { readonly kind: 'template'; readonly message: string }
   | { readonly kind: 'replace'; readonly claim: ObservedClaim; readonly pod: ObservedPod }
   /** The PVC is already being deleted, and its Pod keeps it in use. */
   | { readonly kind: 'release'; readonly pod: ObservedPod }
   /** The Pod was created while its previous PVC still existed, and Kubernetes has not created a new one. */
   | { readonly kind: 'create'; readonly ordinal: number };
 
+const CHECK: VolumeReplacement = {
+  kind: 'check',
+  message: 'Checking that a new volume can be provisioned and written, before any volume is deleted.',
+};
+
 /** The database must leave some of the new quota free, or the first write would raise the NOSPACE alarm. */
 const QUOTA_SHARE_MAX = 0.8;
-
-/** Returns whether a PVC or a PVC template differs from the spec in a way that only a new volume can resolve. */
-export function needsNewVolume(
-  { cluster: { spec } }: ObservedCluster,
-  volume: Pick<ObservedClaim, 'storageClassName' | 'requestedBytes'>,
-): boolean {
-  const desiredClass = storageClassOf(spec.storage);
-  const isOtherClass = desiredClass !== undefined && desiredClass !== volume.storageClassName;
-  return replacesVolumes(spec) && (isOtherClass || (volume.requestedBytes ?? 0) > desiredBytesOf(spec));
-}
-
-function desiredBytesOf({ storage }: EtcdClusterSpec): number {
-  return Math.ceil(parseQuantity(volumeSizeOf(storage)) ?? 0);
-}
 
 /** Returns why the members must not be configured for the smaller volumes, or undefined if their data fits. */
 export function whyDataDoesNotFit(observed: ObservedCluster): string | undefined {
   const { spec } = observed.cluster;
   const bytes = desiredBytesOf(spec);
   if (
-    !replacesVolumes(spec) ||
+    !(replacesVolumes(spec) || (observed.claimTemplate?.requestedBytes ?? 0) > bytes) ||
     !observed.claims.some(
       ({ requestedBytes = 0, ordinal }) => requestedBytes > bytes && ordinal < desiredSizeOf(observed),
     )
@@ -79,50 +84,60 @@ export function whyDataDoesNotFit(observed: ObservedCluster): string | undefined
 
 export function planVolumeReplacement(observed: ObservedCluster): VolumeReplacement {
   const { claims, pods, statefulSet, cluster } = observed;
-  if (
-    !replacesVolumes(cluster.spec) ||
-    formationOf(observed) !== 'Formed' ||
-    isEphemeral(observed) ||
-    isMigrating(observed)
-  ) {
+  if (formationOf(observed) !== 'Formed' || isEphemeral(observed) || isMigrating(observed)) {
     return { kind: 'none' };
   }
-  const members = pods
-    .filter(({ ordinal }) => ordinal < (statefulSet?.replicas ?? 0))
-    .map((pod) => ({ pod, claim: claims.find(({ ordinal }) => ordinal === pod.ordinal) }));
-  const orphan = members.find(
-    ({ pod, claim }) => claim === undefined && !pod.deleting && pod.nodeName === undefined,
+  const due = findOutdatedVolumes(observed);
+  const unclaimed = ordinalsOf(statefulSet?.replicas ?? 0).filter((ordinal) =>
+    claims.every((claim) => claim.ordinal !== ordinal),
   );
-  if (orphan !== undefined) {
-    return { kind: 'create', ordinal: orphan.pod.ordinal };
+  if (hasOutdatedTemplate(observed)) {
+    // A member without a usable volume has nothing to lose, and may hold the quota that the check would need.
+    if (unclaimed.length > 0 || due.some((each) => each.isDisposable) || isNewVolumeChecked(observed)) {
+      return {
+        kind: 'template',
+        message: 'Waiting to re-create the StatefulSet with the new volume settings.',
+      };
+    }
+    return hasQuorum(observed) ? CHECK : { kind: 'none' };
   }
-  const due = members.flatMap(({ pod, claim }) =>
-    claim !== undefined && needsNewVolume(observed, claim) ? [{ pod, claim }] : [],
+  const orphan = pods.find(
+    ({ ordinal, deleting, nodeName, problem }) =>
+      unclaimed.includes(ordinal) &&
+      !deleting &&
+      nodeName === undefined &&
+      (replacesVolumes(cluster.spec) || problem?.reason === 'Unschedulable'),
   );
+  return orphan === undefined ? planNextVolume(observed, due) : { kind: 'create', ordinal: orphan.ordinal };
+}
+
+function planNextVolume(observed: ObservedCluster, due: readonly OutdatedVolume[]): VolumeReplacement {
   const leaderId = leaderIdOf(observed);
-  // A volume that was never bound holds no data. It is replaced first, because it may be the reason why a member is down.
-  const rank = ({ pod, claim }: (typeof due)[number]): number =>
-    (claim.deleting ? 200 : 0) +
-    (claim.hasVolume ? 0 : 100) +
-    (isMember(observed, pod, leaderId) ? -1 : pod.ordinal);
+  // The volume may be the reason why its member is down, so the replacement does not wait for that member.
+  const isDown = ({ pod, claim, isDisposable }: OutdatedVolume): boolean =>
+    claim.deleting || isDisposable || (!pod.ready && isStuck(observed, pod));
+  const rank = (volume: OutdatedVolume): number =>
+    (volume.claim.deleting ? 400 : 0) +
+    (volume.claim.hasVolume ? 0 : 200) +
+    (isDown(volume) ? 100 : 0) +
+    (isMember(observed, volume.pod, leaderId) ? -1 : volume.pod.ordinal);
   const [next] = due.toSorted((a, b) => rank(b) - rank(a));
   if (next === undefined) {
     return { kind: 'none' };
   }
-  const pending = `${due.length === 1 ? '1 volume still needs' : `${due.length} volumes still need`} to be replaced`;
-  const why = next.claim.hasVolume
-    ? whyNotNow(observed, next.claim.deleting ? next.pod : undefined)
-    : undefined;
+  const { pod, claim, isDisposable } = next;
+  const pending = 'Not all volumes match spec.storage yet';
+  const why =
+    isDisposable && !claim.hasVolume ? undefined : whyNotNow(observed, isDown(next) ? pod : undefined);
   if (why !== undefined) {
     return { kind: why.kind, message: `${pending}; ${why.clause}.` };
   }
-  if (!next.claim.deleting) {
-    return { kind: 'replace', ...next };
+  if (!claim.deleting) {
+    return isDisposable || isNewVolumeChecked(observed) ? { kind: 'replace', pod, claim } : CHECK;
   }
-  const isReleased = next.pod.deleting || next.pod.nodeName === undefined;
-  return isReleased
-    ? { kind: 'waiting', message: `${pending}; waiting for PVC ${next.claim.name} to be deleted.` }
-    : { kind: 'release', pod: next.pod };
+  return pod.deleting || pod.nodeName === undefined
+    ? { kind: 'waiting', message: `${pending}; waiting for PVC ${claim.name} to be deleted.` }
+    : { kind: 'release', pod };
 }
 
 function whyNotNow(

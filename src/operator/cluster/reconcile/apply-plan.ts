@@ -21,6 +21,7 @@ import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-object
 import { applyOldDataDecision } from './apply-preexisting-data-decision.ts';
 import { awaitRestore, freezeForRestore } from './await-restore.ts';
 import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
+import { checkNewVolume } from './check-new-volume.ts';
 import { createMemberPvcs } from './create-pvcs.ts';
 import { deleteVolumes } from './delete-volumes.ts';
 import { ensureClusterFinalizer } from './ensure-finalizer.ts';
@@ -129,10 +130,13 @@ export async function applyClusterPlan(
   }
   const context: ReconcileContext = { ...deps, observed, plan, resolved };
   const result = await runSteps(STEPS, context, signal);
-  // These three run regardless of the result of the steps, because etcd may be serving anyway.
+  // These run regardless of the result of the steps, because etcd may be serving anyway.
   const recorded = await runSteps([recordAppliedIndexes], context, signal);
+  const checked = await runSteps([checkNewVolume], context, signal);
   const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
   const { end, againAtMs } = await reconcileConnections(deps, context, { tls, auth }, signal);
-  const stopped = [result, recorded].find((each) => each.end.kind !== 'continue');
-  return { tls, auth, connectionsAgainAtMs: againAtMs, ...(stopped ?? { step: 'connection-secrets', end }) };
+  const stopped = [result, recorded, { step: 'connection-secrets', end }].find(
+    (each) => each.end.kind !== 'continue',
+  );
+  return { tls, auth, connectionsAgainAtMs: againAtMs, ...(stopped ?? checked) };
 }

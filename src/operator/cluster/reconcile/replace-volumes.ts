@@ -1,14 +1,11 @@
-/** Replaces the volumes that do not match the spec, if `storage.updateStrategy` is `Replace`. */
-import { parseQuantity } from '../../../api/quantity.ts';
+/** Replaces the volumes that do not match the spec. */
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { CLAIM, keyOfSet, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf } from '../../../resources/object-names.ts';
-import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { isMigrating } from '../plan/plan-migration.ts';
 import { tlsGoalOf } from '../plan/plan-tls.ts';
 import { isVersionRolling } from '../plan/plan-version.ts';
-import { needsNewVolume, planVolumeReplacement, whyDataDoesNotFit } from '../plan/plan-volume-replacement.ts';
+import { planVolumeReplacement, whyDataDoesNotFit } from '../plan/plan-volume-replacement.ts';
 import { createPvc } from './create-pvcs.ts';
 import type { ReconcileStep } from './reconcile-step-context.ts';
 import { deleteMemberPod } from './rollout.ts';
@@ -29,12 +26,7 @@ export const replaceClaimTemplate: ReconcileStep = {
     if (unfit !== undefined && statefulSet !== undefined && statefulSet.replicas > 0) {
       return blockedBy({ reason: 'VolumeReplacementUnsafe', message: unfit });
     }
-    if (
-      statefulSet === undefined ||
-      formationOf(observed) !== 'Formed' ||
-      isMigrating(observed) ||
-      !hasOutdatedTemplate(observed)
-    ) {
+    if (statefulSet === undefined || planVolumeReplacement(observed).kind !== 'template') {
       return CONTINUE;
     }
     // A new StatefulSet gets the size, version and TLS mode of the spec at once, without the steps in between.
@@ -62,18 +54,6 @@ export const replaceClaimTemplate: ReconcileStep = {
   },
 };
 
-function hasOutdatedTemplate(observed: ClusterObservation): boolean {
-  const [template] = observed.claimTemplates ?? [];
-  const { storageClassName, resources } = Object(template?.['spec']);
-  return (
-    template !== undefined &&
-    needsNewVolume(observed, {
-      storageClassName,
-      requestedBytes: parseQuantity(resources?.requests?.storage ?? 0),
-    })
-  );
-}
-
 export const replaceVolumes: ReconcileStep = {
   name: 'replace-volumes',
   run: async (context, signal) => {
@@ -86,13 +66,7 @@ export const replaceVolumes: ReconcileStep = {
       context.applied.isAheadOf(observed.key, set, observed.markOf(set)) ||
       plan.rollout.kind === 'replace' ||
       observed.hasPodLeft();
-    if (
-      next.kind === 'none' ||
-      next.kind === 'waiting' ||
-      next.kind === 'unsafe' ||
-      isStale ||
-      hasOutdatedTemplate(observed)
-    ) {
+    if (next.kind === 'none' || 'message' in next || isStale) {
       return CONTINUE;
     }
     if (next.kind === 'create') {

@@ -135,7 +135,10 @@ function ready(observed: ObservedCluster, plan: Reconciled): Finding {
  * Returns the change that is still in progress, even if every member is serving. A blocked version change does not
  * count.
  */
-function changeInProgress(observed: ObservedCluster, { version, rollout }: Reconciled): string | undefined {
+function changeInProgress(
+  observed: ObservedCluster,
+  { version, rollout, problem }: Reconciled,
+): string | undefined {
   const template = observed.statefulSet?.templateVersion;
   if (template !== undefined && !isSameVersion(template, version.version)) {
     return `Changing the etcd version from ${formatEtcdVersion(template)} to ${formatEtcdVersion(version.version)}.`;
@@ -147,7 +150,7 @@ function changeInProgress(observed: ObservedCluster, { version, rollout }: Recon
     return rollout.message;
   }
   const { kind } = planVolumeReplacement(observed);
-  return kind === 'none' || kind === 'unsafe'
+  return kind === 'none' || kind === 'unsafe' || problem?.reason === 'VolumeReplacementUnsafe'
     ? undefined
     : 'Replacing the volumes of the members, one at a time.';
 }

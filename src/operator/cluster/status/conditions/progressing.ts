@@ -8,6 +8,7 @@ import { formatHealthGaps, healthGapsOf } from '../../../../cluster/members/find
 import { servesClients } from '../../../../cluster/members/member-health.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan } from '../../plan/cluster-plan.ts';
+import { findOutdatedVolumes } from '../../plan/find-outdated-volumes.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { volumesGrowing } from '../../plan/volume-growth.ts';
@@ -39,7 +40,7 @@ export function progressingCondition(observed: ObservedCluster, plan: Reconciled
     growing(observed) ??
     busy(observed) ??
     wrongClusterDomain(observed) ??
-    toFinding('False', SETTLED, 'No changes are in progress.')
+    toFinding('False', SETTLED, `No changes are in progress.${unreplacedVolumesText(observed)}`)
   );
 }
 
@@ -90,6 +91,15 @@ function replacingVolumes(observed: ObservedCluster): Finding | undefined {
         'ReplacingVolumes',
         'message' in next ? next.message : `Replacing the volume of ${next.pod.name}.`,
       );
+}
+
+/** Volumes that hold data stay as they are after a revert that also removes `updateStrategy`. */
+function unreplacedVolumesText(observed: ObservedCluster): string {
+  const { cluster } = observed;
+  const spec = { ...cluster.spec, storage: { ...cluster.spec.storage, updateStrategy: 'Replace' as const } };
+  return findOutdatedVolumes({ ...observed, cluster: { ...cluster, spec } }).length === 0
+    ? ''
+    : ' Some volumes have another StorageClass or a larger size than spec.storage requests. To replace them, set spec.storage.updateStrategy to Replace.';
 }
 
 function growing(observed: ObservedCluster): Finding | undefined {
