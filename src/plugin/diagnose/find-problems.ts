@@ -10,14 +10,13 @@ import {
   needsManualIntervention,
 } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import { findCause } from '../../resources/diagnosis/look-up-problem-advice.ts';
-import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
-import { timestampOf } from '../../runtime/timestamp.ts';
+import { hangingMembers } from '../../resources/diagnosis/suggested-command-builders.ts';
 import type { Observation } from '../inspect/observed-cluster-state.ts';
 import { failingBackups, interruptedArchives, waitingRestores } from './backup-and-restore-problems.ts';
 import type { ClusterProblem } from './cluster-problem.ts';
 import { contradictionsOf } from './compare-status-with-probes.ts';
+import { findMissingSecretsAccess, findOperatorProblems } from './operator-problems.ts';
 import { isInTransition } from './recognize-operations-in-progress.ts';
-import { stalenessOf } from './stale-status.ts';
 
 /** A new Pod is briefly unschedulable while its volume is provisioned. */
 const PROVISIONING_MS_MAX = 60_000;
@@ -91,14 +90,6 @@ function distinct(problems: readonly ClusterProblem[]): readonly ClusterProblem[
 
 export function trueCondition({ status }: Observation['cluster'], type: string): Condition | undefined {
   return status?.conditions?.find((each) => each.type === type && each.status === 'True');
-}
-
-/** The operator cannot act on the remedy for any other problem until it has this access. */
-function findMissingSecretsAccess({ cluster }: Observation): readonly ClusterProblem[] {
-  const blocked = cluster.status?.conditions?.find(
-    ({ type, reason }) => type === 'Progressing' && reason === 'SecretsForbidden',
-  );
-  return blocked === undefined ? [] : [{ reason: 'SecretsForbidden', message: blocked.message }];
 }
 
 /** Lost data comes before the Pods, because fixing the Pods does not bring the data back. */
@@ -212,23 +203,6 @@ function findBlockedAgents({ cluster, release }: Observation): readonly ClusterP
       ? [{ reason: asExternalReason(reason), member, message: adviserOf(release)(message, reason) }]
       : [],
   );
-}
-
-function findOperatorProblems(observation: Observation): readonly ClusterProblem[] {
-  const { operators, atMs } = observation;
-  const stale = stalenessOf(observation, atMs);
-  const down = unavailableOperator(operators);
-  const since = Math.min(down?.sinceMs ?? atMs, stale?.sinceMs ?? atMs);
-  const sinceText = since === atMs ? '' : ` (since ${timestampOf(since)})`;
-  if (down !== undefined) {
-    const message = `No operator is running${sinceText}, so nothing is scaled, upgraded or restored, and the status is stale.`;
-    return [{ reason: 'OperatorSilent', message }];
-  }
-  if (stale === undefined) {
-    return [];
-  }
-  const message = `No operator is reconciling this cluster${sinceText}: ${stale.sign}.`;
-  return [{ reason: 'OperatorSilent', message }];
 }
 
 /**
