@@ -79,6 +79,7 @@ e2eTest(
     await assertInvariants(cluster, {
       size: 3,
       writer,
+      operatorErrors: /exceeded quota/,
       warnings: [
         { about: 'EtcdCluster/demo', reason: 'MemberGivesUp', message: /LostIdentity/ },
         { about: 'StatefulSet', reason: 'FailedCreate' },

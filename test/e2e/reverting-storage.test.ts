@@ -13,7 +13,7 @@ e2eTest(
   async (testbed) => {
     const { space } = testbed;
     const unusable = space.namespace;
-    const onMissingNode = { key: 'kubernetes.io/hostname', operator: 'In', values: ['missing'] };
+    const inMissingZone = { key: 'topology.kubernetes.io/zone', operator: 'In', values: ['missing'] };
     // One volume is for the check, and one for a member.
     for (const name of [`${unusable}-a`, `${unusable}-b`]) {
       await createClusterScoped(testbed, name, {
@@ -24,7 +24,7 @@ e2eTest(
           capacity: { storage: '1Gi' },
           accessModes: ['ReadWriteOnce'],
           local: { path: '/missing' },
-          nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [onMissingNode] }] } },
+          nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [inMissingZone] }] } },
         },
       });
     }
@@ -77,6 +77,20 @@ e2eTest(
       /affinity/.test(JSON.stringify(cluster.status().members)),
     );
     await writer.untilMore(20);
+    await revert();
+    assert.equal(await claims('spec.storageClassName'), classes);
+
+    await writer.section('a member gets a PVC that is never bound, and only the class is removed');
+    await replaceWith('misspelled');
+    await untilReported(/"misspelled" not found|unbound/);
+    await space.kubectl.must([
+      'patch',
+      'etcdcluster/demo',
+      '--type=json',
+      '-p',
+      '[{"op":"remove","path":"/spec/storage/storageClassName"}]',
+    ]);
+    await cluster.untilSettled({ size: 3 });
     await revert();
     assert.equal(await claims('spec.storageClassName'), classes);
     await assertInvariants(cluster, {

@@ -127,6 +127,8 @@ export type ObservedClaim = {
   readonly createdAtMs: number;
   /** Whether the volume is newly provisioned or not yet bound, so that it holds no earlier data. */
   readonly isNew: boolean;
+  /** Set if Kubernetes, not a user, chose an existing PersistentVolume for the PVC. */
+  readonly isMatched?: true;
   /** Whether the PVC was ever bound to a volume. A PVC that was never bound holds no data. */
   readonly hasVolume: boolean;
   /** The spec of the PVC. Set only while the PVC is unbound. */

@@ -145,6 +145,8 @@ const PROVISIONED = [
   'volume.kubernetes.io/storage-provisioner',
   'volume.beta.kubernetes.io/storage-provisioner',
 ] as const;
+/** Set on a bound PVC that was created without `volumeName`. */
+const MATCHED = 'pv.kubernetes.io/bound-by-controller';
 const claimSchema = v.object({
   metadata: metadataSchema,
   spec: maybe(
@@ -168,6 +170,8 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
   const { metadata, spec, status } = parsed.output;
   const ordinal = ordinalOfPodName(parts.claims, metadata.name);
   const hasVolume = spec?.volumeName != null || status?.capacity != null;
+  const hasSource = spec?.dataSource != null || spec?.dataSourceRef != null;
+  const isProvisioned = PROVISIONED.some((name) => metadata.annotations?.[name] != null);
   return ordinal === undefined
     ? undefined
     : {
@@ -176,10 +180,10 @@ export function readClaim(object: unknown, parts: ClusterParts): ObservedClaim |
         uid: metadata.uid,
         deleting: isDeleting(metadata),
         createdAtMs: Date.parse(metadata.creationTimestamp ?? ''),
-        isNew:
-          spec?.dataSource == null &&
-          spec?.dataSourceRef == null &&
-          (spec?.volumeName == null || PROVISIONED.some((name) => metadata.annotations?.[name] != null)),
+        isNew: !hasSource && (spec?.volumeName == null || isProvisioned),
+        ...(!hasSource && !isProvisioned && metadata.annotations?.[MATCHED] != null
+          ? { isMatched: true }
+          : {}),
         hasVolume,
         ...(hasVolume || spec == null ? {} : { pendingSpec: spec }),
         ...(Object.keys(ARGO_CD_NO_PRUNE_ANNOTATIONS).every(

@@ -75,9 +75,14 @@ export function findOutdatedVolumes(observed: ObservedCluster): readonly Outdate
       (hasOutdatedTemplate(observed) || claim.createdAtMs <= claimTemplate.createdAtMs);
     const isDisposable =
       isUnused(observed, pod, claim) &&
-      ((replaces && differs === 'yes') || (claim.isNew && isFromEarlierTemplate));
+      ((replaces && differs === 'yes') || (isLikeTemplate(claim) && isFromEarlierTemplate));
     return replaces || isDisposable ? [{ pod, claim, isDisposable }] : [];
   });
+}
+
+/** A PVC that names its volume or a data source was created by a user, for that data. */
+function isLikeTemplate({ isNew, isMatched }: ObservedClaim): boolean {
+  return isNew || isMatched === true;
 }
 
 /**
@@ -115,7 +120,7 @@ function isUnused(observed: ObservedCluster, pod: ObservedPod, claim: ObservedCl
   const listed = members.find(({ name }) => name === pod.name);
   const last = previousMemberStatuses(observed).find(({ name }) => name === pod.name);
   return (
-    claim.isNew &&
+    isLikeTemplate(claim) &&
     !pod.etcdRuns &&
     source === 'voter' &&
     listed !== undefined &&

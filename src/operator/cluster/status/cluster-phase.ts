@@ -5,6 +5,7 @@ import {
   generationOf,
   migrationOfCluster,
 } from '../../../cluster/members/cluster-formation-state.ts';
+import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
 import { membershipOf, previousMemberStatuses } from '../../../cluster/members/last-known-member-list.ts';
 import { servesClients } from '../../../cluster/members/member-health.ts';
 import { restoreInEffect } from '../../../resources/read/active-restore.ts';
@@ -12,6 +13,7 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
 import { isSameVersion, isVersionRolling } from '../plan/plan-version.ts';
+import { planVolumeReplacement } from '../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
 import type { Finding } from './conditions/format-status-conditions.ts';
@@ -58,7 +60,12 @@ export function clusterPhase(
     return 'Scaling';
   }
   // `unseen`: Kubernetes has not processed the last change to the StatefulSet yet, and the size matches the spec.
-  return plan.rollout.kind === 'unseen' ? 'Upgrading' : 'Recovering';
+  return plan.rollout.kind === 'unseen' || isPreparingNewVolumes(observed) ? 'Upgrading' : 'Recovering';
+}
+
+/** Returns whether volumes are about to be replaced while no member needs to recover. */
+function isPreparingNewVolumes(observed: ObservedCluster): boolean {
+  return isSettled(observed) && planVolumeReplacement(observed).kind !== 'none';
 }
 
 /** Returns whether every member matches the spec. Users and roles have their own condition. */

@@ -141,11 +141,9 @@ describe('M13: the check of a new volume', () => {
 
 describe('M13: a reverted change of the class', () => {
   const lastSeen = (cluster: AnObservedCluster, id = aRow(2).id) =>
-    cluster
-      .stuck(2, 'FailedMount')
-      .withStatusFields({
-        members: [{ name: 'demo-2', id, observedAt: new Date(NOW_MS - 30_000).toISOString() }],
-      });
+    cluster.stuck(2, 'FailedMount').withStatusFields({
+      members: [{ name: 'demo-2', id, observedAt: new Date(NOW_MS - 30_000).toISOString() }],
+    });
   const unmountable = { ...ofClass('bad'), createdAtMs: NOW_MS - 20_000 };
   const recreated = { check: null, template: {} };
 
@@ -154,7 +152,11 @@ describe('M13: a reverted change of the class', () => {
     ['the removal of the class', replacing()],
   ] as const) {
     it(`replaces a volume on which no member has started, after ${title}`, () => {
-      for (const claim of [unmountable, { ...unmountable, hasVolume: false }]) {
+      for (const claim of [
+        unmountable,
+        { ...unmountable, hasVolume: false },
+        { ...unmountable, isNew: false, isMatched: true as const },
+      ]) {
         const cluster = lastSeen(reverted);
         assert.equal(stepOf(cluster, { 2: claim }, { check: null, template: ofClass('bad') }), 'template');
         assert.equal(stepOf(cluster, { 2: claim }, recreated), 'replace 2');
