@@ -101,5 +101,17 @@ e2eTest(
         { about: 'PodDisruptionBudget', reason: 'UnmanagedPods' },
       ],
     });
+
+    await space.kubectl.must(['annotate', 'etcdcluster', 'demo', 'etcd.etcd.io/skip-volume-check-']);
+    await replaceWith('misspelled');
+    await untilReported(/No volume is deleted/);
+    await space.kubectl.must(['delete', 'etcdcluster', 'demo', '--wait=false']);
+    await space.kubectl.must([
+      'wait',
+      '--for=delete',
+      '--timeout=120s',
+      'pvc/demo-volume-check',
+      'job/demo-volume-check',
+    ]);
   },
 );
