@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:a24e19882b723440f9dc100750f4e0c3ea1ee5f304d1a780793787f9dc472376
+# Sources: sha256:de8b7dcd22ed9e763cedb48ce150d86666740aa5f2db4a57819d047c2dcee7e9
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -80,7 +80,13 @@ export const E2E_SHARDS: readonly TestGroup[] = [
   e2eShard(
     'e2e-imports',
     'snapshots of other tools, adopted and replaced volumes, and etcd 3.4; needs micromamba',
-    ['foreign-snapshots', 'foreign-volumes', 'replacing-volumes', 'exclusive/etcd-3.4-source'],
+    [
+      'foreign-snapshots',
+      'foreign-volumes',
+      'replacing-volumes',
+      'reverting-storage',
+      'exclusive/etcd-3.4-source',
+    ],
     PLAIN,
   ),
   e2eShard('e2e-configuration', 'TLS, authentication, invalid input, and a cluster without an operator', [

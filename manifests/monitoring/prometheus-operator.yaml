@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:a24e19882b723440f9dc100750f4e0c3ea1ee5f304d1a780793787f9dc472376
+# Sources: sha256:de8b7dcd22ed9e763cedb48ce150d86666740aa5f2db4a57819d047c2dcee7e9
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

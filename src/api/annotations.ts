@@ -10,6 +10,9 @@ export const PROTECTION_ANNOTATION = 'etcd.etcd.io/delete-protection';
 /** If this annotation is `true`, a migrating cluster is deleted without confirming that its members have left the source. */
 export const ABANDON_SOURCE_ANNOTATION = 'etcd.etcd.io/abandon-source';
 
+/** While this annotation is `true`, volumes are replaced without a check that a new volume can be provisioned. */
+export const SKIP_VOLUME_CHECK_ANNOTATION = 'etcd.etcd.io/skip-volume-check';
+
 /**
  * On a cluster that an EtcdRestore created: the name of the EtcdRestore. The cluster starts with the restored data, and
  * waits until the data is ready.

@@ -10,14 +10,13 @@ import {
   needsManualIntervention,
 } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import { findCause } from '../../resources/diagnosis/look-up-problem-advice.ts';
-import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
-import { timestampOf } from '../../runtime/timestamp.ts';
+import { hangingMembers } from '../../resources/diagnosis/suggested-command-builders.ts';
 import type { Observation } from '../inspect/observed-cluster-state.ts';
 import { failingBackups, interruptedArchives, waitingRestores } from './backup-and-restore-problems.ts';
 import type { ClusterProblem } from './cluster-problem.ts';
 import { contradictionsOf } from './compare-status-with-probes.ts';
+import { findMissingSecretsAccess, findOperatorProblems } from './operator-problems.ts';
 import { isInTransition } from './recognize-operations-in-progress.ts';
-import { stalenessOf } from './stale-status.ts';
 
 /** A new Pod is briefly unschedulable while its volume is provisioned. */
 const PROVISIONING_MS_MAX = 60_000;
@@ -35,12 +34,15 @@ export function findClusterProblems(observation: Observation, member?: string): 
   if (observation.release !== undefined) {
     return findReleaseProblems(observation, [...memberProblems, ...findWarnings(observation)], member);
   }
+  const operatorProblems = findOperatorProblems(observation);
+  const blockers = operatorProblems.length > 0 ? [] : findMissingSecretsAccess(observation);
   if (member !== undefined) {
     const own = [...memberProblems, ...findWarnings(observation)].filter((each) => each.member === member);
-    return own.length > 0 ? own : findUnreadyMember(observation, member);
+    const found = own.length > 0 ? own : findUnreadyMember(observation, member);
+    return found.length === 0 ? [] : [...blockers, ...found];
   }
-  const operatorProblems = findOperatorProblems(observation);
   return distinct([
+    ...blockers,
     ...findDataLoss(observation),
     ...memberProblems,
     ...findHungMembers(observation),
@@ -90,7 +92,7 @@ export function trueCondition({ status }: Observation['cluster'], type: string):
   return status?.conditions?.find((each) => each.type === type && each.status === 'True');
 }
 
-/** Lost data comes first, because fixing the Pods does not bring the data back. */
+/** Lost data comes before the Pods, because fixing the Pods does not bring the data back. */
 function findDataLoss({ cluster }: Observation): readonly ClusterProblem[] {
   const lost = trueCondition(cluster, 'DataLost');
   return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];
@@ -201,23 +203,6 @@ function findBlockedAgents({ cluster, release }: Observation): readonly ClusterP
       ? [{ reason: asExternalReason(reason), member, message: adviserOf(release)(message, reason) }]
       : [],
   );
-}
-
-function findOperatorProblems(observation: Observation): readonly ClusterProblem[] {
-  const { operators, atMs } = observation;
-  const stale = stalenessOf(observation, atMs);
-  const down = unavailableOperator(operators);
-  const since = Math.min(down?.sinceMs ?? atMs, stale?.sinceMs ?? atMs);
-  const sinceText = since === atMs ? '' : ` (since ${timestampOf(since)})`;
-  if (down !== undefined) {
-    const message = `No operator is running${sinceText}, so nothing is scaled, upgraded or restored, and the status is stale.`;
-    return [{ reason: 'OperatorSilent', message }];
-  }
-  if (stale === undefined) {
-    return [];
-  }
-  const message = `No operator is reconciling this cluster${sinceText}: ${stale.sign}.`;
-  return [{ reason: 'OperatorSilent', message }];
 }
 
 /**

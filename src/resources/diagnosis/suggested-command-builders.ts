@@ -123,9 +123,14 @@ export function secretsBindingCommand(
   return `${kubectl} create rolebinding ${clusterRole} --clusterrole=${clusterRole} --serviceaccount=${serviceAccount}`;
 }
 
-/** Lets the operator manage Secrets. With several operators, the plugin cannot know which one needs the access. */
-export const grantSecretsAccess: CommandBuilder = ({ programs, operators = [] }) => {
-  const access = operators.length === 1 ? operators[0]?.secretsAccess : undefined;
+/** The end of the operator's message, which has the names of its installation. */
+const BINDING_NAMES = /--clusterrole=(?<clusterRole>[\w.:-]+) --serviceaccount=(?<serviceAccount>[\w.:-]+)$/;
+
+/** Lets the operator manage Secrets. Most users cannot read the operator's Deployment, so the message comes first. */
+export const grantSecretsAccess: CommandBuilder = ({ programs, operators = [] }, { message }) => {
+  const { clusterRole, serviceAccount } = BINDING_NAMES.exec(message)?.groups ?? {};
+  const ofOnlyOperator = operators.length === 1 ? operators[0]?.secretsAccess : undefined;
+  const access = clusterRole && serviceAccount ? { clusterRole, serviceAccount } : ofOnlyOperator;
   return access && secretsBindingCommand(programs.kubectl, access);
 };
 
