@@ -62,6 +62,12 @@ async function call(
   return body.subarray(5);
 }
 
+/** The token follows the response header. Each has a tag and a length, and the length of a JWT takes two bytes. */
+function tokenIn(response: Buffer): string {
+  const field = response.subarray(2 + (response[1] ?? 0));
+  return field.subarray((field[1] ?? 0) < 0x80 ? 2 : 3).toString();
+}
+
 async function write(): Promise<void> {
   let [sequence, lastMs, errors] = [0, 0, [] as string[]];
   for (let attempt = 0; !isStopped; attempt++) {
@@ -72,8 +78,7 @@ async function write(): Promise<void> {
         ETCDCTL_USER === undefined
           ? undefined
           : await call(session, 'Auth/Authenticate', ETCDCTL_USER.split(':'));
-      // The token follows the response header, and each has a tag and a length of one byte.
-      const token = response?.subarray(2 + (response[1] ?? 0) + 2).toString();
+      const token = response && tokenIn(response);
       while (!isStopped) {
         const key = `/w/${String(sequence++).padStart(7, '0')}`;
         await call(session, 'KV/Put', [key, 'x'], token);
