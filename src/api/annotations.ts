@@ -1,6 +1,9 @@
 /** Annotations that control the operator, and the restore finalizer. */
 
-/** The value of these two annotations is the cluster ID of the data, or `true` if the volumes hold only one cluster. */
+/**
+ * The value of these two annotations is the cluster ID of the data, or `true` if the volumes hold only one cluster. The
+ * first also accepts the name of a Pod, from whose data the cluster is then rebuilt.
+ */
 export const ADOPT_ANNOTATION = 'etcd.etcd.io/adopt';
 export const DISCARD_ANNOTATION = 'etcd.etcd.io/discard';
 

@@ -53,6 +53,7 @@ export const REASONS = [
   'StoppingForRestore',
   'DataCopied',
   'PeerUrlsForeign',
+  'RebuildAwaited',
   // Joining
   'ScaledAway',
   'PeersUnreachable',

@@ -43,10 +43,12 @@ const dataSchema = v.object({
   memberId: etcdIdSchema,
   generation: v.nullable(v.number()),
   maxLearners: v.nullable(v.number()),
-  /** Set if the data comes from an unmanaged etcd that had authentication enabled. */
+  /** Set if the data has authentication enabled, and comes from an unmanaged etcd or from the etcd chart. */
   hasUnmanagedAuth: v.exactOptional(v.boolean()),
   /** The number of members that the data lists. Set only if their peer URLs do not lead to this cluster's Pods. */
   foreignPeers: v.exactOptional(v.number()),
+  /** The members that the data lists. Reported only while old data blocks the formation. Absent in older agents. */
+  members: v.exactOptional(v.array(etcdIdSchema)),
 });
 
 const certificateSchema = v.object({
@@ -110,8 +112,8 @@ const agentStatusSchema = v.object({
   /** The recent WAL sync latency, in ms. Absent if there are few writes, and in older agents. */
   diskPace: v.exactOptional(v.object({ quickerMs: v.number(), slowerMs: v.number() })),
   /**
-   * The last WAL entry, or why it cannot be read. Reported while there is no quorum, and while a recovery fences the
-   * member. Absent at other times, and in older agents.
+   * The last WAL entry, or why it cannot be read. Reported while there is no quorum, while old data blocks the
+   * formation, and while a recovery fences the member. Absent at other times, and in older agents.
    */
   lastEntry: v.exactOptional(
     v.union([v.object({ term: v.string(), index: v.string() }), v.object({ unreadable: v.string() })]),
@@ -122,9 +124,9 @@ const agentStatusSchema = v.object({
   canRestore: v.exactOptional(v.boolean()),
   /** Whether this agent can stop etcd without a deletion of the Pod. */
   canStopEtcd: v.exactOptional(v.boolean()),
-  /** Whether the data was copied from a Pod of another namespace or cluster. */
+  /** Whether etcd cannot start on the data, because it is a copy or was adopted for a rebuild. */
   isCopy: v.exactOptional(v.boolean()),
-  /** Whether the marker records that the member that owns the data was removed. Absent in older agents. */
+  /** Whether the marker or the adoption records that the member that owns the data was removed. Absent in older agents. */
   isRemoved: v.exactOptional(v.boolean()),
   /** The state of a migration's source, and the endpoints that were contacted. Present only during the checks. */
   source: v.exactOptional(v.object({ endpoints: v.array(v.string()), report: sourceReportSchema })),

@@ -15,6 +15,7 @@
  */
 
 import * as v from 'valibot';
+import type { AdoptionRecord } from './adoption-record.ts';
 import type { AppliedIndexRecord } from './applied-index-record.ts';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
@@ -77,6 +78,8 @@ export type VersionedRecord = {
   readonly restore?: RestoreSource;
   /** The earlier generation whose data is valid again after a restore was rolled back. */
   readonly dataReturn?: RollbackRecord;
+  /** Present if some adopted volumes must not start. */
+  readonly adoption?: AdoptionRecord;
   /** Present during a recovery from quorum loss. */
   readonly hold?: FenceRecord;
   /** Present if the cluster was created to take over another etcd cluster. */

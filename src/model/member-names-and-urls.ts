@@ -120,6 +120,19 @@ export function ordinalOfMember(
   return ordinalListed(names, member) ?? ordinalOfPodName(names.cluster, member.name);
 }
 
+/** The DNS name of a StatefulSet's Pod: POD.SERVICE.NAMESPACE.svc, and optionally the cluster domain. */
+const POD_URL = /^https?:\/\/(?<pod>[^.]+-\d+)\.(?<service>[^.]+)\.(?<namespace>[^.]+)\.svc[.:]/;
+
+/** Returns the parts of a URL whose host is the DNS name of a Pod. Other URLs have no parts. */
+export function podOfUrl(url: string): Partial<Record<'pod' | 'service' | 'namespace', string>> {
+  return POD_URL.exec(url)?.groups ?? {};
+}
+
+/** Returns whether a peer URL names a Pod under a Service that is not the operator's, as the URLs of the etcd chart do. */
+export function isUnderOtherService(peerUrl: string): boolean {
+  return podOfUrl(peerUrl).service?.endsWith('-peer') === false;
+}
+
 /** Returns the ordinals from 0 to `size - 1`. */
 export function ordinalsOf(size: number): readonly number[] {
   return Array.from({ length: size }, (_, ordinal) => ordinal);

@@ -65,7 +65,7 @@ export type Volume =
       readonly wal: Wal;
       /** The peer URL of each member that the database lists. Absent if there is no readable database. */
       readonly peers?: ReadonlyMap<EtcdId, string>;
-      /** Set if the data comes from an unmanaged etcd that had authentication enabled. */
+      /** Set if the data has authentication enabled, and comes from an unmanaged etcd or from the etcd chart. */
       readonly hasUnmanagedAuth?: true;
       /**
        * The number of quarantined copies of the data of the marker's cluster. Foreign data is not counted and is never

@@ -1,5 +1,5 @@
 /** A member that still has data of a cluster that lost its quorum. */
-import { type LogEnd, mayHaveMore } from './last-wal-entry.ts';
+import { type LogEnd, mayHaveMore, riskOfDiscarding } from './last-wal-entry.ts';
 
 export type Survivor = {
   readonly name: string;
@@ -27,6 +27,18 @@ export function chooseSurvivor<T extends Pick<Survivor, 'name' | 'last'>>(
     .reduce<T | undefined>((best, each) => (mayHaveMore(each.last, best?.last) ? each : best), undefined);
 }
 
+/** Returns the other survivors whose log is unreadable or ahead of `chosen`. Only the user may discard their data. */
+export function rivalsOf(chosen: Survivor, survivors: readonly Survivor[]): readonly Survivor[] {
+  const kept = chosen.last;
+  return survivors.filter(
+    ({ name, last }) =>
+      name !== chosen.name &&
+      last !== undefined &&
+      kept !== undefined &&
+      ('index' in kept ? riskOfDiscarding(last, kept) !== undefined : 'index' in last),
+  );
+}
+
 /** A survivor as `status.quorumLoss` lists it. */
 type SurvivorSummary = {
   readonly name: string;
@@ -36,7 +48,9 @@ type SurvivorSummary = {
   readonly error?: string;
 };
 
-export function survivorSummary({ name, last, rolledBackFrom }: Survivor): SurvivorSummary {
+type Described = Pick<Survivor, 'name' | 'last' | 'rolledBackFrom'>;
+
+export function survivorSummary({ name, last, rolledBackFrom }: Described): SurvivorSummary {
   return {
     name,
     ...(last !== undefined && 'index' in last
@@ -62,6 +76,6 @@ export function survivorSummaryText({
   return `${name} (term ${raftTerm}, entry ${raftIndex}${back})`;
 }
 
-export function survivorText(survivor: Survivor): string {
+export function survivorText(survivor: Described): string {
   return survivorSummaryText(survivorSummary(survivor));
 }

@@ -164,7 +164,9 @@ export function fakeAgentStatus(
             memberId: data.memberId,
             generation: data.generation,
             maxLearners: data.maxLearners,
+            ...(record?.phase === 'Blocked' ? { members: data.etcd.members.map(({ id }) => id) } : {}),
           },
+    ...(data !== undefined && record?.phase === 'Blocked' ? { lastEntry: { term: '2', index: '9' } } : {}),
     generation: record?.generation ?? null,
     // No fake cluster has ever run etcd 3.5.
     log: 'clean' as const,

@@ -15,8 +15,12 @@ const CHUNK_BYTES = 256 * 1024;
  * Returns the last WAL entry in `dataDirectory`, committed or not, or a clause that explains why it cannot be read.
  * Reads the end of the newest segment, and older segments only until it finds an entry. Safe while etcd is running.
  */
-export async function readLastEntry(dataDirectory: string, signal: AbortSignal): Promise<LogEnd> {
-  const directory = join(dataDirectory, 'member', 'wal');
+export function readLastEntry(dataDirectory: string, signal: AbortSignal): Promise<LogEnd> {
+  return readLastEntryOfWal(join(dataDirectory, 'member', 'wal'), signal);
+}
+
+/** Like `readLastEntry`, for the directory that contains the WAL segments. */
+export async function readLastEntryOfWal(directory: string, signal: AbortSignal): Promise<LogEnd> {
   try {
     const names = (await readdir(directory)).filter((name) => SEGMENT_NAME.test(name)).toSorted();
     for (const name of names.toReversed()) {

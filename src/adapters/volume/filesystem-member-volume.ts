@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { access, readFile, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { EtcdId } from '../../model/member.ts';
+import { isUnderOtherService } from '../../model/member-names-and-urls.ts';
 import type { Denial, MarkerFinding, Volume, VolumeSpace, Wal } from '../../model/member-volume-state.ts';
 import { formatMarker, MARKER_FILE, type Marker } from '../../model/volume-identity-marker.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -11,7 +12,7 @@ import { readLastEntry } from '../etcd/read-last-wal-entry.ts';
 import { isAuthEnabledIn, readStoredPeers } from '../etcd/read-offline-cluster-metadata.ts';
 import { readWal } from '../etcd/read-wal-member-identity.ts';
 import { readLogTail } from '../etcd/read-wal-since-snapshot.ts';
-import { findUnmanagedData, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
+import { findUnmanagedData, readUnmanagedLogEnd, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
 import { type CopyReader, createCopyReader } from './list-quarantined-data.ts';
 import { measureSpace } from './measure-disk-usage.ts';
 import { type VolumeStore, VolumeUnwritableError } from './member-volume-interface.ts';
@@ -46,7 +47,10 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
     read: (signal) => readVolume(root, markerPath, copies, measure, signal),
     measure: () => measure().catch(() => undefined),
     readLog: (minor, signal) => readLogTail(dataDirectoryOf(root), minor, signal),
-    readLastEntry: (signal) => readLastEntry(dataDirectoryOf(root), signal),
+    readLastEntry: (signal, place) =>
+      place === undefined
+        ? readLastEntry(dataDirectoryOf(root), signal)
+        : readUnmanagedLogEnd(root, place, signal),
     writeMarker: (fields) => wrapWriteErrors(root, () => replaceMarker(root, markerPath, clock, fields)),
     quarantineData: (reason, message, place, generation) =>
       wrapWriteErrors(root, () =>
@@ -110,8 +114,10 @@ async function readDatabase(
   }
   const directory = wal.place === undefined ? dataDirectoryOf(root) : join(root, wal.place);
   try {
-    const hasUnmanagedAuth = marker.kind === 'none' && (await isAuthEnabledIn(directory));
-    return { peers: await readStoredPeers(directory), ...(hasUnmanagedAuth ? { hasUnmanagedAuth } : {}) };
+    const peers = await readStoredPeers(directory);
+    const isUnmanaged = marker.kind === 'none' || isUnderOtherService(peers.get(wal.memberId) ?? '');
+    const hasUnmanagedAuth = isUnmanaged && (await isAuthEnabledIn(directory));
+    return { peers, ...(hasUnmanagedAuth ? { hasUnmanagedAuth } : {}) };
   } catch {
     return {};
   }

@@ -1,7 +1,9 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
+import type { LogEnd } from '../../model/last-wal-entry.ts';
 import type { Wal } from '../../model/member-volume-state.ts';
-import { errorCode } from '../../runtime/error-text.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { readLastEntryOfWal } from '../etcd/read-last-wal-entry.ts';
 import { readWal, readWalDirectory } from '../etcd/read-wal-member-identity.ts';
 
 /** The data that an unmanaged etcd left on a volume that no agent has written to. */
@@ -51,6 +53,19 @@ export async function findUnmanagedData(root: string, signal: AbortSignal): Prom
   return others.length > 0 || places.size > 1
     ? { kind: 'several', places: [...places] }
     : { ...only.wal, place: only.place };
+}
+
+/** Returns the last WAL entry of the unmanaged data at `place`, without moving the data. */
+export async function readUnmanagedLogEnd(root: string, place: string, signal: AbortSignal): Promise<LogEnd> {
+  const own = join(place, 'member', 'wal');
+  try {
+    const hasOwn = (await readWal(join(root, place), signal)).kind !== 'none';
+    const wal = hasOwn ? own : ((await findSeparateWal(root)) ?? own);
+    return await readLastEntryOfWal(join(root, wal), signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    return { unreadable: errorText(error) };
+  }
 }
 
 /** Returns the directory of etcd's `--wal-dir`, if the volume has exactly one such directory. */

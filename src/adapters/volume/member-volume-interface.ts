@@ -12,8 +12,8 @@ export type VolumeStore = {
   measure(): Promise<VolumeSpace | undefined>;
   /** Reads what etcd 3.`minor` would replay from the WAL in `data/`. Returns `unknown` if the WAL is unreadable. */
   readLog(minor: number, signal: AbortSignal): Promise<LogTail>;
-  /** Reads the last entry of the WAL in `data/`, also while etcd is writing. */
-  readLastEntry(signal: AbortSignal): Promise<LogEnd>;
+  /** Reads the last entry of the WAL in `data/`, or of the unmanaged data at `place`, also while etcd is writing. */
+  readLastEntry(signal: AbortSignal, place?: string): Promise<LogEnd>;
   /**
    * Replaces the marker atomically. Keeps `volumeId`, or generates one if there was no readable marker.
    * @throws {VolumeUnwritableError}

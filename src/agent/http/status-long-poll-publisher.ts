@@ -12,7 +12,8 @@ import { isHistoryUncompacted } from '../../model/uncompacted-history.ts';
 import { CONVERTS_MINOR } from '../../model/wal-v2-entry-scan-result.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { foreignPeerUrlOf, listsOtherPods } from '../decide/data/detect-copied-volume.ts';
+import { isFormerMember } from '../decide/data/adopted-data.ts';
+import { foreignPeerUrlOf, needsRebuild } from '../decide/data/detect-copied-volume.ts';
 import { isLogMarkedClean } from '../decide/data/record-wal-free-of-v2-entries.ts';
 import { isMarkedAsRemoved } from '../decide/data/removed-member-data.ts';
 import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
@@ -147,11 +148,13 @@ function statusOf(
     hasData: holdsData(view.volume),
     isEmpty: view.volume.kind === 'readable' && view.volume.wal.kind === 'none',
     data,
-    ...(data !== null && isMarkedAsRemoved(marker, data.memberId) ? { isRemoved: true } : {}),
+    ...(data !== null && (isMarkedAsRemoved(marker, data.memberId) || isFormerMember(view, data.memberId))
+      ? { isRemoved: true }
+      : {}),
     generation: record?.generation ?? marker?.generation ?? before.generation,
     ...logOf(view),
     ...lastEntryOf(view),
-    ...(listsOtherPods(view) ? { isCopy: true } : {}),
+    ...(needsRebuild(view) ? { isCopy: true } : {}),
     ...(view.source && { source: { endpoints: migrationOf(view)?.endpoints ?? [], report: view.source } }),
     ...(room === undefined ? {} : { room }),
     ...loweredSettingsOf(view, before),
@@ -184,6 +187,9 @@ function dataOf(view: MemberView): AgentStatus['data'] {
     maxLearners: marker?.maxLearners ?? null,
     ...(volume.hasUnmanagedAuth ? { hasUnmanagedAuth: true } : {}),
     ...(foreignPeerUrlOf(view) === undefined ? {} : { foreignPeers: volume.peers?.size ?? 0 }),
+    ...(volume.peers !== undefined && recordOf(view)?.phase === 'Blocked'
+      ? { members: [...volume.peers.keys()] }
+      : {}),
   };
 }
 

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { ADOPTION_KEY, parseAdoptionRecord } from '../../model/adoption-record.ts';
 import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
 import {
   FORM_WITHOUT_KEY,
@@ -45,6 +46,7 @@ const recordMapSchema = v.object({
       [RESTORE_KEY]: v.optional(v.string()),
       [RETURN_KEY]: v.optional(v.string()),
       [HOLD_KEY]: v.optional(v.string()),
+      [ADOPTION_KEY]: v.optional(v.string()),
       [APPLIED_KEY]: v.optional(v.string()),
       [MIGRATION_KEY]: v.optional(v.string()),
     }),
@@ -180,6 +182,7 @@ function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRe
   const restore = entry(RESTORE_KEY, parseRestoreSource);
   const dataReturn = entry(RETURN_KEY, parseRollbackRecord);
   const hold = entry(HOLD_KEY, parseFenceRecord);
+  const adoption = entry(ADOPTION_KEY, parseAdoptionRecord);
   const migration = entry(MIGRATION_KEY, parseMigrationRecord);
   if (invalid[0] !== undefined) {
     return unknown(invalid[0]);
@@ -194,6 +197,7 @@ function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRe
       ...(restore === undefined ? {} : { restore }),
       ...(dataReturn === undefined ? {} : { dataReturn }),
       ...(hold === undefined ? {} : { hold }),
+      ...(adoption === undefined ? {} : { adoption }),
       ...(migration === undefined ? {} : { migration }),
       ...parseAppliedIndexRecord(data[APPLIED_KEY]),
     },

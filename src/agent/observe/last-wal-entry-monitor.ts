@@ -28,10 +28,11 @@ export class WalEndMonitor {
     }
     const { clock, volume } = this.#deps;
     const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+    const place = wal?.kind === 'present' ? wal.place : undefined;
     // The rollback of a restore replaces the data while etcd stays stopped.
     const key = `${phaseOf(view.etcd)} ${wal?.kind === 'present' ? wal.memberId : ''}`;
     if (this.#cached?.key !== key || clock.nowMs() - this.#cached.readAtMs >= REFRESH_MS) {
-      this.#cached = { end: await volume.readLastEntry(signal), key, readAtMs: clock.nowMs() };
+      this.#cached = { end: await volume.readLastEntry(signal, place), key, readAtMs: clock.nowMs() };
     }
     return { logEnd: this.#cached.end };
   }

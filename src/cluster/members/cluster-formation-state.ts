@@ -1,3 +1,4 @@
+import { type AdoptionRecord, adoptionInEffect } from '../../model/adoption-record.ts';
 import type { FormationRecord } from '../../model/cluster-formation-record.ts';
 import { type MigrationRecord, migrationInEffect } from '../../model/migration/migration-record.ts';
 import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
@@ -37,6 +38,11 @@ export function isBeforeFirstStart({ record }: ObservedCluster): boolean {
   }
   const { phase } = record.record;
   return phase === 'Blocked' || (phase === 'Unformed' && migrationInEffect(record) !== undefined);
+}
+
+/** Returns what the adoption decided about the volumes, while the cluster still has the adopted cluster ID. */
+export function adoptionOfCluster({ record }: Pick<ObservedCluster, 'record'>): AdoptionRecord | undefined {
+  return record.kind === 'present' ? adoptionInEffect(record) : undefined;
 }
 
 /** Returns the migration that governs the cluster, if there is one. */

@@ -23,8 +23,9 @@ export function currentReports(observed: ObservedCluster): readonly AgentStatus[
 export function findQuorumLossReport(observed: ObservedCluster): AgentStatus | undefined {
   const reports = currentReports(observed);
   return (
-    reports.find(({ decision }) => ['DataCopied', 'PeerUrlsForeign'].includes(decision.reason)) ??
-    reports.find((each) => isNoQuorumReason(each.decision.reason) && !isStarting(observed, each))
+    reports.find(({ decision }) =>
+      ['DataCopied', 'PeerUrlsForeign', 'RebuildAwaited'].includes(decision.reason),
+    ) ?? reports.find((each) => isNoQuorumReason(each.decision.reason) && !isStarting(observed, each))
   );
 }
 

@@ -37,7 +37,7 @@ type ReportedEntry =
   | { readonly unreadable: string }
   | undefined;
 
-function logEndOf(entry: ReportedEntry): LogEnd | undefined {
+export function logEndOf(entry: ReportedEntry): LogEnd | undefined {
   if (entry === undefined || 'unreadable' in entry) {
     return entry;
   }

@@ -1,6 +1,5 @@
 /** The state Fencing: the surviving members stop etcd, so that their logs can be compared and copied. */
-import { mayHaveMore } from '../last-wal-entry.ts';
-import { chooseSurvivor, NEWEST, survivorText } from '../surviving-member.ts';
+import { chooseSurvivor, NEWEST, rivalsOf, type Survivor, survivorText } from '../surviving-member.ts';
 import { abort, unlessAborted } from './abort.ts';
 import { checkLogEnds, checkQuorumLoss, type Objection } from './preflight-checks.ts';
 import type { RestoreAction, Running } from './state-machine-types.ts';
@@ -33,6 +32,10 @@ function chooseWhenFenced(running: Running): RestoreAction {
     const message = `${which} a readable raft log. Survivors: ${stopped.map(survivorText).join(', ') || 'none'}. Name another survivor, or restore a backup.`;
     return abort(running, { reason: 'NoSurvivor', message });
   }
+  const risk = requested === NEWEST ? checkRivals(chosen, stopped) : undefined;
+  if (risk !== undefined) {
+    return abort(running, risk);
+  }
   return enter(running, 'Preparing', { survivor: { name: chosen.name, ordinal: chosen.ordinal } });
 }
 
@@ -45,11 +48,12 @@ export function checkLateSurvivors({ request, active, cluster }: Running): Objec
   if (chosen?.last === undefined) {
     return checkLogEnds([active.survivor?.name ?? '']);
   }
-  const others = cluster.survivors.filter((each) => each !== chosen);
-  const newer = others.find(({ last }) => mayHaveMore(last, chosen.last));
-  if (newer !== undefined) {
-    const message = `${survivorText(newer)} is back, and may have writes that the chosen survivor ${survivorText(chosen)} lacks. Start another recovery to use the data of the member that is back.`;
-    return { reason: 'NewerSurvivor', message, isFinal: true };
-  }
-  return checkLogEnds(others.filter(({ last }) => last === undefined).map(({ name }) => name));
+  const unreported = cluster.survivors.filter(({ last }) => last === undefined);
+  return checkRivals(chosen, cluster.survivors) ?? checkLogEnds(unreported.map(({ name }) => name));
+}
+
+function checkRivals(chosen: Survivor, survivors: readonly Survivor[]): Objection | undefined {
+  const rivals = rivalsOf(chosen, survivors).map(survivorText).join(', ');
+  const message = `${rivals} may have writes that the chosen survivor ${survivorText(chosen)} lacks. Nothing was changed. Start another recovery, and name the survivor whose data to use.`;
+  return rivals === '' ? undefined : { reason: 'NewerSurvivor', message, isFinal: true };
 }

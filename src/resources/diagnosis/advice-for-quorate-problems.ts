@@ -45,7 +45,13 @@ export const QUORATE_ROWS = [
   {
     cause: 'FormationBlocked',
     reasons: ['FormationBlocked'],
-    command: runOnCluster('annotate', `${ADOPT_ANNOTATION}=true`),
+    // No decision is needed while the volumes are being read. After a decision, the status says what still blocks it.
+    command: (context, symptom) => {
+      const { metadata, status } = context.cluster;
+      return status?.phase === 'Failed' && metadata.annotations?.[ADOPT_ANNOTATION] === undefined
+        ? runOnCluster('annotate', `${ADOPT_ANNOTATION}=true`)(context, symptom)
+        : undefined;
+    },
   },
   {
     cause: 'OutOfMemory',

@@ -5,6 +5,7 @@
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { SchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
+import type { AdoptionRecord } from '../../model/adoption-record.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { AppliedIndexRecord } from '../../model/applied-index-record.ts';
 import type { FormationRecord } from '../../model/cluster-formation-record.ts';
@@ -153,6 +154,7 @@ export type ObservedRecord =
       readonly returned?: RollbackRecord;
       /** Set while members wait for a recovery; see `VersionedRecord`. */
       readonly hold?: FenceRecord;
+      readonly adoption?: AdoptionRecord;
       readonly migration?: MigrationRecord;
       readonly applied?: AppliedIndexRecord;
       /** The running restore and the finished restores. */

@@ -5,6 +5,7 @@
 
 import * as v from 'valibot';
 import { parseQuantity } from '../../api/quantity.ts';
+import { ADOPTION_KEY, type AdoptionRecord, parseAdoptionRecord } from '../../model/adoption-record.ts';
 import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
 import {
   FORM_WITHOUT_KEY,
@@ -229,6 +230,7 @@ export function readRecord(object: unknown): ObservedRecord {
         ...restoreIn(notes[RESTORE_KEY]),
         ...returnIn(notes[RETURN_KEY]),
         ...holdIn(notes[HOLD_KEY]),
+        ...adoptionIn(notes[ADOPTION_KEY]),
         ...(migration === undefined ? {} : { migration }),
         ...parseAppliedIndexRecord(notes[APPLIED_KEY]),
         ...(formWithout.length === 0 ? {} : { formWithout }),
@@ -253,6 +255,11 @@ function returnIn(entry: string | undefined): { readonly returned?: RollbackReco
 function holdIn(entry: string | undefined): { readonly hold?: FenceRecord } {
   const hold = entry === undefined ? undefined : parseFenceRecord(entry);
   return hold === undefined || 'invalid' in hold ? {} : { hold };
+}
+
+function adoptionIn(entry: string | undefined): { readonly adoption?: AdoptionRecord } {
+  const adoption = entry === undefined ? undefined : parseAdoptionRecord(entry);
+  return adoption === undefined || 'invalid' in adoption ? {} : { adoption };
 }
 
 function isDeleting({ deletionTimestamp }: v.InferOutput<typeof metadataSchema>): boolean {

@@ -5,48 +5,52 @@
 
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { memberNameOf, peerUrlOf } from '../../../model/member-names-and-urls.ts';
+import {
+  isUnderOtherService,
+  memberNameOf,
+  peerUrlOf,
+  podOfUrl,
+} from '../../../model/member-names-and-urls.ts';
 import { wait } from '../wait-decisions.ts';
-
-/** The DNS name of a StatefulSet's Pod: POD.SERVICE.NAMESPACE.svc, and optionally the cluster domain. */
-const POD_URL = /^https?:\/\/(?<pod>[^.]+-\d+)\.[^.]+\.(?<namespace>[^.]+)\.svc[.:]/;
+import { rebuildSourceOf } from './adopted-data.ts';
 
 /** Returns the Pod that wrote the data, as `namespace/name`, if that is another Pod and the data lists peers. */
 function originOfCopy({ volume, self }: Pick<MemberView, 'volume' | 'self'>): string | undefined {
   if (volume.kind !== 'readable' || volume.wal.kind !== 'present' || (volume.peers?.size ?? 0) < 2) {
     return undefined;
   }
-  const { pod, namespace } = POD_URL.exec(volume.peers?.get(volume.wal.memberId) ?? '')?.groups ?? {};
+  const { pod, namespace } = podOfUrl(volume.peers?.get(volume.wal.memberId) ?? '');
   const isThisPod = namespace === self.names.namespace && pod === memberNameOf(self.names, self.ordinal);
   return pod === undefined || isThisPod ? undefined : `${namespace}/${pod}`;
 }
 
 /**
- * Returns the peer URL in the data of an unmanaged etcd, if that data lists peers and the URL does not lead to this
- * Pod. Such members can never reach a quorum, which they would need to correct their URLs. Only an operator can then
- * rebuild the cluster, so a member without an operator is started anyway.
+ * Returns the peer URL in the data of an unmanaged etcd or of the etcd chart, if that data lists peers and the URL does
+ * not lead to this Pod. Such members can never reach a quorum, which they would need to correct their URLs. Only an
+ * operator can then rebuild the cluster, so a member without an operator is started anyway.
  */
 export function foreignPeerUrlOf({ volume, self }: Pick<MemberView, 'volume' | 'self'>): string | undefined {
-  const isOperated = self.clusterUid !== undefined && self.names.hostTemplate === '{fqdn}';
-  if (
-    !isOperated ||
-    volume.kind !== 'readable' ||
-    volume.marker.kind !== 'none' ||
-    volume.wal.kind !== 'present'
-  ) {
+  if (self.clusterUid === undefined || volume.kind !== 'readable' || volume.wal.kind !== 'present') {
     return undefined;
   }
   const url = (volume.peers?.size ?? 0) < 2 ? undefined : volume.peers?.get(volume.wal.memberId);
-  const { peerScheme, peerPort, service, namespace } = self.names;
+  const { peerScheme, peerPort, service, namespace, hostTemplate } = self.names;
+  if (url === undefined || volume.marker.kind !== 'none' || hostTemplate !== '{fqdn}') {
+    // An agent wrote this data. Its scheme or cluster domain may differ during a rollout, but its Service does not.
+    const listed = podOfUrl(url ?? '');
+    return listed.namespace === namespace && listed.service !== service && isUnderOtherService(url ?? '')
+      ? url
+      : undefined;
+  }
   const pod = `${peerScheme}://${memberNameOf(self.names, self.ordinal)}.${service}`;
   // A Pod's DNS search list completes the shorter forms.
   const own = ['', `.${namespace}`, `.${namespace}.svc`].map((rest) => `${pod}${rest}:${peerPort}`);
-  return url === undefined || [...own, peerUrlOf(self.names, self.ordinal)].includes(url) ? undefined : url;
+  return [...own, peerUrlOf(self.names, self.ordinal)].includes(url) ? undefined : url;
 }
 
-/** Returns whether the data lists members that are not the Pods of this cluster, so that etcd must not start on it. */
-export function listsOtherPods(view: Pick<MemberView, 'volume' | 'self'>): boolean {
-  return (foreignPeerUrlOf(view) ?? originOfCopy(view)) !== undefined;
+/** Returns whether etcd must not start on the data until a recovery has rebuilt the cluster. */
+export function needsRebuild(view: Pick<MemberView, 'volume' | 'self' | 'record'>): boolean {
+  return (foreignPeerUrlOf(view) ?? originOfCopy(view) ?? rebuildSourceOf(view)) !== undefined;
 }
 
 export function waitAsCopy(view: MemberView): Decision | undefined {
@@ -55,7 +59,7 @@ export function waitAsCopy(view: MemberView): Decision | undefined {
     return wait(
       'gated',
       'PeerUrlsForeign',
-      `The adopted data lists this member as ${peerUrl}, which does not lead to this Pod. etcd is not started on this data. The operator rebuilds the cluster from the newest data of its members.`,
+      `The adopted data lists this member as ${peerUrl}, which does not lead to this Pod. etcd is not started on this data. A recovery must rebuild the cluster.`,
     );
   }
   const origin = originOfCopy(view);

@@ -5,9 +5,9 @@
 
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { listsOtherPods } from '../data/detect-copied-volume.ts';
+import { needsRebuild } from '../data/detect-copied-volume.ts';
 import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
-import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { recordOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { wait } from '../wait-decisions.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
@@ -22,14 +22,19 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
 }
 
 /**
- * Returns whether the end of the WAL must be read. Without a quorum, it shows which member has the newest data. Before
- * a start, it shows whether the volume was rolled back.
+ * Returns whether the end of the WAL must be read. Without a quorum, and before an adoption, it shows which member has
+ * the newest data. Before a start, it shows whether the volume was rolled back.
  */
 export function needsLogEnd(view: MemberView): boolean {
   const { etcd } = view;
   switch (etcd.kind) {
     case 'at-gate':
-      return isFencedForRecovery(view) || mayBeRolledBack(view) || listsOtherPods(view);
+      return (
+        isFencedForRecovery(view) ||
+        mayBeRolledBack(view) ||
+        needsRebuild(view) ||
+        recordOf(view)?.phase === 'Blocked'
+      );
     case 'starting':
       return etcd.alive && !etcd.hasLeader;
     case 'running':

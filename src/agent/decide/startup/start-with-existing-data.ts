@@ -2,6 +2,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { FormationRecord, VersionedRecord } from '../../../model/cluster-formation-record.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
+import { rebuildSourceOf, waitAsFormerMember, waitForRebuild } from '../data/adopted-data.ts';
 import { foreignPeerUrlOf, waitAsCopy } from '../data/detect-copied-volume.ts';
 import { decideRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { decideRemovedData } from '../data/removed-member-data.ts';
@@ -142,16 +143,20 @@ function quarantineReplacedData(
 type ExistingWal = Exclude<Wal, { kind: 'none' }>;
 
 function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Decision {
-  const unusable = decideRemovedData(view, wal) ?? decideBlankLog(view, wal);
+  const unusable =
+    decideRemovedData(view, wal) ?? waitAsFormerMember(view, wal.memberId) ?? decideBlankLog(view, wal);
   if (unusable !== undefined) {
     return unusable;
   }
   return (
     // A recovery reads the data from `data/`.
-    (foreignPeerUrlOf(view) === undefined ? undefined : moveIntoDataDirectory(wal)) ??
+    ((foreignPeerUrlOf(view) ?? rebuildSourceOf(view)) === undefined
+      ? undefined
+      : moveIntoDataDirectory(wal)) ??
     waitForRecovery(view) ??
     updateMarkerAfterRollback(view, wal.memberId) ??
     waitAsCopy(view) ??
+    waitForRebuild(view) ??
     decideOldEtcd(view) ??
     moveIntoDataDirectory(wal) ??
     decideRolledBack(view) ??

@@ -2,24 +2,32 @@
 
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../../api/annotations.ts';
 import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
-import { freshStatus } from '../../../cluster/members/member-health.ts';
-import type { AgentStatus } from '../../../model/agent-status.ts';
+import { podReport } from '../../../cluster/members/describe-pod-state.ts';
+import type { AdoptionRecord } from '../../../model/adoption-record.ts';
 import type {
   BlockedRecord,
   FormationRecord,
   UnformedRecord,
 } from '../../../model/cluster-formation-record.ts';
-import { type EtcdId, etcdIdOfHex } from '../../../model/member.ts';
-import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
+import { etcdIdOfHex } from '../../../model/member.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { planAdoption } from './plan-adoption.ts';
+import { type Survey, surveyOf } from './survey-volumes.ts';
 
 export type OldDataPlan =
   /** Formation is not blocked by old data. */
   | { readonly kind: 'none' }
+  /** No data has been found so far, and some volumes have not been read yet. */
+  | { readonly kind: 'surveying'; readonly message: string }
   /** The annotation is missing or cannot be applied. `message` explains what to do. */
   | { readonly kind: 'waiting'; readonly message: string }
   /** The formation record to write, replacing the record with this resourceVersion. */
-  | { readonly kind: 'decided'; readonly record: FormationRecord; readonly resourceVersion: string };
+  | {
+      readonly kind: 'decided';
+      readonly record: FormationRecord;
+      readonly adoption?: AdoptionRecord;
+      readonly resourceVersion: string;
+    };
 
 /** Plans the next formation record of a cluster that is blocked by old data. */
 export function planOldData(observed: ObservedCluster): OldDataPlan {
@@ -46,72 +54,40 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
     return { kind: 'decided', record: unformedRecord(record.record), resourceVersion };
   }
   if (adopt === undefined) {
-    return waiting(
-      `${survey.text} ${describeAuthOf(observed, survey)}To use the existing data, annotate the EtcdCluster ${cluster.metadata.name} with ${ADOPT_ANNOTATION}=true. To quarantine the data and start empty, annotate it with ${DISCARD_ANNOTATION}=true.`,
-    );
+    return awaitDecision(observed, survey);
   }
-  const chosen = whichToAdopt(survey, adopt);
-  const next = 'problem' in chosen ? chosen : adoptedRecord(record.record, chosen.clusterId, survey);
+  const next = planAdoption(observed, survey, adopt);
   if ('problem' in next) {
-    return waiting(`${survey.text} ${next.problem}`);
+    return waiting(`${survey.text} ${next.problem}`.trimEnd());
   }
+  const adopted = { ...next, record: { ...next.record, clusterUid: record.record.clusterUid } };
   const notYet = whyNotAdoptAuth(observed, survey);
-  return notYet === undefined ? { kind: 'decided', record: next, resourceVersion } : waiting(notYet);
+  return notYet === undefined ? { kind: 'decided', ...adopted, resourceVersion } : waiting(notYet);
 }
 
-type Found = { readonly pod: string; readonly data: NonNullable<AgentStatus['data']> };
+/** Returns the status message while the volumes are being read and no decision is needed yet. */
+export function describeSurvey(observed: ObservedCluster): string | undefined {
+  const plan = planOldData(observed);
+  return plan.kind === 'surveying' ? plan.message : undefined;
+}
 
-type Survey = {
-  readonly found: readonly Found[];
-  /** Pods whose agents have not yet reported the contents of their volume. */
-  readonly unreported: readonly string[];
-  /** Pods whose volume holds files that cannot be read as etcd data. */
-  readonly unreadable: readonly string[];
-  /** Whether every volume is known to be empty, so that no decision is needed. */
-  readonly isAllEmpty: boolean;
-  readonly text: string;
-};
-
-/** Collects what the agents report about their volumes while etcd waits to be started. */
-function surveyOf(observed: ObservedCluster): Survey {
-  const found: Found[] = [];
-  const unreported: string[] = [];
-  const unreadable: string[] = [];
-  const empty: string[] = [];
-  const replicas = observed.statefulSet?.replicas ?? 0;
-  let seenEmpty = 0;
-  for (const ordinal of ordinalsOf(replicas)) {
-    const name = podNameOf(observed.cluster.metadata.name, ordinal);
-    const pod = observed.pods.find((each) => each.ordinal === ordinal);
-    const status = pod === undefined ? undefined : freshStatus(observed, pod);
-    if (status === undefined || status.etcd.state !== 'at-gate') {
-      unreported.push(name);
-    } else if (status.data !== null) {
-      found.push({ pod: name, data: status.data });
-    } else {
-      (status.hasData ? unreadable : empty).push(name);
-      seenEmpty += Number(status.isEmpty === true);
-    }
+/** Asks for a decision, unless all volumes may still turn out to be empty, as they are after an aborted migration. */
+function awaitDecision(observed: ObservedCluster, survey: Survey): OldDataPlan {
+  const { found, unreadable, unreported, isComplete, text } = survey;
+  if (found.length > 0 || unreadable.length > 0 || isComplete) {
+    return waiting(
+      `${text} ${describeAuthOf(observed, survey)}To use the existing data, annotate the EtcdCluster ${observed.cluster.metadata.name} with ${ADOPT_ANNOTATION}=true. To quarantine the data and start empty, annotate it with ${DISCARD_ANNOTATION}=true.`,
+    );
   }
-  const text = [
-    ...found.map(
-      ({ pod, data }) => `${pod} has the data of member ${data.memberId} in cluster ${data.clusterId}.`,
-    ),
-    ...describePods(unreadable, 'has unreadable data', 'have unreadable data'),
-    ...describePods(empty, 'has an empty volume', 'have empty volumes'),
-    ...describePods(
-      unreported,
-      'has not reported its volume contents yet',
-      'have not reported their volume contents yet',
-    ),
-  ].join(' ');
-  const hasOthers = observed.claims.some(({ ordinal, deleting }) => ordinal >= replicas && !deleting);
+  const stuck = observed.pods.find(({ name, problem }) => unreported.includes(name) && problem !== undefined);
+  const remedy =
+    stuck === undefined
+      ? ''
+      : ` ${podReport(observed, stuck)} If you do not need any data that its volume may hold, annotate the EtcdCluster with ${DISCARD_ANNOTATION}=true.`;
   return {
-    found,
-    unreported,
-    unreadable,
-    isAllEmpty: seenEmpty > 0 && seenEmpty === replicas && !hasOthers,
-    text,
+    kind: 'surveying',
+    message:
+      `Checking the existing volumes for old etcd data. If all are empty, the cluster continues automatically. ${text}${remedy}`.trimEnd(),
   };
 }
 
@@ -134,10 +110,6 @@ function whyNotAdoptAuth(observed: ObservedCluster, survey: Survey): string | un
     : undefined;
 }
 
-function describePods(names: readonly string[], one: string, many: string): readonly string[] {
-  return names.length === 0 ? [] : [`${names.join(', ')} ${names.length === 1 ? one : many}.`];
-}
-
 /**
  * Returns why the discard annotation cannot be applied. All data is quarantined, so a cluster ID must match all of it.
  */
@@ -147,7 +119,7 @@ function whyNotDiscard({ found, unreported, unreadable }: Survey, value: string)
   }
   const clusterId = etcdIdOfHex(value);
   if (clusterId === undefined) {
-    return invalidValueText(DISCARD_ANNOTATION, value);
+    return `The annotation ${DISCARD_ANNOTATION} has the invalid value "${value}". Set it to true or to a hexadecimal cluster ID.`;
   }
   const isAllThereIs =
     unreported.length === 0 &&
@@ -158,70 +130,12 @@ function whyNotDiscard({ found, unreported, unreadable }: Survey, value: string)
     : `Discarding would quarantine the data on all volumes, which may include more than the data of cluster ${clusterId}. To discard all data, set ${DISCARD_ANNOTATION}=true.`;
 }
 
-type Problem = { readonly problem: string };
-
-/** Returns the cluster to adopt. The value `true` is sufficient only if all data is known to belong to one cluster. */
-function whichToAdopt(
-  { found, unreported, unreadable }: Survey,
-  value: string,
-): { readonly clusterId: EtcdId } | Problem {
-  const ids = [...new Set(found.map(({ data }) => data.clusterId))];
-  if (value !== 'true') {
-    const clusterId = etcdIdOfHex(value);
-    if (clusterId === undefined) {
-      return { problem: invalidValueText(ADOPT_ANNOTATION, value) };
-    }
-    return ids.includes(clusterId)
-      ? { clusterId }
-      : { problem: `Cannot adopt cluster ${clusterId}: no volume is known to hold its data.` };
-  }
-  if (unreported.length > 0) {
-    return {
-      problem: `Waiting for ${unreported.join(', ')} to report the volume contents before adopting the existing data.`,
-    };
-  }
-  const [clusterId] = ids;
-  if (clusterId === undefined) {
-    return { problem: 'There is no data to adopt.' };
-  }
-  return ids.length > 1 || unreadable.length > 0
-    ? {
-        problem: `The volumes may hold data of more than one cluster. Specify the cluster ID to adopt, for example ${ADOPT_ANNOTATION}=${clusterId}.`,
-      }
-    : { clusterId };
-}
-
-function invalidValueText(annotation: string, value: string): string {
-  return `The annotation ${annotation} has the invalid value "${value}". Set it to true or to a hexadecimal cluster ID.`;
-}
-
 function discardingRecord(record: BlockedRecord): FormationRecord {
   return { ...unformedRecord(record), discarding: true };
 }
 
 function unformedRecord({ clusterUid, generation, maxLearners }: BlockedRecord): UnformedRecord {
   return { phase: 'Unformed', clusterUid, generation, maxLearners };
-}
-
-/**
- * Returns the record for adopted data, with the generation and the learner limit from the volume markers. A member of
- * another generation belongs to another cluster, and members with different limits can end up with different member
- * lists. Data without a marker was written by plain etcd.
- */
-function adoptedRecord(
-  { clusterUid }: BlockedRecord,
-  clusterId: EtcdId,
-  { found }: Survey,
-): FormationRecord | Problem {
-  const matching = found.filter(({ data }) => data.clusterId === clusterId);
-  const generation = Math.max(1, ...matching.map(({ data }) => data.generation ?? 1));
-  const limits = new Set(matching.map(({ data }) => data.maxLearners ?? 1));
-  const [maxLearners = 1] = limits;
-  return limits.size > 1
-    ? {
-        problem: `Cannot adopt cluster ${clusterId}: its volumes were written with different learner limits (${[...limits].join(', ')}), set by the etcd option max-learners. If these members were started together, their member lists could diverge.`,
-      }
-    : { phase: 'Formed', clusterUid, generation, maxLearners, clusterId };
 }
 
 function waiting(message: string): OldDataPlan {

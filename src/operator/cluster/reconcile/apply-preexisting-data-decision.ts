@@ -1,3 +1,4 @@
+import { ADOPTION_KEY } from '../../../model/adoption-record.ts';
 import { formationConfigMap } from '../../../resources/config-map.ts';
 import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
 import { planOldData } from '../plan/plan-preexisting-data-handling.ts';
@@ -15,7 +16,8 @@ export const applyOldDataDecision: ReconcileStep = {
       return CONTINUE;
     }
     const notes = observed.record.kind === 'present' ? observed.record.notes : undefined;
-    const object = formationConfigMap(resolved, plan.record, notes);
+    const adoption = plan.adoption && { [ADOPTION_KEY]: JSON.stringify(plan.adoption) };
+    const object = formationConfigMap(resolved, plan.record, { ...notes, ...adoption });
     const metadata = { ...object.metadata, resourceVersion: plan.resourceVersion };
     const outcome = await records.update(CONFIG_MAP, { ...object, metadata }, signal);
     // A conflict means that an agent updated the record in the meantime. The next reconcile decides again.

@@ -7,10 +7,12 @@ import { RESTORE_FINALIZER } from '../../../api/annotations.ts';
 import { ETCD_RESTORE } from '../../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../../api/types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../../api/types/etcd-restore.ts';
+import { adoptionOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
+import { survivorsOf } from '../../../cluster/members/quorum-loss-survivors.ts';
+import { chooseSurvivor } from '../../../model/surviving-member.ts';
 import { ownerReferenceOf } from '../../../resources/object-metadata.ts';
 import { hasFinished, recoveryNameOf } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { canRebuildWithoutLoss } from '../plan/plan-rebuild-after-adoption.ts';
 import type { ReconcileStep } from './reconcile-step-context.ts';
 import { blockedBy, CONTINUE, failed } from './run-reconcile-steps.ts';
 
@@ -54,12 +56,20 @@ export const beginRecovery: ReconcileStep = {
   },
 };
 
-/** Returns the recovery that the user requested, or the one that completes an adoption, which loses no writes. */
+/** Returns the recovery that the user requested, or the one that completes an adoption. */
 function recoveryToRun(observed: ObservedCluster, generation = 0): RecoverySpec | undefined {
   const { recovery } = observed.cluster.spec;
-  return recovery?.generation !== generation + 1 && canRebuildWithoutLoss(observed)
-    ? { generation: generation + 1, from: 'Survivor' }
-    : recovery;
+  const adoption = adoptionOfCluster(observed);
+  const survivor = adoption?.rebuildFrom;
+  if (survivor === undefined) {
+    return recovery;
+  }
+  if (recovery?.generation === generation + 1) {
+    return { survivor, ...recovery };
+  }
+  const isReady =
+    adoption?.generation === generation && chooseSurvivor(survivor, survivorsOf(observed)) !== undefined;
+  return isReady ? { generation: generation + 1, from: 'Survivor', survivor } : undefined;
 }
 
 function restoreSpecOf(

@@ -70,7 +70,7 @@ function lostMember(observed: ObservedCluster, name: string): LostMember {
 function hasEmptyVolume(observed: ObservedCluster, name: string): boolean {
   const pod = observed.pods.find((each) => each.name === name);
   const status = pod === undefined ? undefined : freshStatus(observed, pod);
-  return status !== undefined && status.data === null && !status.hasData;
+  return status !== undefined && status.data === null && !status.hasData && status.isEmpty !== false;
 }
 
 function recoveryOf(observed: ObservedCluster): Pick<QuorumLossStatus, 'restore' | 'nextRecovery'> {

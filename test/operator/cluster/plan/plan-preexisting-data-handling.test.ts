@@ -21,7 +21,7 @@ const BLOCKED: FormationRecord = {
 type Data = NonNullable<AgentStatus['data']>;
 
 function data(clusterId: string, fields: Partial<Data> = {}): Data {
-  return { clusterId, memberId: 'a1', generation: 2, maxLearners: 8, ...fields } as Data;
+  return { clusterId, memberId: 'a1', generation: 2, maxLearners: 8, members: ['a1'], ...fields } as Data;
 }
 
 /** Members that are waiting at the gate, with the contents of each volume. Null is an empty volume. */
@@ -30,6 +30,7 @@ function holding(...volumes: readonly (Data | null | 'unreadable')[]): AnObserve
     (cluster, volume, ordinal) =>
       cluster.gated(ordinal, 'FormationBlocked', {
         hasData: volume !== null,
+        lastEntry: { term: '2', index: '9' },
         data: volume === 'unreadable' ? null : volume,
       }),
     anObservedCluster(volumes.length).unwritten().recorded(BLOCKED),
@@ -83,9 +84,18 @@ describe('old data without a decision', () => {
       resourceVersion: '7',
     });
     assertWaits(planOldData(holding(null, null, null).observed), /demo-0, demo-1, demo-2 .*empty/);
-    assertWaits(planOldData(empty.withUnreachableAgents(1).observed), /demo-1 has not reported/);
-    assertWaits(planOldData(empty.withClaims(0, 1, 2, 4).observed), /demo-0, demo-1, demo-2 .*empty/);
+    assert.equal(planOldData(empty.withUnreachableAgents(1).observed).kind, 'surveying');
+    assert.equal(planOldData(empty.withClaims(0, 1, 2, 4).observed).kind, 'surveying');
     assertWaits(adopt(empty), /no data to adopt/);
+  });
+
+  it('asks for no decision while all volumes may be empty, as they are after an aborted migration', () => {
+    const reading = holding(null, null, null).withUnreachableAgents(1);
+    const { phase, message = '' } = reading.status;
+    assert.equal(phase, 'Creating');
+    assert.match(message, /continues automatically.*demo-1 has not reported/);
+    assert.doesNotMatch(JSON.stringify(reading.status), /adopt=|discard=/);
+    assert.match(reading.stuck(1, 'Unschedulable').status.message ?? '', /Unschedulable.*discard=true/);
   });
 
   it('is ignored if formation is not blocked', () => {
@@ -116,17 +126,7 @@ describe('adopted old data', () => {
 
   it('requires a cluster ID if it may belong to several clusters', () => {
     assertWaits(adopt(holding(data('c7'), data('c8'), null)), /more than one cluster.*adopt=c7/);
-    assertWaits(
-      adopt(holding(data('c7'), 'unreadable', null)),
-      /demo-1 [^.]*unreadable.*more than one cluster.*adopt=c7/,
-    );
     assert.equal(adopt(holding(data('c7'), data('c8'), null), 'c8').kind, 'decided');
-  });
-
-  it('waits until every volume is reported, unless a cluster ID is given', () => {
-    const unheard = holding(data('c7'), null, null).withUnreachableAgents(1, 2);
-    assertWaits(adopt(unheard), /Waiting for demo-1, demo-2\b/);
-    assert.equal(adopt(unheard, 'c7').kind, 'decided');
   });
 
   it('must exist, and its cluster ID must be in the format of etcd', () => {

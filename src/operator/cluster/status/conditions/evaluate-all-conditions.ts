@@ -12,6 +12,7 @@ import {
 } from '../../../../cluster/members/member-health.ts';
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
+import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
 import { isSameVersion } from '../../plan/plan-version.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
@@ -78,6 +79,7 @@ function available(observed: ObservedCluster, plan: Reconciled): Finding {
   }
   const report =
     whyPodsAreMissing(observed)?.message ??
+    describeSurvey(observed) ??
     firstReport(observed, observed.pods) ??
     'No agent has responded yet.';
   return toFinding('Available', 'False', 'NoMemberServes', report);

@@ -8,6 +8,7 @@ import { formatHealthGaps, healthGapsOf } from '../../../../cluster/members/find
 import { servesClients } from '../../../../cluster/members/member-health.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan } from '../../plan/cluster-plan.ts';
+import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { volumesGrowing } from '../../plan/volume-growth.ts';
@@ -63,6 +64,10 @@ function scaling(observed: ObservedCluster): Finding | undefined {
   const missing = whyPodsAreMissing(observed);
   if (missing !== undefined) {
     return toFinding('False', asExternalReason(missing.reason), missing.message);
+  }
+  const survey = describeSurvey(observed);
+  if (isCreating && survey !== undefined) {
+    return toFinding('True', 'SurveyingVolumes', survey);
   }
   return isCreating || isScaling
     ? toFinding(

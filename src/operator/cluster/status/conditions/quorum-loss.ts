@@ -2,9 +2,11 @@ import { asExternalReason } from '../../../../api/condition-reasons.ts';
 import { describeQuorumLoss } from '../../../../api/quorum-loss-text.ts';
 import type { QuorumLossStatus } from '../../../../api/types/cluster-status.ts';
 import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
-import { formationOf } from '../../../../cluster/members/cluster-formation-state.ts';
+import { adoptionOfCluster, formationOf } from '../../../../cluster/members/cluster-formation-state.ts';
 import { currentReports, findQuorumLossReport } from '../../../../cluster/members/detect-quorum-loss.ts';
 import { isAnyMemberServing, servesClients } from '../../../../cluster/members/member-health.ts';
+import { survivorsOf } from '../../../../cluster/members/quorum-loss-survivors.ts';
+import { chooseSurvivor, NEWEST, rivalsOf } from '../../../../model/surviving-member.ts';
 import { missingText } from '../../../../model/voters-without-pods.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
@@ -62,17 +64,47 @@ function remedyOf(observed: ObservedCluster): string {
   if (loss.nextRecovery === undefined) {
     return `A recovery is running. To see its progress, run \`kubectl --namespace ${namespace} get etcdrestore ${loss.restore} -o yaml\`.`;
   }
-  const patch = JSON.stringify({ spec: { recovery: recoveryFields(observed, loss.nextRecovery) } });
+  const { survivor, warning = [] } = survivorToName(observed) ?? {};
+  const recovery = { ...recoveryFields(observed, loss.nextRecovery), ...(survivor && { survivor }) };
+  const patch = JSON.stringify({ spec: { recovery } });
   const command = `\`kubectl --namespace ${namespace} patch etcdcluster ${name} --type=merge --patch '${patch}'\``;
+  if (adoptionOfCluster(observed)?.rebuildFrom !== undefined) {
+    return `If the rebuild from the data of ${survivor} has failed or was canceled, repeat it: ${command}.`;
+  }
   if (loss.cause === 'DataCopied') {
-    return `To make this copy an independent cluster, which does not affect the original, run ${command}.`;
+    return [
+      ...warning,
+      `To make this copy an independent cluster, which does not affect the original, run ${command}.`,
+    ].join(' ');
   }
   return [
     ...describeQuorumLoss(loss),
     'The operator does not recover automatically. If you can bring back the missing Pods and volumes, no data is lost.',
+    ...warning,
     ...survivorAdvice(loss, command),
     backupAdvice(observed),
   ].join(' ');
+}
+
+/** Returns the survivor that the recovery must name, because it would not or must not select the newest log. */
+function survivorToName(
+  observed: ObservedCluster,
+): { readonly survivor: string; readonly warning?: readonly string[] } | undefined {
+  const adopted = adoptionOfCluster(observed)?.rebuildFrom;
+  if (adopted !== undefined) {
+    return { survivor: adopted };
+  }
+  const survivors = survivorsOf(observed);
+  const newest = chooseSurvivor(NEWEST, survivors);
+  const rivals = newest === undefined ? [] : rivalsOf(newest, survivors).map(({ name }) => name);
+  return newest === undefined || rivals.length === 0
+    ? undefined
+    : {
+        survivor: newest.name,
+        warning: [
+          `${rivals.join(', ')} may have writes that ${newest.name} lacks, so a recovery must name its survivor.`,
+        ],
+      };
 }
 
 /**
