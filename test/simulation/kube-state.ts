@@ -1,5 +1,6 @@
 /** A model of Kubernetes that covers the StatefulSet, its Pods, its volumes and three API calls. */
 
+import type { AdoptionRecord } from '../../src/model/adoption-record.ts';
 import type { AppliedIndexRecord } from '../../src/model/applied-index-record.ts';
 import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
 import type { ContainerTermination } from '../../src/model/container-termination.ts';
@@ -78,6 +79,7 @@ export type ApiState = {
   /** The other entries of the formation ConfigMap. */
   readonly restore?: RestoreSource;
   readonly dataReturn?: RollbackRecord;
+  readonly adoption?: AdoptionRecord;
   readonly hold?: FenceRecord | undefined;
   readonly applied?: AppliedIndexRecord;
   readonly migration?: MigrationRecord | undefined;

@@ -48,11 +48,15 @@ export function connectAgent(stage: Stage, ports: AgentPorts, agent: Agent): Age
       read: async (...args) => {
         const volume = await ports.volume.read(...args);
         const { data } = pod.volume;
-        if (data === null || volume.kind !== 'readable' || !stage.copiedData.has(data)) {
+        if (data === null || volume.kind !== 'readable') {
           return volume;
         }
+        const domain = stage.copiedData.has(data)
+          ? 'sim-peer.original'
+          : stage.chartData.has(data) && 'sim-headless.sim';
         const peers = data.membership.members.map(
-          ({ id, name }) => [id, `http://${name}.sim-peer.original.svc:2380`] as const,
+          ({ id, name, peerUrls }) =>
+            [id, domain ? `http://${name}.${domain}.svc:2380` : (peerUrls[0] ?? '')] as const,
         );
         return { ...volume, peers: new Map(peers) };
       },

@@ -8,6 +8,7 @@ import { armTimers } from '../etcd-election.ts';
 import { changeApi } from '../kube-api.ts';
 import type { WorldFact } from '../world.ts';
 import type { ACTIONS } from './actions.ts';
+import type { AdoptionStory } from './adoption-story.ts';
 import { connectAgent } from './connect-agent.ts';
 import { type Invariant, InvariantChecker, Violation } from './invariant-checker.ts';
 import { runControllers } from './jobs.ts';
@@ -24,6 +25,8 @@ export type Focus = {
   readonly hasTls?: boolean;
   /** Set for a migration, which has its own invariants. */
   readonly onFact?: (fact: WorldFact) => void;
+  /** Runs only an adoption of these volumes. */
+  readonly adoption?: AdoptionStory;
   readonly hasSchedule?: boolean;
   readonly first?: keyof typeof ACTIONS;
   readonly actions?: readonly (keyof typeof ACTIONS)[];
@@ -80,7 +83,7 @@ export function createStage(seed: number, focus: Focus, trace: Trace): Stage {
       mayLoseQuorum: false,
     },
     ...{ publishers: new WeakMap(), copies: new Map(), copiedData: new Set(), downSinceMs: new Map() },
-    ...{ hasTls: focus.hasTls === true, withAuth: new Set(), realWork: undefined },
+    ...{ hasTls: focus.hasTls === true, withAuth: new Set(), chartData: new Set(), realWork: undefined },
     killOperator: () => undefined,
   };
   return stage;

@@ -16,6 +16,9 @@ export type Invariant =
   | 'runsAtMostOnce'
   | 'checksComeFirst'
   | 'copyStaysIsolated'
+  | 'newerLogKept'
+  | 'staleDataStaysStopped'
+  | 'adoptionEnds'
   | 'authIsReadAgain'
   | 'statusIsTrue'
   | 'everyRestoreEnds'
@@ -42,6 +45,8 @@ export class InvariantChecker {
   /** Requests that were committed or canceled, with the UID of the object that made each request. */
   readonly #used = new Map<string, string>();
   #lastWrite = { clusterId: '', revision: 0 };
+  /** Further checks, while volumes with different logs are adopted. */
+  adoption: { afterStep(): void; onFact(fact: WorldFact): void } | undefined;
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -74,6 +79,7 @@ export class InvariantChecker {
   }
 
   afterStep(): void {
+    this.adoption?.afterStep();
     if (
       this.current !== undefined &&
       !this.#stage.world.kube.volumes.some((volume) => this.holdsCurrentData(volume))
@@ -83,6 +89,7 @@ export class InvariantChecker {
   }
 
   onFact(fact: WorldFact): void {
+    this.adoption?.onFact(fact);
     if (fact.kind === 'started') {
       const { data } = fact.pod.volume;
       if (data !== null && this.#stage.copiedData.has(data) && data.membership.members.length > 1) {

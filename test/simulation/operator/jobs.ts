@@ -6,6 +6,7 @@ import {
   RESTORE_CONFIG_VARIABLE,
   type RestoreJobConfig,
 } from '../../../src/resources/restore/restore-job-config.ts';
+import type { DataDir } from '../etcd-log.ts';
 import { indexAt } from '../etcd-state.ts';
 import { createRestoredData } from '../foreign-cluster.ts';
 import { revisionAt } from './connect-agent.ts';
@@ -119,6 +120,7 @@ async function runPod(stage: Stage, job: Json, config: RestoreJobConfig): Promis
   const url = `http://${podIP}:2384`;
   const copy: Copy = {
     dir,
+    source: 'dir' in source ? source.dir : undefined,
     restore,
     url,
     listSha256: String(key).padStart(64, '1'),
@@ -158,7 +160,7 @@ function selectionOf({ pick, pinned }: RestoreJobConfig, podKey: number) {
 function sourceOf(
   stage: Stage,
   { pick }: RestoreJobConfig,
-): { revision: number; bytes: number } | { reason: string; isPermanent?: true } {
+): { revision: number; bytes: number; dir?: DataDir } | { reason: string; isPermanent?: true } {
   if (pick.kind !== 'survivor') {
     return BACKUPS[pick.kind === 'named' ? pick.name : ''] ?? { reason: 'BackupDamaged', isPermanent: true };
   }
@@ -171,5 +173,5 @@ function sourceOf(
       : pod?.volume.discarded.find(({ copy }) => place === `${copy.place}/data`)?.data;
   return dir == null
     ? { reason: 'SurvivorUnreachable' }
-    : { revision: revisionAt(stage, dir.clusterId, indexAt(dir.log, dir.log.length)), bytes: 1e6 };
+    : { revision: revisionAt(stage, dir.clusterId, indexAt(dir.log, dir.log.length)), bytes: 1e6, dir };
 }

@@ -61,6 +61,7 @@ function copyRecordToWorld({ world }: Stage, configMap: Json): void {
     restore,
     returned,
     hold,
+    adoption,
     applied,
     migration,
   }: Json = read.kind === 'present' ? read : {};
@@ -68,6 +69,7 @@ function copyRecordToWorld({ world }: Stage, configMap: Json): void {
     record,
     restore,
     dataReturn: returned,
+    adoption,
     hold,
     applied,
     migration,

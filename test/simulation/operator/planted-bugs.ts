@@ -124,4 +124,38 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     breaks: 'statusIsTrue',
     focus: { ...RUNNING, first: 'replace', actions: [] },
   },
+  {
+    name: 'a majority of the adopted volumes starts a rebuild',
+    edit: [
+      'operator/cluster/plan/plan-adoption.ts',
+      '  const unread = [',
+      '  if (volumes.length > 1) return volumes.map((each) => ({ ...each, data: { ...each.data, members: volumes.map(({ data }) => data.memberId) } }));\n  const unread = [',
+    ],
+    breaks: 'newerLogKept',
+    focus: { isEphemeral: false, adoption: { volumes: 'forced', isChart: true } },
+  },
+  {
+    name: 'an adoption resumes without the volume of a Pending Pod',
+    edit: ['operator/cluster/plan/plan-adoption.ts', 'unread.length > 0', 'false'],
+    breaks: 'staleDataStaysStopped',
+    focus: { isEphemeral: false, adoption: { volumes: 'forced' } },
+  },
+  {
+    name: 'adopted volumes start although another volume was chosen',
+    edit: ['agent/decide/startup/start-with-existing-data.ts', 'waitForRebuild(view) ??', ''],
+    breaks: 'staleDataStaysStopped',
+    focus: { isEphemeral: false, adoption: { volumes: 'forced' } },
+  },
+  {
+    name: 'the adopted volumes of removed members start',
+    edit: ['agent/decide/data/adopted-data.ts', '!isFormerMember(view, memberId)', 'true'],
+    breaks: 'staleDataStaysStopped',
+    focus: { isEphemeral: false, adoption: { volumes: 'shrunk' } },
+  },
+  {
+    name: 'the peer URLs of a volume with a marker are not checked',
+    edit: ['agent/decide/data/detect-copied-volume.ts', 'listed.service !== service', 'false'],
+    breaks: 'staleDataStaysStopped',
+    focus: { isEphemeral: false, adoption: { volumes: 'late', isChart: true } },
+  },
 ];

@@ -1,6 +1,8 @@
 /** One run: start a cluster, restore it under faults, heal, restore once more, and delete everything. */
 
 import { ACTIONS, createObject, createRestore, editSpec, STORE } from './actions.ts';
+import { adoptVolumes } from './adoption.ts';
+import type { AdoptionStory } from './adoption-story.ts';
 import type { Focus, Run } from './create-run.ts';
 import { createRun, expect } from './create-run.ts';
 import { Violation } from './invariant-checker.ts';
@@ -38,6 +40,10 @@ export async function runStage(
     seen: [...run.seen],
   });
   try {
+    if (focus.adoption !== undefined) {
+      await runAdoption(run, focus.adoption);
+      return result();
+    }
     await begin(run);
     await injectFaults(run);
     await heal(run);
@@ -62,6 +68,19 @@ function clusterSpecOf({ isEphemeral, hasTls }: Stage): Json {
     ...(hasTls ? { security: { tls: { enabled: true, peerTLSEnabled: false } } } : {}),
     ...(isEphemeral ? { storage: { medium: 'Ephemeral' } } : {}),
   };
+}
+
+async function runAdoption(run: Run, story: AdoptionStory): Promise<void> {
+  const { stage } = run;
+  createObject(stage, 'EtcdCluster', CLUSTER, clusterSpecOf(stage));
+  await expect(run, 'statusIsTrue', 5, 'the cluster runs', () => isRunning(stage));
+  if (story.volumes === 'shrunk') {
+    editSpec(stage, { size: 1 });
+    await expect(run, 'statusIsTrue', 5, 'the cluster has shrunk', () => isRunning(stage));
+  }
+  await deleteEverything(run);
+  await adoptVolumes(run, story);
+  await expect(run, 'adoptionEnds', 15, 'the adopted cluster runs', () => isRunning(stage));
 }
 
 /** Starts with a running cluster, with nothing, or with the volumes of a deleted cluster. */

@@ -15,6 +15,8 @@ export const FORMATION = 'sim-formation';
 /** The data that one Pod of a restore Job has prepared. */
 export type Copy = {
   readonly dir: DataDir;
+  /** The survivor's data, if this is a recovery. */
+  readonly source?: DataDir | undefined;
   /** The EtcdRestore as the Job found it. */
   readonly restore: Json;
   readonly url: string;
@@ -34,6 +36,8 @@ export type Stage = {
   readonly copies: Map<EtcdId, Copy>;
   /** Data that was copied from another namespace. */
   readonly copiedData: Set<DataDir>;
+  /** Data that lists the peer URLs of the etcd chart. */
+  readonly chartData: Set<DataDir>;
   readonly hasTls: boolean;
   /** The cluster IDs whose data has authentication enabled. */
   readonly withAuth: Set<EtcdId>;
