@@ -1,8 +1,11 @@
 /** Decides what a missing formation record must say, from what the agents have found on their volumes. Pure. */
 
+import { compareVolumes } from '../cluster/adoption/compare-adopted-volumes.ts';
+import { surveyOf } from '../cluster/adoption/survey-volumes.ts';
 import { freshStatus } from '../cluster/members/member-health.ts';
 import type { FormationRecord } from '../model/cluster-formation-record.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
+import { survivorText } from '../model/surviving-member.ts';
 import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 
 /**
@@ -43,11 +46,26 @@ export function planFirstRecord(observed: ObservedCluster, clusterUid: string): 
     return `The volumes hold data of different clusters: ${list.join(', ')}. Delete the PVCs and the Pods that have the wrong data.`;
   }
   const generation = Math.max(...found.map((data) => data.generation ?? 1));
-  return {
-    phase: 'Formed',
-    clusterUid,
-    generation,
-    maxLearners: first.maxLearners ?? MAX_LEARNERS,
-    clusterId: first.clusterId,
-  };
+  const isUnmanaged = found.every((data) => data.generation === null);
+  return (
+    (isUnmanaged ? whyNotAdopt(observed) : undefined) ?? {
+      phase: 'Formed',
+      clusterUid,
+      generation,
+      maxLearners: first.maxLearners ?? MAX_LEARNERS,
+      clusterId: first.clusterId,
+    }
+  );
+}
+
+/** Compares the volumes of an unmanaged etcd. Volumes with a marker start without the record, so they cannot be held. */
+function whyNotAdopt(observed: ObservedCluster): string | undefined {
+  const { found, unreported } = surveyOf(observed);
+  if (unreported.length > 0) {
+    return `Waiting for ${unreported.join(', ')} to report the volume contents, because any volume may have the newest writes. If replicaCount excludes such a Pod, increase replicaCount, or delete its PVC.`;
+  }
+  const comparison = compareVolumes(found);
+  return comparison.kind === 'agree'
+    ? undefined
+    : `The data is not adopted, because ${comparison.why}. The raft logs end as follows: ${found.map(survivorText).join(', ')}. Delete the PVCs and the Pods that have the wrong data.`;
 }

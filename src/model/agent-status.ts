@@ -47,7 +47,7 @@ const dataSchema = v.object({
   hasUnmanagedAuth: v.exactOptional(v.boolean()),
   /** The number of members that the data lists. Set only if their peer URLs do not lead to this cluster's Pods. */
   foreignPeers: v.exactOptional(v.number()),
-  /** The members that the data lists. Reported only while old data blocks the formation. Absent in older agents. */
+  /** The members that the data lists. Reported only while the data awaits an adoption. Absent in older agents. */
   members: v.exactOptional(v.array(etcdIdSchema)),
 });
 
@@ -112,8 +112,8 @@ const agentStatusSchema = v.object({
   /** The recent WAL sync latency, in ms. Absent if there are few writes, and in older agents. */
   diskPace: v.exactOptional(v.object({ quickerMs: v.number(), slowerMs: v.number() })),
   /**
-   * The last WAL entry, or why it cannot be read. Reported while there is no quorum, while old data blocks the
-   * formation, and while a recovery fences the member. Absent at other times, and in older agents.
+   * The last WAL entry, or why it cannot be read. Reported while there is no quorum, while the data awaits an
+   * adoption, and while a recovery fences the member. Absent at other times, and in older agents.
    */
   lastEntry: v.exactOptional(
     v.union([v.object({ term: v.string(), index: v.string() }), v.object({ unreadable: v.string() })]),

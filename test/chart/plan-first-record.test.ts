@@ -28,3 +28,15 @@ it('the data of one cluster is adopted, and that of two clusters is not', () => 
   assert.partialDeepStrictEqual(plan(one), { phase: 'Formed', clusterId: id('a'), generation: 2 });
   assert.match(String(plan(one.withAgentStatus(2, holding('b')))), /different clusters/);
 });
+
+it('the data of an unmanaged etcd is adopted only if all volumes are read and agree', () => {
+  const listing = (...lists: readonly string[]) =>
+    lists.reduce((cluster, list, ordinal) => {
+      const member = { memberId: id(String(ordinal + 1)), members: [...list].map(id) };
+      const data = { clusterId: id('a'), generation: null, maxLearners: null, ...member };
+      return cluster.gated(ordinal, 'FormationUnknown', { data, lastEntry: { term: '2', index: '9' } });
+    }, anObservedCluster());
+  assert.partialDeepStrictEqual(plan(listing('123', '123', '123')), { phase: 'Formed' });
+  assert.match(String(plan(listing('1', '123', '123'))), /list of demo-1, demo-2 differs/);
+  assert.match(String(plan(listing('123', '123', '123').withClaims(0, 1, 2, 3))), /Waiting for demo-3/);
+});

@@ -84,9 +84,11 @@ for (const [urls, headless] of [
       testbed.note(message());
       assert.equal(view.record(NAME)?.phase, 'Blocked');
       await kubectl.must(['delete', 'pod', 'blocker']);
+      // The scheduler would retry the Pending Pod only after minutes.
+      await kubectl.must(['delete', 'pod', `${NAME}-0`]);
       const remedy = await view.until(
         'the status reports the different member lists',
-        () => /list of etcd-1, etcd-2 differs.*`(kubectl [^`]+)`/.exec(message())?.[1],
+        () => /member list of .* differs.*`(kubectl [^`]+)`/.exec(message())?.[1],
       );
       testbed.note(message());
       await runCommands(testbed, remedy);

@@ -19,7 +19,7 @@ import { isMarkedAsRemoved } from '../decide/data/removed-member-data.ts';
 import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
 import { migrationOf } from '../decide/migration/join-source.ts';
-import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
+import { awaitsAdoption, markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
 
 /** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
 const WAITERS_MAX = 32;
@@ -187,9 +187,7 @@ function dataOf(view: MemberView): AgentStatus['data'] {
     maxLearners: marker?.maxLearners ?? null,
     ...(volume.hasUnmanagedAuth ? { hasUnmanagedAuth: true } : {}),
     ...(foreignPeerUrlOf(view) === undefined ? {} : { foreignPeers: volume.peers?.size ?? 0 }),
-    ...(volume.peers !== undefined && recordOf(view)?.phase === 'Blocked'
-      ? { members: [...volume.peers.keys()] }
-      : {}),
+    ...(volume.peers !== undefined && awaitsAdoption(view) ? { members: [...volume.peers.keys()] } : {}),
   };
 }
 

@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { readLastEntry } from '../../../src/adapters/etcd/read-last-wal-entry.ts';
 import { skimToLateEntry } from '../../../src/adapters/etcd/seek-near-wal-end.ts';
+import { readUnmanagedLogEnd } from '../../../src/adapters/volume/find-unmanaged-etcd-data.ts';
 import { encodePut, encodeSegment, type LogRecord } from '../../support/wal-segment.ts';
 
 const SECTOR = 512;
@@ -34,6 +35,20 @@ async function endOf(t: TestContext, ...segments: readonly (readonly [number, Ui
 }
 
 describe('the end of a WAL', () => {
+  for (const wal of ['old.etcd/member/wal', 'separate']) {
+    it(`is read in ${wal} before the data is adopted`, async (t) => {
+      const root = await mkdtemp(join(tmpdir(), 'quorate-log-end-'));
+      t.after(() => rm(root, { recursive: true, force: true }));
+      await mkdir(join(root, wal), { recursive: true });
+      await writeFile(
+        join(root, wal, `${'0'.repeat(16)}-${'0'.repeat(16)}.wal`),
+        encodeSegment(writes(3)).bytes,
+      );
+      const end = await readUnmanagedLogEnd(root, 'old.etcd', t.signal);
+      assert.equal('index' in end ? end.index : end.unreadable, 3n);
+    });
+  }
+
   for (const [values, fill] of [
     ['text', 'x'],
     ['zeros', '\0'],

@@ -59,6 +59,21 @@ describe('a recovery from a survivor', () => {
     });
   }
 
+  const rivals = { unreadable: { unreadable: 'EIO' }, longer: { term: 1n, index: 99n } };
+  for (const [how, last] of Object.entries(rivals)) {
+    it(`passes over a log that is ${how} only if the survivor is named`, () => {
+      const survivors = [aSurvivor(0, 10n), { ...aSurvivor(2, 0n), last }];
+      assert.equal(recovery(survivors).settle(), 'Failed NewerSurvivor');
+      const late = recovery([aSurvivor(0, 10n)]);
+      late.settle();
+      late.settle({ survivors });
+      assert.equal(late.serve(), 'Failed NewerSurvivor');
+      const named = recovery(survivors, 'demo-0');
+      named.serve();
+      assert.equal(named.facts.stored.source?.seed, 0);
+    });
+  }
+
   it('fails if no log can be read', () => {
     assert.equal(
       recovery([{ ...aSurvivor(0, 1n), last: { unreadable: 'EIO' } }]).settle(),

@@ -7,7 +7,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { needsRebuild } from '../data/detect-copied-volume.ts';
 import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
-import { recordOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { awaitsAdoption, versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { wait } from '../wait-decisions.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
@@ -29,12 +29,7 @@ export function needsLogEnd(view: MemberView): boolean {
   const { etcd } = view;
   switch (etcd.kind) {
     case 'at-gate':
-      return (
-        isFencedForRecovery(view) ||
-        mayBeRolledBack(view) ||
-        needsRebuild(view) ||
-        recordOf(view)?.phase === 'Blocked'
-      );
+      return isFencedForRecovery(view) || mayBeRolledBack(view) || needsRebuild(view) || awaitsAdoption(view);
     case 'starting':
       return etcd.alive && !etcd.hasLeader;
     case 'running':

@@ -68,6 +68,12 @@ export function recordOf(view: Pick<MemberView, 'record'>): FormationRecord | un
   return versionedRecordOf(view)?.record;
 }
 
+/** Returns whether the data awaits an adoption: the formation is blocked, or the etcd chart has not written the record. */
+export function awaitsAdoption(view: MemberView): boolean {
+  const isAbsent = view.record.known && view.record.value === 'absent';
+  return recordOf(view)?.phase === 'Blocked' || (isAbsent && markerOf(view) === undefined);
+}
+
 /** Returns the rollback that created this generation, or undefined if there was none. */
 export function restoreRollbackOf(view: Pick<MemberView, 'record'>): RollbackRecord | undefined {
   const { record, dataReturn } = versionedRecordOf(view) ?? {};

@@ -4,6 +4,8 @@
  */
 
 import { ADOPT_ANNOTATION } from '../../../api/annotations.ts';
+import { compareVolumes, newestOf } from '../../../cluster/adoption/compare-adopted-volumes.ts';
+import type { FoundVolume, Survey } from '../../../cluster/adoption/survey-volumes.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { firstReport } from '../../../cluster/members/describe-pod-state.ts';
 import type { AdoptionRecord } from '../../../model/adoption-record.ts';
@@ -12,8 +14,6 @@ import { etcdIdOfHex } from '../../../model/member.ts';
 import { ordinalOfPodName } from '../../../model/member-names-and-urls.ts';
 import { chooseSurvivor, survivorText } from '../../../model/surviving-member.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { compareVolumes, newestOf } from './compare-adopted-volumes.ts';
-import type { FoundVolume, Survey } from './survey-volumes.ts';
 
 /** `adoption` is absent if every volume with the data may start. */
 type Adopted = { readonly record: Omit<FormedRecord, 'clusterUid'>; readonly adoption?: AdoptionRecord };
@@ -65,12 +65,12 @@ function volumesToAdopt(
     const blocked = observed.pods.filter(({ name }) => unread.includes(name));
     const sentences = [
       `Waiting for ${unread.join(', ')} to report readable volume contents, because any volume may have the newest writes.`,
-      firstReport(observed, blocked) ?? [],
       volumes.length === 0
         ? []
         : `If a volume is permanently lost, continue without its data. ${describeChoice(observed, volumes)}`,
+      firstReport(observed, blocked) ?? [],
     ];
-    return { problem: sentences.flat().join(' ').trimEnd() };
+    return { problem: sentences.flat().join(' ') };
   }
   if (volumes.length > 0) {
     return volumes;
@@ -80,11 +80,18 @@ function volumesToAdopt(
     : { problem: `Cannot adopt cluster ${clusterId}: no volume is known to hold its data.` };
 }
 
+/**
+ * Suggests the newest log among the members that every volume lists, which after a forced recovery is the member that
+ * continued. The command comes before the details, because long status messages are truncated.
+ */
 function describeChoice(observed: ObservedCluster, volumes: readonly FoundVolume[]): string {
-  const newest = newestOf(volumes);
-  return newest === undefined
-    ? ''
-    : `The raft logs end as follows: ${volumes.map(survivorText).join(', ')}. Choose the Pod whose data to keep; writes that only other volumes have will be lost. To rebuild the cluster from the data of ${newest.name}, run ${commandFor(observed, newest.name)}.`;
+  const listedByAll = volumes.filter(({ data: { memberId } }) =>
+    volumes.every(({ data }) => data.members?.includes(memberId) !== false),
+  );
+  const suggested = newestOf(listedByAll) ?? newestOf(volumes);
+  return suggested === undefined
+    ? 'No volume has reported a readable raft log.'
+    : `To rebuild the cluster from the data of ${suggested.name}, run ${commandFor(observed, suggested.name)}, or name another Pod. Writes that only other volumes have will be lost. The raft logs end as follows: ${volumes.map(survivorText).join(', ')}.`;
 }
 
 function commandFor({ cluster }: ObservedCluster, value: string): string {

@@ -2,6 +2,7 @@
 
 import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../../api/annotations.ts';
 import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
+import { type Survey, surveyOf } from '../../../cluster/adoption/survey-volumes.ts';
 import { podReport } from '../../../cluster/members/describe-pod-state.ts';
 import type { AdoptionRecord } from '../../../model/adoption-record.ts';
 import type {
@@ -12,7 +13,6 @@ import type {
 import { etcdIdOfHex } from '../../../model/member.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { planAdoption } from './plan-adoption.ts';
-import { type Survey, surveyOf } from './survey-volumes.ts';
 
 export type OldDataPlan =
   /** Formation is not blocked by old data. */
@@ -58,7 +58,7 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
   }
   const next = planAdoption(observed, survey, adopt);
   if ('problem' in next) {
-    return waiting(`${survey.text} ${next.problem}`.trimEnd());
+    return waiting(`${next.problem} ${survey.text}`.trimEnd());
   }
   const adopted = { ...next, record: { ...next.record, clusterUid: record.record.clusterUid } };
   const notYet = whyNotAdoptAuth(observed, survey);

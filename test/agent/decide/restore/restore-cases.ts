@@ -1,5 +1,6 @@
 /** An agent that must stop etcd for a restore, or whose volume is a copy. */
 
+import type { AdoptionRecord } from '../../../../src/model/adoption-record.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
 import { known, unknown } from '../../../../src/model/known-or-unknown-value.ts';
 import {
@@ -14,6 +15,7 @@ import {
   RESTORE,
   recorded,
   running,
+  UID,
   unformed,
 } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
@@ -54,7 +56,36 @@ function writtenIn(namespace: string, ordinals: readonly number[]): MemberView {
   });
 }
 
+function adopted(fields: Partial<AdoptionRecord>): MemberView {
+  const adoption = { clusterId: CLUSTER, generation: 1, formerMembers: [], ...fields };
+  return aMemberView({
+    volume: dataVolume(),
+    voters: { kind: 'silent', why: 'no member serves' },
+    record: known({ record: formed(), resourceVersion: '7', adoption }, NOW_MS),
+  });
+}
+
 export const RESTORE_CASES: readonly DecisionCase[] = [
+  {
+    behaviour: 'does not start adopted data while the cluster is rebuilt from one Pod',
+    view: adopted({ rebuildFrom: 'demo-0' }),
+    expected: 'wait RebuildAwaited',
+  },
+  {
+    behaviour: 'starts the data that has replaced the adopted cluster',
+    view: adopted({ rebuildFrom: 'demo-0', clusterId: memberId(7) }),
+    expected: 'resume OwnData',
+  },
+  {
+    behaviour: 'does not start the adopted data of a former member',
+    view: adopted({ formerMembers: [memberId(1)] }),
+    expected: 'wait PeersUnreachable',
+  },
+  {
+    behaviour: 'does not start data that lists the peer URLs of the etcd chart under an operator',
+    view: { ...writtenIn(NAMES.namespace, [0, 1, 2]), self: aSelf({ clusterUid: UID }) },
+    expected: 'wait PeerUrlsForeign',
+  },
   {
     behaviour: 'stops an etcd that runs on replaced data',
     view: stoppable({ record: REPLACED }),

@@ -63,7 +63,7 @@ for (const urls of ['own', 'foreign'] as const) {
       it('lets the user decide after a forced recovery, whichever side has the newer log', () => {
         assert.match(adopt(holding(FORCED, urls), value), /list of demo-1, demo-2 differs.*adopt=demo-0 /);
         const overtaken = holding([[[0], 2, 10], ...EQUAL.slice(1)], urls);
-        assert.match(adopt(overtaken, value), /list of demo-0 differs.*adopt=demo-1 /);
+        assert.match(adopt(overtaken, value), /list of demo-0 differs.*adopt=demo-0 /);
       });
 
       it('lets the user decide if a log with a lower term is longer', () => {
@@ -108,6 +108,15 @@ describe('a rebuild after an adoption', () => {
     const unread = holding(FORCED).withUnreachableAgents(0);
     assert.equal(adopt(unread, 'demo-2'), 'rebuild from demo-2');
     assert.match(adopt(unread, 'demo-0'), /Cannot adopt the data of demo-0/);
+  });
+
+  it('has its command in the status, however long the other details are', () => {
+    const problem = { reason: 'Unschedulable', message: 'No node fits. '.repeat(100) };
+    const { status } = holding(FORCED)
+      .starting(0)
+      .pod(0, { problem })
+      .withMetadata({ annotations: { [ADOPT_ANNOTATION]: 'true' } });
+    assert.match(status.message ?? '', /^Waiting for demo-0 .*adopt=demo-1 --overwrite`.*No node fits/);
   });
 
   it('does not start from a Pod that the size excludes', () => {

@@ -1,5 +1,6 @@
 /** Finds the cause of the phase `Failed`: a problem that blocks the cluster until manual intervention. */
 
+import { ADOPT_ANNOTATION } from '../../../../api/annotations.ts';
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
 import { formationOf, migrationOfCluster } from '../../../../cluster/members/cluster-formation-state.ts';
@@ -68,7 +69,12 @@ function blockedFormation(observed: ObservedCluster): Problem<ConditionReason> |
   if (record.kind !== 'present' || record.record.phase !== 'Blocked' || plan.kind !== 'waiting') {
     return undefined;
   }
-  return { reason: 'FormationBlocked', message: `${record.record.message} ${plan.message}` };
+  // After the user has decided to adopt the data, the message starts with what blocks the adoption.
+  const isAdopting = observed.cluster.metadata.annotations?.[ADOPT_ANNOTATION] !== undefined;
+  return {
+    reason: 'FormationBlocked',
+    message: isAdopting ? plan.message : `${record.record.message} ${plan.message}`,
+  };
 }
 
 /**

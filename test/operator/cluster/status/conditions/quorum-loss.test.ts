@@ -129,3 +129,13 @@ describe('Pods that Kubernetes still reports as ready, but whose agents have sto
     });
   }
 });
+
+it('names the survivor in the recovery command if another log is unreadable', () => {
+  const { message } = quorumLostCondition(
+    anObservedCluster(3)
+      .withoutPod(0)
+      .gated(1, 'DataCopied', { lastEntry: { unreadable: 'EIO' } })
+      .gated(2, 'DataCopied', { lastEntry: { term: '4', index: '812' } }).observed,
+  );
+  assert.match(message, /demo-1 may have writes that demo-2 lacks.*"survivor":"demo-2"/);
+});

@@ -3,9 +3,9 @@
  * recovery, so it does not prove that the volumes have the same history.
  */
 
-import { type LastEntry, type LogEnd, riskOfDiscarding } from '../../../model/last-wal-entry.ts';
-import { quorumOf } from '../../../model/member.ts';
-import { chooseSurvivor, NEWEST } from '../../../model/surviving-member.ts';
+import { type LastEntry, type LogEnd, riskOfDiscarding } from '../../model/last-wal-entry.ts';
+import { quorumOf } from '../../model/member.ts';
+import { chooseSurvivor, NEWEST } from '../../model/surviving-member.ts';
 import type { FoundVolume } from './survey-volumes.ts';
 
 export type Comparison =

@@ -1,11 +1,11 @@
 /** Collects what the agents report about their volumes while etcd waits to be started. */
 
-import { freshStatus } from '../../../cluster/members/member-health.ts';
-import { logEndOf } from '../../../cluster/members/quorum-loss-survivors.ts';
-import type { AgentStatus } from '../../../model/agent-status.ts';
-import type { LogEnd } from '../../../model/last-wal-entry.ts';
-import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
-import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import type { AgentStatus } from '../../model/agent-status.ts';
+import type { LogEnd } from '../../model/last-wal-entry.ts';
+import { ordinalsOf, podNameOf } from '../../model/member-names-and-urls.ts';
+import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
+import { freshStatus } from '../members/member-health.ts';
+import { logEndOf } from '../members/quorum-loss-survivors.ts';
 
 export type FoundVolume = {
   /** The name of the Pod. */
