@@ -45,7 +45,7 @@ export async function adoptVolumes(run: Run, { volumes, isChart }: AdoptionStory
   await until(2);
   if (volumes === 'lost') {
     await followAdvice(run, /permanently lost/);
-    const isRebuilt = (): boolean => stage.copies.has(checker.current ?? '');
+    const isRebuilt = (): boolean => checker.current !== undefined && stage.copies.has(checker.current);
     await expect(run, 'adoptionEnds', 10, 'the cluster is rebuilt', isRebuilt);
   }
   traceLine(stage, `Pod ${late} can start`);

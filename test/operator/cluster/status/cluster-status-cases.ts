@@ -216,7 +216,7 @@ export const CASES: readonly Case[] = [
   ],
   [
     'foreign data',
-    aNewCluster().set({ replicas: 3 }).starting(0, 1, 2).recorded(blocked()),
+    aNewCluster().set({ replicas: 3 }).starting(1, 2).pod(0).gated(0, 'FormationBlocked').recorded(blocked()),
     'Failed',
     /^Foreign data was found\. .* EtcdCluster demo with etcd\.etcd\.io\/adopt=true/,
   ],
