@@ -86,7 +86,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'the authentication state of the replaced data is believed',
-    edit: ['operator/cluster/plan/desired-auth-state.ts', 'return isRestored &&', 'return false &&'],
+    edit: ['cluster/desired-auth-state.ts', 'return isRestored &&', 'return false &&'],
     breaks: 'authIsReadAgain',
     focus: { ...RUNNING, hasTls: true, first: 'replace', actions: [] },
   },
