@@ -10,6 +10,13 @@ export function isManagedForCluster(
   return labels[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/managed-by'] === MANAGED_BY;
 }
 
+/** Returns whether the etcd chart created the object for the cluster with this name, and keeps it after an uninstall. */
+export function isKeptByChart(object: Pick<LiveObject, 'metadata'>, cluster: string): boolean {
+  const { labels = {}, annotations = {} } = object.metadata;
+  const isKept = labels[CLUSTER_LABEL] === cluster && annotations['helm.sh/resource-policy'] === 'keep';
+  return isKept && !isManagedForCluster(object, cluster);
+}
+
 /** Returns the UID of the EtcdCluster that owns the object, or undefined if there is none. */
 export function ownerUidOf({ metadata }: Pick<KubeObject, 'metadata'>): string | undefined {
   return metadata.ownerReferences?.find(({ kind }) => kind === ETCD_CLUSTER.kind)?.uid;

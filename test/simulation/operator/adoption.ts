@@ -7,7 +7,7 @@ import { API_VERSION } from './actions.ts';
 import type { AdoptionStory } from './adoption-story.ts';
 import { expect, type Run } from './create-run.ts';
 import { Violation } from './invariant-checker.ts';
-import { CLUSTER, type Stage, traceLine } from './stage.ts';
+import { CLUSTER, FORMATION, type Stage, traceLine } from './stage.ts';
 
 const ADOPT = 'etcd.etcd.io/adopt';
 const FORCED_WRITES = 30;
@@ -32,8 +32,8 @@ export async function adoptVolumes(run: Run, { volumes, isChart }: AdoptionStory
       volume.marker = marker;
     }
   }
-  for (const dir of isChart ? dirs : []) {
-    stage.chartData.add(dir);
+  if (isChart) {
+    leaveAsChart(stage, dirs, newest);
   }
   checker.adoption = checksOf(stage, newest, dirs);
   stage.mayLoseQuorum = true;
@@ -53,6 +53,18 @@ export async function adoptVolumes(run: Run, { volumes, isChart }: AdoptionStory
   if (volumes === 'forced') {
     await followAdvice(run, /differs/);
   }
+}
+
+/** Makes the volumes those of an uninstalled release of the etcd chart, which also keeps its formation record. */
+function leaveAsChart({ chartData, store }: Stage, dirs: readonly DataDir[], { clusterId }: DataDir): void {
+  for (const dir of dirs) {
+    chartData.add(dir);
+  }
+  const record = { phase: 'Formed', clusterUid: 'release', generation: 1, maxLearners: 8, clusterId };
+  const labels = { 'etcd.etcd.io/cluster': CLUSTER };
+  const annotations = { 'helm.sh/resource-policy': 'keep' };
+  const metadata = { name: FORMATION, namespace: CLUSTER, labels, annotations };
+  store.create({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { record: JSON.stringify(record) } });
 }
 
 async function followAdvice(run: Run, reason: RegExp): Promise<void> {

@@ -158,4 +158,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     breaks: 'staleDataStaysStopped',
     focus: { isEphemeral: false, adoption: { volumes: 'late', isChart: true } },
   },
+  {
+    name: 'a new cluster continues with the formation record that the etcd chart left',
+    edit: ['operator/cluster/observe/observe-cluster.ts', '!part.isOfChart', 'true'],
+    breaks: 'adoptionEnds',
+    focus: { isEphemeral: false, adoption: { volumes: 'late', isChart: true } },
+  },
 ];

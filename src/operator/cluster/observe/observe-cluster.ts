@@ -107,7 +107,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
       const problem = value.hasVolume ? undefined : deps.warnings.of(key, value.uid);
       return problem === undefined ? value : { ...value, problem };
     }),
-    record: recordOf(record, uid),
+    record: recordOf(record, uid, cluster.status?.clusterID !== undefined),
     schedules: deps.schedules?.of(key) ?? [],
     advice: deps.advice,
     claimTemplates: set?.kind === 'set' ? set.value.claimTemplates : undefined,
@@ -126,10 +126,13 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
 
 /**
  * Returns the formation record of the cluster with this `uid`. A record with another owner belongs to a deleted cluster
- * of the same name. That record is about to be garbage-collected, and is treated as absent.
+ * of the same name. That record is about to be garbage-collected, and is treated as absent. So is the record of the
+ * etcd chart, whose volumes need an adoption, unless the cluster has already formed with that record.
  */
-function recordOf(part: CachedPart | undefined, uid: string): ObservedCluster['record'] {
-  return part?.kind === 'record' && !isOwnedByOtherCluster(part.ownerUid, uid)
+function recordOf(part: CachedPart | undefined, uid: string, hasFormed: boolean): ObservedCluster['record'] {
+  return part?.kind === 'record' &&
+    (hasFormed || !part.isOfChart) &&
+    !isOwnedByOtherCluster(part.ownerUid, uid)
     ? part.value
     : { kind: 'absent' };
 }

@@ -18,7 +18,7 @@ import {
   readRecord,
   readStatefulSet,
 } from '../../../resources/read/parse-kubernetes-objects.ts';
-import { ownerUidOf } from '../../objects/ownership.ts';
+import { isKeptByChart, ownerUidOf } from '../../objects/ownership.ts';
 
 /** The StatefulSet, with the volumeClaimTemplates that must be repeated when it is applied again. */
 type CachedSet = {
@@ -31,7 +31,12 @@ export type CachedPart =
   | { readonly kind: 'set'; readonly value: CachedSet }
   | { readonly kind: 'pod'; readonly value: PodFacts }
   | { readonly kind: 'claim'; readonly value: ObservedClaim; readonly createdAtMs: number }
-  | { readonly kind: 'record'; readonly value: ObservedRecord; readonly ownerUid: string | undefined }
+  | {
+      readonly kind: 'record';
+      readonly value: ObservedRecord;
+      readonly ownerUid: string | undefined;
+      readonly isOfChart: boolean;
+    }
   | { readonly kind: 'mark' };
 
 const MARK: CachedPart = { kind: 'mark' };
@@ -57,7 +62,12 @@ export function toCachedPart(type: ResourceType, cluster: string, object: LiveOb
     }
     case CONFIG_MAP:
       return object.metadata.name === objectNamesOf(cluster).formation
-        ? { kind: 'record', value: readRecord(object), ownerUid: ownerUidOf(object) }
+        ? {
+            kind: 'record',
+            value: readRecord(object),
+            ownerUid: ownerUidOf(object),
+            isOfChart: isKeptByChart(object, cluster),
+          }
         : MARK;
     default:
       return MARK;

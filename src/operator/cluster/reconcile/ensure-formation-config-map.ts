@@ -7,10 +7,15 @@ import type { FormationRecord } from '../../../model/cluster-formation-record.ts
 import { etcdIdOfHex } from '../../../model/member.ts';
 import { MIGRATION_KEY, newMigrationRecord } from '../../../model/migration/migration-record.ts';
 import { formationConfigMap } from '../../../resources/config-map.ts';
-import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
+import { CONFIG_MAP, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
-import { isManagedForCluster, isOwnedByOtherCluster, ownerUidOf } from '../../objects/ownership.ts';
+import {
+  isKeptByChart,
+  isManagedForCluster,
+  isOwnedByOtherCluster,
+  ownerUidOf,
+} from '../../objects/ownership.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import { maxLearnersFor } from './ensure-finalizer.ts';
 import { findOldVolumes } from './find-preexisting-pvcs.ts';
@@ -49,7 +54,7 @@ export const ensureRecord: ReconcileStep = {
     const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
     const exists = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
     if (exists) {
-      return checkExistingRecord(context, object.metadata.name, signal);
+      return checkExistingRecord(context, object, signal);
     }
     return outcome.kind === 'done' ? CONTINUE : failed('the formation ConfigMap', outcome);
   },
@@ -57,16 +62,30 @@ export const ensureRecord: ReconcileStep = {
 
 /**
  * Handles a record that exists but is not in the cache. Either the cache is behind, a deleted cluster of the same name
- * left the record, or the ConfigMap belongs to another owner.
+ * or the etcd chart left the record, or the ConfigMap belongs to another owner.
  */
 async function checkExistingRecord(
-  { observed, reader }: ReconcileContext,
-  name: string,
+  { observed, reader, records }: ReconcileContext,
+  desired: ReturnType<typeof formationConfigMap>,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
-  const found = await reader.read(CONFIG_MAP, { namespace: observed.namespace, name }, signal);
+  const { namespace } = observed;
+  const { name } = desired.metadata;
+  const found = await reader.read(CONFIG_MAP, { namespace, name }, signal);
   if (found.kind !== 'done') {
     return failed('the formation ConfigMap', found);
+  }
+  if (isKeptByChart(found.value, observed.name)) {
+    const set = await reader.read(STATEFUL_SET, { namespace, name: observed.name }, signal);
+    if (set.kind !== 'not-found') {
+      // The release is still installed, and needs its record.
+      return set.kind === 'done'
+        ? blockedBy(nameTaken(`StatefulSet ${observed.name}`))
+        : failed('the StatefulSet', set);
+    }
+    const metadata = { ...desired.metadata, resourceVersion: found.value.metadata.resourceVersion };
+    const replaced = await records.update(CONFIG_MAP, { ...desired, metadata }, signal);
+    return replaced.kind === 'done' ? CONTINUE : failed('the formation ConfigMap', replaced);
   }
   if (!isManagedForCluster(found.value, observed.name)) {
     return blockedBy(nameTaken(`ConfigMap ${name}`));
