@@ -11,13 +11,14 @@ import { isHistoryUncompacted } from '../../model/uncompacted-history.ts';
 import { CONVERTS_MINOR } from '../../model/wal-v2-entry-scan-result.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { foreignPeerUrlOf, listsOtherPods } from '../decide/data/detect-copied-volume.ts';
+import { isFormerMember } from '../decide/data/adopted-data.ts';
+import { foreignPeerUrlOf, needsRebuild } from '../decide/data/detect-copied-volume.ts';
 import { isLogMarkedClean } from '../decide/data/record-wal-free-of-v2-entries.ts';
 import { isMarkedAsRemoved } from '../decide/data/removed-member-data.ts';
 import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
 import { migrationOf } from '../decide/migration/join-source.ts';
-import { markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
+import { awaitsAdoption, markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
 import { membersOf, migrationFactsOf } from './reported-members.ts';
 
 /** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
@@ -153,7 +154,7 @@ function statusOf(
     generation: record?.generation ?? marker?.generation ?? before.generation,
     ...logOf(view),
     ...lastEntryOf(view),
-    ...(listsOtherPods(view) ? { isCopy: true } : {}),
+    ...(needsRebuild(view) ? { isCopy: true } : {}),
     ...migrationFactsOf(view),
     ...(room === undefined ? {} : { room }),
     ...loweredSettingsOf(view, before),
@@ -165,7 +166,9 @@ function statusOf(
 /** A source that has lost its data does not list this member either, but then the data must count as a survivor. */
 function isRemoved(view: MemberView, data: AgentStatus['data']): boolean {
   return (
-    data !== null && isMarkedAsRemoved(markerOf(view), data.memberId) && migrationOf(view)?.lost === undefined
+    data !== null &&
+    (isMarkedAsRemoved(markerOf(view), data.memberId) || isFormerMember(view, data.memberId)) &&
+    migrationOf(view)?.lost === undefined
   );
 }
 
@@ -193,6 +196,7 @@ function dataOf(view: MemberView): AgentStatus['data'] {
     maxLearners: marker?.maxLearners ?? null,
     ...(volume.hasUnmanagedAuth ? { hasUnmanagedAuth: true } : {}),
     ...(foreignPeerUrlOf(view) === undefined ? {} : { foreignPeers: volume.peers?.size ?? 0 }),
+    ...(volume.peers !== undefined && awaitsAdoption(view) ? { members: [...volume.peers.keys()] } : {}),
   };
 }
 

@@ -12,6 +12,7 @@ import {
   untilMessage,
   untilState,
 } from '../support/migration-steps.ts';
+import { applyCluster } from '../support/test-cluster.ts';
 import type { Testbed } from '../support/testbed.ts';
 
 /** More than three times the silence after which a released member is removed. */
@@ -96,6 +97,30 @@ e2eTest(
     ]) {
       await kubectl.must(['wait', '--for=delete', object, '--timeout=50s']);
     }
+  },
+);
+
+e2eTest(
+  'a cluster that was deleted without leaving gives the source its quorum back',
+  { minutes: 10 },
+  async (testbed) => {
+    const { kubectl } = testbed.space;
+    const { source, before, cluster } = await pauseMigration(testbed, 1);
+    await editMigration(testbed, { action: 'CutOver' });
+    await untilState(testbed, 'Retiring');
+    const { migration } = cluster.object().spec;
+    await editMigration(testbed, { releasedMembers: ['etcd-0'] });
+    await kubectl.must(['annotate', 'etcdcluster', TARGET, 'etcd.etcd.io/abandon-source=true']);
+    await kubectl.must(['delete', 'etcdcluster', TARGET], { timeoutMs: 180_000 });
+
+    const again = await applyCluster(testbed, { name: TARGET, spec: { migration, security: {} } });
+    await untilMessage(testbed, /etcd\.etcd\.io\/adopt/);
+    assert.match(again.status().migration?.wayBack ?? '', /may hold voting members of the source/);
+    await kubectl.must(['annotate', 'etcdcluster', TARGET, 'etcd.etcd.io/adopt=true']);
+    await untilState(testbed, 'Retiring');
+    await source.etcdctl('put', 'again', 'yes');
+    await kubectl.must(['delete', 'etcdcluster', TARGET], { timeoutMs: 180_000 });
+    assert.deepEqual(await membershipOf(source.etcdctl), before);
   },
 );
 

@@ -5,10 +5,10 @@
 
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { listsOtherPods } from '../data/detect-copied-volume.ts';
+import { needsRebuild } from '../data/detect-copied-volume.ts';
 import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { migrationOf } from '../migration/join-source.ts';
-import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { awaitsAdoption, versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { wait } from '../wait-decisions.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
@@ -23,8 +23,8 @@ export function waitForRecovery(view: MemberView): Decision | undefined {
 }
 
 /**
- * Returns whether the end of the WAL must be read. Without a quorum, it shows which member has the newest data. Before
- * a start, it shows whether the volume was rolled back, or is ahead of a migration's source.
+ * Returns whether the end of the WAL must be read. Without a quorum, and before an adoption, it shows which member has
+ * the newest data. Before a start, it shows whether the volume was rolled back, or is ahead of a migration's source.
  */
 export function needsLogEnd(view: MemberView): boolean {
   const { etcd, volume, voters } = view;
@@ -38,7 +38,7 @@ export function needsLogEnd(view: MemberView): boolean {
   }
   switch (etcd.kind) {
     case 'at-gate':
-      return isFencedForRecovery(view) || mayBeRolledBack(view) || listsOtherPods(view);
+      return isFencedForRecovery(view) || mayBeRolledBack(view) || needsRebuild(view) || awaitsAdoption(view);
     case 'starting':
       return etcd.alive && !etcd.hasLeader;
     case 'running':
