@@ -108,7 +108,7 @@ e2eTest(
     const { source, before, cluster } = await pauseMigration(testbed, 1);
     await editMigration(testbed, { action: 'CutOver' });
     await untilState(testbed, 'Retiring');
-    const { migration } = cluster.object().spec;
+    const migration = { endpoints: [], ...cluster.object().spec.migration };
     await editMigration(testbed, { releasedMembers: ['etcd-0'] });
     await kubectl.must(['annotate', 'etcdcluster', TARGET, 'etcd.etcd.io/abandon-source=true']);
     await kubectl.must(['delete', 'etcdcluster', TARGET], { timeoutMs: 180_000 });
