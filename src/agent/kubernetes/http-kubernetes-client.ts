@@ -110,7 +110,11 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
     readRecord: async (signal) => parseRecord(await call('GET', recordUrl, signal), now()),
     readPod: async (podName, signal) => parsePod(await call('GET', `${base}/pods/${podName}`, signal), now()),
     isNamespaceDeleting: async (signal) => {
-      const read = parseAs(namespaceSchema, await call('GET', base, signal));
+      const answer = await call('GET', base, signal);
+      if (answer.kind === 'answered' && [401, 403].includes(answer.status)) {
+        return known('denied', now());
+      }
+      const read = parseAs(namespaceSchema, answer);
       return read.known ? known(read.value.metadata.deletionTimestamp !== undefined, now()) : read;
     },
     swapRecord: async (record, resourceVersion, signal) => {

@@ -28,7 +28,7 @@ export type ClusterApi = {
   swapRecord(record: FormationRecord, resourceVersion: string, signal: AbortSignal): Promise<SwapOutcome>;
   readPod(podName: string, signal: AbortSignal): Promise<Known<SiblingPod>>;
   /** The agent has the RBAC permission for this request only during a migration. */
-  isNamespaceDeleting(signal: AbortSignal): Promise<Known<boolean>>;
+  isNamespaceDeleting(signal: AbortSignal): Promise<Known<boolean | 'denied'>>;
 };
 
 export type ClusterReads = Omit<ClusterApi, 'swapRecord' | 'isNamespaceDeleting'>;

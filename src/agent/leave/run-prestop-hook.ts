@@ -152,7 +152,7 @@ async function buildLeaveView(deps: LeaveDeps, state: HookState, signal: AbortSi
     ...state,
     ...observed,
     migration,
-    ...(namespace?.known && { isNamespaceDeleting: namespace.value }),
+    ...(namespace?.known && state.isNamespaceDeleting !== true && { isNamespaceDeleting: namespace.value }),
     nowMs: deps.clock.nowMs(),
     self: deps.self,
     intent: intent.known || !state.intent.known ? intent : state.intent,

@@ -6,7 +6,7 @@ import type { EtcdId, Member } from '../../model/member.ts';
 import type { LeaderReport, VotersReport } from '../../model/member-list-query-result.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import type { MigrationRecord } from '../../model/migration/migration-record.ts';
-import { isAborting, trustedSourceUrls } from '../../model/migration/migration-record.ts';
+import { trustedSourceUrls } from '../../model/migration/migration-record.ts';
 import { withSourceMembers } from '../../model/migration/source-members.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -140,11 +140,11 @@ function querySource(
     if (revision === undefined) {
       return rejected(answer.why || `${clientUrl} did not report its status`);
     }
-    if (revision >= migration.revision || isAborting(migration)) {
+    if (revision >= migration.revision || migration.lost !== undefined) {
       return answer;
     }
     const why = `${clientUrl} is at revision ${revision}, but the source had reached ${migration.revision}`;
-    // A restarted member can report an earlier revision until a linearizable read has passed.
+    // A lagging member can report an earlier revision until a linearizable read has passed.
     const again = isTrusted(answer.list, query)
       ? await deps.maintenance.status(clientUrl, signal)
       : undefined;

@@ -26,10 +26,13 @@ type SourceFacts = Pick<MemberView, 'source' | 'sourceConnections' | 'wasRemoved
 
 /** A check makes about ten calls to the source, and the Pods wait for as long as the source is unfit. */
 const SURVEY_EVERY_MS = 2_000;
+/** A few calls time out on a busy node, so missing answers are reported only after this time. */
+const SILENT_MS_MAX = 10_000;
 
 export class SourceMonitor {
   readonly #deps: SourceMonitorDeps;
   #last: { readonly key: string; readonly atMs: number; readonly report: SourceReport } | undefined;
+  #silentSinceMs: number | undefined;
   /** When the count of the bytes from each member was first seen, with the leader's term. */
   #received = new Map<EtcdId, { readonly key: string; readonly sinceMs: number }>();
 
@@ -100,7 +103,10 @@ export class SourceMonitor {
   ): Promise<SourceFacts> {
     const hasVote = view.etcd.kind === 'running' && !view.etcd.status.isLearner;
     if ((migration.state === 'Checking' || migration.state === 'BackingUp') && !hasVote) {
-      return { source: await this.#survey(migration.endpoints, signal) };
+      const source = await this.#survey(migration.endpoints, signal);
+      const nowMs = this.#deps.clock.nowMs();
+      this.#silentSinceMs = lacksAnswer(source) ? (this.#silentSinceMs ?? nowMs) : undefined;
+      return nowMs - (this.#silentSinceMs ?? Number.NEGATIVE_INFINITY) < SILENT_MS_MAX ? {} : { source };
     }
     if (view.etcd.kind !== 'running' || hasVote || !needsSourceContact(view)) {
       return {};
@@ -127,4 +133,10 @@ export class SourceMonitor {
     }
     return this.#last.report;
   }
+}
+
+function lacksAnswer(report: SourceReport): boolean {
+  return report.kind === 'surveyed'
+    ? report.members.some(({ status, peerProblem }) => 'problem' in status || peerProblem !== undefined)
+    : report.kind === 'unreachable';
 }

@@ -42,6 +42,7 @@ export type NewMember = {
   readonly name: string;
   /** `ready-learner` has caught up and waits for the cutover. `out` has seen that no new member is listed. */
   readonly state: 'unreported' | 'empty' | 'joining' | 'ready-learner' | 'voter' | 'out' | 'source-lost';
+  /** Whether its volume has data of a member that is not known to be removed. */
   readonly hasData: boolean;
   /** Whether its volume has data of a member that is not known to be a learner. */
   readonly mayHaveVoted: boolean;
@@ -63,6 +64,8 @@ export type MigrationFacts = {
   readonly members: readonly NewMember[];
   /** Undefined if no quorum confirms a member list, or while the agents disagree about it. */
   readonly listed: readonly ConfirmedMember[] | undefined;
+  /** The highest revision that a new member reports. 0 if none does. */
+  readonly revision: number;
   /** The etcd minor version of the new members. */
   readonly minor: number;
   /** The result of the checks from every new Pod. */

@@ -45,10 +45,12 @@ const migrationSchema = v.object({
   /** The members of the source at the time of the checks, each with a client URL that is known to lead to it. */
   members: v.array(sourceMemberSchema),
   /**
-   * A revision that every member of the source has reached. Source Pods that restart on empty volumes form a cluster
+   * A revision that the source has reached. Source Pods that restart on empty volumes form a cluster
    * with the same cluster ID, which only its lower revision reveals.
    */
   revision: v.number(),
+  /** When `revision` was last raised after the checks, in milliseconds since 1970. */
+  revisionAtMs: v.exactOptional(v.number()),
   /** The etcd minor version of the source. 0 before the checks have passed. */
   minor: v.number(),
   /** The cluster ID of the source. A restore or recovery creates another cluster, which ends the migration. */

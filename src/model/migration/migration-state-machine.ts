@@ -9,6 +9,8 @@ import { notCutOver, notJoined, notOut, pausedWait, retiringWait } from './migra
 import type { SurveyedSource } from './source-report.ts';
 import { statusesIn } from './source-report.ts';
 
+const REVISION_EVERY_MS = 60_000;
+
 export function nextMigrationStep(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {
   const updated = { ...migration, ...factsToRecord(migration, facts) };
   if (JSON.stringify(updated) !== JSON.stringify(migration)) {
@@ -30,8 +32,10 @@ function factsToRecord(migration: MigrationRecord, facts: MigrationFacts): Parti
       clusterId: migration.clusterId ?? formation.clusterId,
       size: migration.size ?? members.length,
     }),
+    // A volume that is unread may hold the only copy, so the loss counts even if no member reports data.
     ...(witness !== undefined &&
-      members.some(({ hasData }) => hasData) && { lost: migration.lost ?? witness.report }),
+      !isSourceUntouched(migration, formation) && { lost: migration.lost ?? witness.report }),
+    ...(isRevisionDue(migration, facts) && { revision: facts.revision, revisionAtMs: facts.nowMs }),
     ...(migration.state === 'Retiring' &&
       listed !== undefined && {
         released: sourceIn(listed)
@@ -40,6 +44,15 @@ function factsToRecord(migration: MigrationRecord, facts: MigrationFacts): Parti
           .toSorted(),
       }),
   };
+}
+
+/** The more recent the recorded revision, the longer a source that has lost data takes to reach it again. */
+function isRevisionDue(
+  { state, revision, revisionAtMs = 0, lost }: MigrationRecord,
+  facts: MigrationFacts,
+): boolean {
+  const isShared = (state === 'Joining' || state === 'Paused') && lost === undefined;
+  return isShared && facts.revision > revision && facts.nowMs - revisionAtMs >= REVISION_EVERY_MS;
 }
 
 /** Begins an abort, if the user requests one or deletes the cluster, and the source can take the cluster back. */
@@ -65,10 +78,13 @@ function abort(migration: MigrationRecord, facts: MigrationFacts): MigrationStep
 
 function stopIfDataLost({ lost }: MigrationRecord, { members }: MigrationFacts): MigrationStep | undefined {
   if (lost !== undefined) {
-    return wait('SourceDataLost', `The migration has stopped, and the new members keep their data. ${lost}`);
+    return wait(
+      'SourceDataLost',
+      `The migration has stopped, and the new members stop etcd and keep their data. ${lost}`,
+    );
   }
   const witness = members.find(({ state }) => state === 'source-lost');
-  return witness && wait('SourceUnfit', `No new member has data yet, and none joins. ${witness.report}`);
+  return witness && wait('SourceUnfit', `No new member joins. ${witness.report}`);
 }
 
 function advance(migration: MigrationRecord, facts: MigrationFacts): MigrationStep {

@@ -43,3 +43,16 @@ export function isOwnUrl(names: ClusterNames, url: string): boolean {
   const host = URL.parse(url)?.hostname;
   return Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => hostOf(names, ordinal)).includes(host ?? '');
 }
+
+/**
+ * Returns the parts of a URL whose host is a Pod's DNS name: `POD.SERVICE.NAMESPACE.svc` with any domain, or a short
+ * name of a StatefulSet's Pod that resolves in the namespace `own`.
+ */
+export function podOfPeerUrl(
+  url: string,
+  own: string,
+): { readonly pod: string; readonly service: string; readonly namespace: string } | undefined {
+  const [pod = '', service, namespace = own, kind] = URL.parse(url)?.hostname.split('.') ?? [];
+  const isShort = kind === undefined && namespace === own && /-[0-9]+$/.test(pod);
+  return service !== undefined && (kind === 'svc' || isShort) ? { pod, service, namespace } : undefined;
+}

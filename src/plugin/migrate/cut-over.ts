@@ -7,6 +7,7 @@ import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { MigrationSpec, MigrationStatus, SourceMemberStatus } from '../../api/types/migration.ts';
 import { podNameOf } from '../../model/member-names-and-urls.ts';
 import { isCommitted } from '../../model/migration/migration-record.ts';
+import { podOfPeerUrl } from '../../model/migration/source-members.ts';
 import { STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
@@ -17,7 +18,7 @@ import type { Access } from '../connect-to-kubernetes.ts';
 import { followObject } from '../operations/poll-object-until-done.ts';
 import { CtlError } from '../plugin-error.ts';
 import type { OldNames } from './redirect-old-names.ts';
-import { checkOldNames, podOfPeerUrl, redirectPodNames, redirectServices } from './redirect-old-names.ts';
+import { checkOldNames, redirectPodNames, redirectServices, returnServices } from './redirect-old-names.ts';
 
 type CutoverOptions = OldNames & { readonly isConfirmed: boolean };
 
@@ -80,7 +81,7 @@ export async function cutOver(
     );
     const member = ready.sourceMembers?.find((each) => each.name === ready.memberToStop);
     if (member !== undefined) {
-      await stopMember(api, member);
+      await stopMember(api, member, access.namespace);
       await setAction(api, cluster, 'CutOver', released.add(member.name));
     }
     current = await follow(
@@ -102,6 +103,9 @@ export async function abortMigration(
 ): Promise<MigrationStatus> {
   const { name, deletionTimestamp } = cluster.metadata;
   const isTooLate = (now: MigrationStatus): boolean => isCommitted(now) && now.reason !== 'SourceDataLost';
+  if (deletionTimestamp !== undefined) {
+    await returnServices(checkedApi(access, signal), cluster);
+  }
   if (!isTooLate(status) || deletionTimestamp !== undefined) {
     await setAction(
       checkedApi(access, signal),
@@ -134,8 +138,8 @@ async function setAction(
 }
 
 /** Scales the member's StatefulSet down by one, if the member runs in its last Pod. Otherwise, the user stops it. */
-async function stopMember(api: CheckedApi, member: SourceMemberStatus): Promise<void> {
-  const { pod: podName, namespace = '' } = podOfPeerUrl(member.peerURL) ?? {};
+async function stopMember(api: CheckedApi, member: SourceMemberStatus, own: string): Promise<void> {
+  const { pod: podName, namespace = '' } = podOfPeerUrl(member.peerURL, own) ?? {};
   const pod = podName === undefined ? undefined : await api.find(POD, { namespace, name: podName });
   const owner = pod?.metadata.ownerReferences?.find(({ kind }) => kind === STATEFUL_SET.kind);
   const set = owner && (await api.find(STATEFUL_SET, { namespace, name: owner.name }));

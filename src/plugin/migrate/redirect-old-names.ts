@@ -3,16 +3,19 @@
  * are written with the user's permissions, so that an EtcdCluster cannot be used to take over another Service.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { MigrationStatus } from '../../api/types/migration.ts';
 import { podNameOf } from '../../model/member-names-and-urls.ts';
+import { podOfPeerUrl } from '../../model/migration/source-members.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../../resources/claim-template.ts';
 import { SERVICE } from '../../resources/kubernetes-resource-kinds.ts';
 import { selectorLabelsOf } from '../../resources/labels.ts';
 import { ownerReferenceOf } from '../../resources/object-metadata.ts';
 import { PORTS } from '../../resources/ports.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
 import type { CheckedApi } from '../checked-api.ts';
 import { CtlError } from '../plugin-error.ts';
 
@@ -24,18 +27,10 @@ const ENDPOINT_SLICE: ResourceType = {
   plural: 'endpointslices',
 };
 const CLIENT_PORT = { name: 'client', port: PORTS.client, protocol: 'TCP' };
+/** The fields of a Service before it was redirected, as JSON. */
+const ORIGINAL_SPEC = 'etcd.etcd.io/original-spec';
 /** Asks Helm and Argo CD not to delete the Service when it is removed from their manifests. */
 const KEEP = { 'helm.sh/resource-policy': 'keep', ...ARGO_CD_NO_PRUNE_ANNOTATIONS };
-
-/** Returns the parts of a URL whose host is `POD.SERVICE.NAMESPACE.svc`, with or without the cluster domain. */
-export function podOfPeerUrl(
-  url: string,
-): { readonly pod: string; readonly service: string; readonly namespace: string } | undefined {
-  const [, pod, service, namespace] = /^https?:\/\/([^.]+)\.([^.]+)\.([^.]+)\.svc[.:]/.exec(url) ?? [];
-  return pod === undefined || service === undefined || namespace === undefined
-    ? undefined
-    : { pod, service, namespace };
-}
 
 /** @throws CtlError if the names cannot be redirected. Call it before the cutover is confirmed. */
 export function checkOldNames(
@@ -43,7 +38,7 @@ export function checkOldNames(
   { sourceMembers = [] }: MigrationStatus,
   { services, keepsPodNames }: OldNames,
 ): void {
-  const pods = sourceMembers.map(({ peerURL }) => podOfPeerUrl(peerURL));
+  const pods = sourceMembers.map(({ peerURL }) => podOfPeerUrl(peerURL, namespace));
   const headless = services.find((service) =>
     pods.some((pod) => pod?.service === service && pod.namespace === namespace),
   );
@@ -78,12 +73,39 @@ export async function redirectServices(
       const redirected = ports.map((port: Readonly<Record<string, unknown>>) =>
         isClientPort(port) || ports.length === 1 ? { ...port, targetPort: PORTS.client } : port,
       );
+      const { selector: before, publishNotReadyAddresses = false } = spec;
+      // A repeated redirect keeps the annotation that it finds.
+      const original = {
+        [ORIGINAL_SPEC]: JSON.stringify({ selector: before, ports, publishNotReadyAddresses }),
+      };
+      const { metadata } = detached(old);
       await api.update(SERVICE, {
-        ...detached(old),
+        ...old,
+        metadata: { ...metadata, annotations: { ...original, ...metadata.annotations } },
         spec: { ...spec, selector, ports: redirected, publishNotReadyAddresses: false },
       });
     }
     process.stderr.write(`Service ${name} now leads to the members of ${cluster}.\n`);
+  }
+}
+
+/** Points the Services that a cutover has redirected to this cluster at the source again. */
+export async function returnServices(
+  api: CheckedApi,
+  { metadata: { name, namespace = '' } }: EtcdCluster,
+): Promise<void> {
+  for (const service of await api.list(SERVICE, { namespace })) {
+    const { [ORIGINAL_SPEC]: original, ...annotations } = service.metadata.annotations ?? {};
+    const spec = Object(service['spec']);
+    if (original !== undefined && isDeepStrictEqual(spec.selector, selectorLabelsOf(name))) {
+      const { selector, ports, publishNotReadyAddresses } = Object(parseJson(original));
+      await api.update(SERVICE, {
+        ...service,
+        metadata: { ...service.metadata, annotations },
+        spec: { ...spec, selector, ports, publishNotReadyAddresses },
+      });
+      process.stderr.write(`Service ${service.metadata.name} leads to the source again.\n`);
+    }
   }
 }
 
@@ -106,7 +128,7 @@ export async function redirectPodNames(
   ];
   const sorted = sourceMembers.toSorted((a, b) => (a.peerURL < b.peerURL ? -1 : 1));
   for (const [ordinal, { peerURL, removed }] of sorted.entries()) {
-    const old = podOfPeerUrl(peerURL);
+    const old = podOfPeerUrl(peerURL, namespace);
     if (!removed || old === undefined) {
       continue;
     }

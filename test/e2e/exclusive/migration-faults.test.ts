@@ -125,6 +125,34 @@ e2eTest(
 );
 
 e2eTest(
+  'a hand-back points the Service of the clients at the source again',
+  { minutes: 10 },
+  async (testbed) => {
+    const { kubectl, view } = testbed.space;
+    const { source, before } = await pauseMigration(testbed, 3, testbed.space, { isBare: true });
+    const selector = () => kubectl.must(['get', 'service', 'etcd', '-o=jsonpath={.spec.selector}']);
+    const original = await selector();
+    // The command waits for the user to stop a bare Pod, and ends when the cluster is gone.
+    const cutover = runCommands(
+      testbed,
+      `kubectl etcd migrate ${TARGET} --cut-over --service etcd --yes || true`,
+    );
+    await view.until(
+      'a member is released',
+      () => view.cluster(TARGET)?.spec.migration?.releasedMembers,
+      180_000,
+    );
+    assert.notEqual(await selector(), original);
+    await kubectl.must(['delete', 'etcdcluster', TARGET, '--wait=false']);
+    const [handBack = ''] = await untilMessage(testbed, /deletion is pending.*hand the cluster back/);
+    await runCommands(testbed, handBack);
+    await Promise.all([untilDeleted(testbed), cutover]);
+    assert.equal(await selector(), original);
+    assert.deepEqual(await membershipOf(source.etcdctl), before);
+  },
+);
+
+e2eTest(
   'the members leave a source in another namespace when their own is deleted after the cutover',
   { minutes: 10, namespaces: 2 },
   async (testbed) => {
@@ -149,6 +177,7 @@ e2eTest(
     // The operator returns when the revision of the source has passed the one of the checks.
     await testbed.operator.stop();
     const { uid } = view.pod('etcd-0') ?? {};
+    const learner = view.pod(`${TARGET}-0`)?.uid;
     await kubectl.must(['delete', 'pvc', 'data-etcd-0', '--wait=false']);
     await kubectl.must(['delete', 'pod', 'etcd-0']);
     await view.until(
@@ -159,13 +188,13 @@ e2eTest(
       await source.etcdctl('put', 'heartbeat', String(count));
     }
     assert.equal((await membershipOf(source.etcdctl)).clusterId, before.clusterId);
-    await kubectl.must(['delete', 'pod', `${TARGET}-0`]);
     await editMigration(testbed, { action: 'CutOver' });
     await testbed.operator.start();
 
-    const [recover = ''] = await untilMessage(testbed, /migration has stopped.*no record that member/);
+    const [recover = ''] = await untilMessage(testbed, /migration has stopped.*returned empty/);
     await view.until('a survivor is offered', () => cluster.status().quorumLoss?.canRecoverFromSurvivor);
     assert.equal(cluster.status().phase, 'Failed');
+    await view.until('the learner is stopped', () => view.pod(`${TARGET}-0`)?.uid !== learner);
     await runCommands(testbed, `${recover} --yes`);
     await untilMessage(testbed, /recovery has ended the migration/);
     await cluster.untilSettled({ size: 3 }, 300_000);

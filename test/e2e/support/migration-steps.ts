@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { bareContainer, barePod } from './bare-pod.ts';
-import { PLAIN_SET, startForeignEtcd } from './foreign-etcd.ts';
+import { type Layout, PLAIN_SET, startForeignEtcd } from './foreign-etcd.ts';
 import { openPage } from './manual-page.ts';
 import { runPlanPreparations } from './printed-plan.ts';
 import { applyCluster, clusterOf } from './test-cluster.ts';
@@ -36,8 +36,13 @@ export function untilState({ space }: Testbed, ...states: readonly string[]): Pr
 }
 
 /** Starts a source without TLS, and migrates it until the pause. `place` has the namespace of the source. */
-export async function pauseMigration(testbed: Testbed, size: 1 | 3, place = testbed.space) {
-  const source = await startForeignEtcd({ ...testbed, space: place }, { ...PLAIN_SET, size });
+export async function pauseMigration(
+  testbed: Testbed,
+  size: 1 | 3,
+  place = testbed.space,
+  layout: Partial<Layout> = {},
+) {
+  const source = await startForeignEtcd({ ...testbed, space: place }, { ...PLAIN_SET, size, ...layout });
   const before = await membershipOf(source.etcdctl);
   const migration = { endpoints: [`http://etcd.${place.namespace}.svc:2379`], skipBackup: true };
   const cluster = await applyCluster(testbed, { name: TARGET, spec: { migration, security: {} } });

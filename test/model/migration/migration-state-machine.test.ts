@@ -69,7 +69,15 @@ function stepFrom(state: MigrationState, { record, ...facts }: Situation): Migra
       ...record,
     },
     {
-      ...{ nowMs: 1_000, request: 'Join', isDeleting: false, released: [], endpoints: ENDPOINTS, minor: 6 },
+      ...{
+        nowMs: 1_000,
+        request: 'Join',
+        isDeleting: false,
+        released: [],
+        endpoints: ENDPOINTS,
+        minor: 6,
+        revision: 0,
+      },
       ...{ formation: isChecked ? formed() : unformed(), source: { passed: aSource() }, backup: undefined },
       ...cluster(['empty', 'empty', 'empty']),
       ...facts,
@@ -261,7 +269,15 @@ describe('a migration', () => {
     const record = parseMigrationRecord(JSON.stringify(first));
     assert.ok(!('invalid' in record));
     const step = nextMigrationStep(record, {
-      ...{ nowMs: 0, request: 'Join', isDeleting: false, released: [], endpoints: ENDPOINTS, minor: 6 },
+      ...{
+        nowMs: 0,
+        request: 'Join',
+        isDeleting: false,
+        released: [],
+        endpoints: ENDPOINTS,
+        minor: 6,
+        revision: 0,
+      },
       ...{ ...JOINED, ...UNFIT, formation: formed(), backup: undefined },
     });
     assert.deepEqual(step.kind === 'write' && step.migration, { ...first, size: 3, clusterId: CLUSTER });

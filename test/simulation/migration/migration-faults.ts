@@ -90,7 +90,9 @@ export function preparePauseEvent(world: World, source: SourceCluster, event: Pa
       rollBack();
       // A source that lists the member is recognized by its position, until its new writes have passed that position.
       world.writer.isOn = event === 'returnsEmpty';
-      deletePod(world, 0);
+      if (world.random.chance(0.5)) {
+        deletePod(world, 0);
+      }
       // The source elects a leader first. Otherwise a new voter can win, and give the source its data back.
       for (const [{ node }, ordinal] of world.kube.pods.flatMap((pod) =>
         SOURCE_ORDINALS.map((each) => [pod, each] as const),

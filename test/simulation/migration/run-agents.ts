@@ -168,7 +168,15 @@ function factsOf(
     (each) => each !== undefined && checkSource(each, target).every(({ isPassed }) => isPassed),
   );
   return {
-    ...{ ...user, formation, members, nowMs: world.nowMs, minor: world.version.minor, isDeleting: false },
+    ...{
+      ...user,
+      formation,
+      members,
+      nowMs: world.nowMs,
+      minor: world.version.minor,
+      isDeleting: false,
+      revision: 0,
+    },
     source:
       isFit && report?.kind === 'surveyed' ? { passed: report } : { reason: 'SourceUnchecked', message: '' },
     listed: listedBy(agents),

@@ -6,6 +6,7 @@ import { registerHooks } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Story } from '../chart/actions.ts';
 import type { ChartBug } from '../chart/planted-bugs.ts';
+import type { MigrationStory } from '../migration/stories.ts';
 import type { Focus } from './create-run.ts';
 import type { PlantedBug } from './planted-bugs.ts';
 import type { RunResult } from './run-stage.ts';
@@ -14,8 +15,8 @@ export type Batch = {
   readonly firstSeed: number;
   readonly runs: number;
 
-  /** Runs migrations in one of the two simulators, instead of restores. */
-  readonly migration?: 'agents' | 'operator';
+  /** Runs migrations in one of the two simulators, or one fixed sequence, instead of restores. */
+  readonly migration?: 'agents' | 'operator' | MigrationStory;
   /** Runs a release of the etcd chart instead. The runs take these stories in turn. */
   readonly stories?: readonly Story[];
   readonly bug?: PlantedBug | ChartBug;
@@ -42,8 +43,12 @@ const { runStage } = await import('./run-stage.ts');
 const { runAgentMigration } = await import('../migration/run-agents.ts');
 const { runOperatorMigration } = await import('../migration/run-operator.ts');
 const { runRelease } = await import('../chart/run-release.ts');
+const { runMigrationStory } = await import('../migration/stories.ts');
 const runMigration = migration === 'agents' ? runAgentMigration : runOperatorMigration;
 function run(seed: number): Promise<Omit<RunResult, 'commits'>> {
+  if (migration !== undefined && migration !== 'agents' && migration !== 'operator') {
+    return runMigrationStory(seed, migration);
+  }
   if (stories !== undefined) {
     return runRelease(seed, stories[(seed - firstSeed) % stories.length]);
   }

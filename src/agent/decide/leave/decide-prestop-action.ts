@@ -93,6 +93,8 @@ function mustLeaveSource({ migration, isNamespaceDeleting, intent, nowMs, called
     : nowMs - calledAtMs >= LEAVE_UNSEEN_MAX_MS;
   return (
     isNamespaceDeleting === true ||
+    // Without ordered namespace deletion, the agents' Role can be deleted before their Pods.
+    (isNamespaceDeleting === 'denied' && !intent.known && mayNotReturn) ||
     (mayNotReturn && ['Joining', 'Paused', 'Aborting'].includes(migration.state))
   );
 }

@@ -32,7 +32,7 @@ export type LeaveView = LeaveRequests & {
   /** The live migration in progress, as the agent last read it. */
   readonly migration?: MigrationRecord | undefined;
   /** Read only during a migration. */
-  readonly isNamespaceDeleting?: boolean;
+  readonly isNamespaceDeleting?: boolean | 'denied';
   readonly etcd: LocalEtcd;
   readonly volume: Volume;
   readonly voters: VotersReport;

@@ -2,9 +2,11 @@
  * A source that returns empty or from an earlier copy keeps its cluster ID. This member may then hold the only copy of
  * later writes, so its data is neither quarantined nor handed to that cluster.
  */
+
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { type LastEntry, riskOfDiscarding } from '../../../model/last-wal-entry.ts';
+import { isAlive } from '../../../model/local-etcd-state.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
@@ -19,6 +21,11 @@ export function guardAgainstLostData(view: MemberView): Decision | undefined {
   const migration = migrationOf(view);
   if (migration?.lost === undefined) {
     return migration && compareWithSource(view);
+  }
+  if (view.self.canStopEtcd && isAlive(view.etcd)) {
+    const message =
+      'The source of the migration has lost data. Stopping etcd, so that the source cannot overwrite this copy.';
+    return { kind: 'stop-etcd', stage: 'gated', reason: 'SourceDataLost', message };
   }
   // An empty volume may still have to take back its data from a recovery that was rolled back.
   return ownIdsOf(view) === undefined

@@ -7,7 +7,7 @@ import type { FormationRecord } from '../../../model/cluster-formation-record.ts
 import type { MigrationReason, MigrationWait } from '../../../model/migration/migration-facts.ts';
 import { isSourceUntouched, sourceIn } from '../../../model/migration/migration-facts.ts';
 import type { MigrationRecord, MigrationState } from '../../../model/migration/migration-record.ts';
-import { isAborting, isCommitted } from '../../../model/migration/migration-record.ts';
+import { isCommitted } from '../../../model/migration/migration-record.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { planMigration } from './plan-migration.ts';
 import type { Reconciled } from './reconcile-result.ts';
@@ -162,7 +162,10 @@ function wayBackOf(
   if (migrationOfCluster(observed) !== undefined && isSourceUntouched(migration, formation)) {
     return 'The source has not been changed. Delete this EtcdCluster.';
   }
-  if (isAborting(migration)) {
+  if (migration.state === 'Aborting') {
+    return 'The new members leave as soon as the source leads and has a quorum without them. Keep their volumes until then.';
+  }
+  if (migration.state === 'Aborted') {
     return 'The source keeps all data, including the writes that went through the new members.';
   }
   return isCommitted(migration)

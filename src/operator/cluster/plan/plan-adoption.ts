@@ -7,6 +7,7 @@ import { ADOPT_ANNOTATION } from '../../../api/annotations.ts';
 import { compareVolumes, newestOf } from '../../../cluster/adoption/compare-adopted-volumes.ts';
 import type { FoundVolume, Survey } from '../../../cluster/adoption/survey-volumes.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { firstReport } from '../../../cluster/members/describe-pod-state.ts';
 import type { AdoptionRecord } from '../../../model/adoption-record.ts';
 import type { FormedRecord } from '../../../model/cluster-formation-record.ts';
@@ -23,9 +24,11 @@ type Problem = { readonly problem: string };
 export function planAdoption(observed: ObservedCluster, survey: Survey, value: string): Adopted | Problem {
   if (ordinalOfPodName(observed.cluster.metadata.name, value) !== undefined) {
     const chosen = chooseSurvivor(value, survey.found);
-    return chosen === undefined
-      ? { problem: `Cannot adopt the data of ${value}: the Pod has not reported a readable raft log.` }
-      : rebuildFrom(observed, chosen);
+    if (chosen === undefined) {
+      return { problem: `Cannot adopt the data of ${value}: the Pod has not reported a readable raft log.` };
+    }
+    const same = survey.found.filter(({ data }) => data.clusterId === chosen.data.clusterId);
+    return mayVoteInSource(observed, chosen) ? resume(chosen, same, []) : rebuildFrom(observed, chosen);
   }
   const volumes = volumesToAdopt(observed, survey, value);
   if ('problem' in volumes) {
@@ -89,9 +92,17 @@ function describeChoice(observed: ObservedCluster, volumes: readonly FoundVolume
     volumes.every(({ data }) => data.members?.includes(memberId) !== false),
   );
   const suggested = newestOf(listedByAll) ?? newestOf(volumes);
+  if (suggested !== undefined && mayVoteInSource(observed, suggested)) {
+    return `To resume the members that can start, whose votes the source of the migration may need, run ${commandFor(observed, suggested.name)}.`;
+  }
   return suggested === undefined
     ? 'No volume has reported a readable raft log.'
     : `To rebuild the cluster from the data of ${suggested.name}, run ${commandFor(observed, suggested.name)}, or name another Pod. Writes that only other volumes have will be lost. The raft logs end as follows: ${volumes.map(survivorText).join(', ')}.`;
+}
+
+/** A rebuild would create another cluster, and leave the source of a migration without the votes of these members. */
+function mayVoteInSource(observed: ObservedCluster, { data }: FoundVolume): boolean {
+  return migrationOfCluster(observed) !== undefined && data.foreignPeers === undefined;
 }
 
 function commandFor({ cluster }: ObservedCluster, value: string): string {

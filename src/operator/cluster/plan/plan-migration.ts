@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-auth.ts';
-import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
+import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
 import { podReport } from '../../../cluster/members/describe-pod-state.ts';
@@ -82,10 +82,29 @@ function inputOf(
     isDeleting: cluster.metadata.deletionTimestamp !== undefined,
     members: pods.map((pod, ordinal) => newMemberOf(observed, pod, ordinal)),
     listed: confirmedMembersOf(observed),
+    revision: Math.max(
+      0,
+      ...observed.pods.map((pod) => Number(freshStatus(observed, pod)?.etcd.revision ?? 0)),
+    ),
     minor: statefulSet?.templateVersion?.minor ?? 0,
     source: checkFromAllPods(observed, pods, endpoints),
   };
   return [migration, facts];
+}
+
+/**
+ * Returns the Pods that still run etcd after the source has lost data. Its leader would replace their data with a raft
+ * snapshot. The agent of a Pod with ephemeral storage stops etcd itself.
+ */
+export function podsToStopForLostData(observed: ObservedCluster): readonly ObservedPod[] {
+  return migrationOfCluster(observed)?.lost === undefined || isEphemeral(observed)
+    ? []
+    : observed.pods.filter((pod) => {
+        const { etcd, canStopEtcd } = freshStatus(observed, pod) ?? {};
+        return (
+          !pod.deleting && !canStopEtcd && ['starting', 'running', 'unresponsive'].includes(etcd?.state ?? '')
+        );
+      });
 }
 
 /**
@@ -108,11 +127,12 @@ export function whyMigrationKeepsPod(observed: ObservedCluster, pod: ObservedPod
 function newMemberOf(observed: ObservedCluster, pod: ObservedPod | undefined, ordinal: number): NewMember {
   const name = podNameOf(observed.cluster.metadata.name, ordinal);
   const status = pod && freshStatus(observed, pod);
+  const hasData = status?.hasData === true && status.isRemoved !== true;
   return {
     name,
     state: pod === undefined || status === undefined ? 'unreported' : stateOf(observed, pod, status),
-    hasData: status?.hasData === true,
-    mayHaveVoted: status?.hasData === true && !status.etcd.isLearner,
+    hasData,
+    mayHaveVoted: hasData && !status.etcd.isLearner,
     isAgentOutdated: status !== undefined && status.areMembersConfirmed === undefined,
     report: reportOf(observed, pod),
   };

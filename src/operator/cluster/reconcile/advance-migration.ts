@@ -1,7 +1,8 @@
 /** Writes the next state of a live migration. The agents make the membership changes that each state calls for. */
 
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
-import type { RecordClient } from '../../../adapters/kube/object-client-interface.ts';
+import type { ObjectWriter, RecordClient } from '../../../adapters/kube/object-client-interface.ts';
+import { POD } from '../../../adapters/kube/resource-type.ts';
 import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
 import { formatFormationRecord } from '../../../model/cluster-formation-record.ts';
@@ -15,12 +16,13 @@ import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import { planMigration } from '../plan/plan-migration.ts';
+import { planMigration, podsToStopForLostData } from '../plan/plan-migration.ts';
 import type { ReconcileStepResult, Step } from './run-reconcile-steps.ts';
 import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
 export type MigrationContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;
+  readonly writer: Pick<ObjectWriter, 'remove'>;
   readonly records: Pick<RecordClient, 'update'>;
 };
 
@@ -30,7 +32,14 @@ const POLL_MS = 2_000;
 export const advanceMigration: Step<MigrationContext> = {
   name: 'migration',
   run: async (context, signal) => {
-    const { observed } = context;
+    const { observed, writer } = context;
+    for (const { name, uid } of podsToStopForLostData(observed)) {
+      const removed = await writer.remove(POD, { namespace: observed.namespace, name }, { uid }, signal);
+      const end = unlessChanged(`the deletion of Pod ${name}`, removed);
+      if (end.kind !== 'continue') {
+        return end;
+      }
+    }
     const isBackingUp =
       migrationOfCluster(observed)?.state === 'BackingUp' &&
       observed.cluster.metadata.deletionTimestamp === undefined;

@@ -5,6 +5,7 @@ import { ABANDON_SOURCE_ANNOTATION } from '../../../api/annotations.ts';
 import type { MigrationStatus } from '../../../api/types/migration.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isCommitted } from '../../../model/migration/migration-record.ts';
+import { podOfPeerUrl } from '../../../model/migration/source-members.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { migrateCommandOf, migrationStatusOf } from '../plan/describe-migration.ts';
@@ -60,7 +61,7 @@ async function isSourceDeletedToo(
   { sourceMembers = [] }: MigrationStatus,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const isLocal = (url: string): boolean => url.match(/\.([^.]+)\.svc[.:]/)?.[1] === namespace;
+  const isLocal = (url: string): boolean => podOfPeerUrl(url, namespace)?.namespace === namespace;
   if (!sourceMembers.every(({ peerURL }) => isLocal(peerURL)) || sourceMembers.length === 0) {
     return false;
   }
@@ -79,7 +80,7 @@ function whyPending(observed: ClusterObservation, status: MigrationStatus): stri
   }
   return isCommitted(status)
     ? `The members of the source need this cluster for a quorum. To hand the cluster back to them, make sure that they all run, move your clients back, and run ${migrateCommandOf(observed, '--abort')}. To delete the cluster and stop the source, run ${abandon}.`
-    : `${status.message} If the members cannot leave, remove them with \`etcdctl member remove\`, and run ${abandon}.`;
+    : `${status.message} If the members cannot leave, check that the source has all data, because these volumes may hold the only copy. Then remove them with \`etcdctl member remove\`, and run ${abandon}.`;
 }
 
 function removalAdvice({ name, namespace }: ClusterObservation): string {

@@ -22,7 +22,12 @@ const SITUATIONS: Readonly<Record<string, readonly [Partial<LeaveView>, Expected
       'stay SetDeleted',
     ],
     'a deleted Role': [
-      { intent: unknown('forbidden'), calledAtMs: NOW_MS - 5_000 },
+      { intent: unknown('forbidden'), isNamespaceDeleting: 'denied', calledAtMs: NOW_MS - 5_000 },
+      'leave LeavingSource',
+      'leave LeavingSource',
+    ],
+    'an outage of the API server': [
+      { intent: unknown('timed out'), calledAtMs: NOW_MS - 5_000 },
       'leave LeavingSource',
       'look-again IntentUnknown',
     ],

@@ -27,6 +27,11 @@ const AHEAD = { logEnd: { term: 0n, index: 10n ** 9n, commit: 10n ** 9n } };
 
 export const SOURCE_SAFETY_CASES: readonly DecisionCase[] = [
   {
+    behaviour: 'stops etcd on ephemeral storage after the source has lost data',
+    view: retiring(0, { ...inState('Paused', 6, { lost: 'x' }), self: aSelf({ canStopEtcd: true }) }),
+    expected: 'stop-etcd SourceDataLost',
+  },
+  {
     behaviour: 'does not remove a stopped source member that is not released',
     view: retiring(60_000),
     expected: 'settled Serving',
