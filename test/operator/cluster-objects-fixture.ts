@@ -143,6 +143,7 @@ type Facts = {
   readonly mode: string;
   /** The annotation on the StatefulSet. */
   readonly volumesToDelete?: string;
+  readonly status?: object;
 };
 
 function worldOf(facts: Facts): ClusterObjectSet {
@@ -150,7 +151,7 @@ function worldOf(facts: Facts): ClusterObjectSet {
   return { namespace, name, cluster: clusterOf(facts), children: childrenOf(facts) };
 }
 
-function clusterOf({ name, namespace, spec, annotations, isClaimed, isLeaving }: Facts): LiveObject {
+function clusterOf({ name, namespace, spec, annotations, isClaimed, isLeaving, status }: Facts): LiveObject {
   return {
     metadata: {
       ...metadataOf({ name, namespace }, name, 'cluster'),
@@ -160,6 +161,7 @@ function clusterOf({ name, namespace, spec, annotations, isClaimed, isLeaving }:
       ...(isLeaving ? { deletionTimestamp: aDay(3) } : {}),
     },
     spec,
+    ...(status && { status }),
   };
 }
 

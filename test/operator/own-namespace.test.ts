@@ -62,6 +62,10 @@ const ENCRYPTED = { security: { tls: { enabled: true, autoTLS: true } } };
 const PATH_TRAVERSAL = { security: { tls: { enabled: true, certificateSecret: '..', caSecret: '.' } } };
 const ISSUED = { security: { tls: { enabled: true, issuerRef: { name: 'house' } } } };
 const DELETING = { size: 3, version: '3.6.16', storage: { retentionPolicy: { whenScaled: 'Delete' } } };
+const SOURCE = { name: 'old-0', peerURL: 'http://old-0.old:2380', removed: false };
+const MIGRATING = {
+  migration: { state: 'Paused', reason: '', message: '', wayBack: '', sourceMembers: [SOURCE] },
+};
 const NOTHING = { pods: 0, claims: 0, hasSet: false, record: undefined };
 
 /** Together, these examples trigger every kind of request, regardless of the generated cases. */
@@ -100,6 +104,7 @@ const EXAMPLES: [ClusterObjectSet, ClusterObjectSet, RequestOutcome[]][] = [
     aClusterObjectSet(),
     ['done'],
   ],
+  [aClusterObjectSet({ ...NOTHING, isLeaving: true, status: MIGRATING }), aClusterObjectSet(), ['done']],
   [aClusterObjectSet({ isLeaving: true }), aClusterObjectSet(), ['done']],
   [aClusterObjectSet({ ...NOTHING, isLeaving: true, record: formed() }), aClusterObjectSet(), ['done']],
 ];

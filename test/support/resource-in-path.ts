@@ -28,7 +28,8 @@ export function resourceInPath(path: string): RequestedResource {
     group,
     resource,
     subresource,
-    namespace,
+    // A namespace counts as being in itself.
+    namespace: resource === 'namespaces' ? name : namespace,
     name: name === undefined ? undefined : decodeURIComponent(name),
   };
 }
