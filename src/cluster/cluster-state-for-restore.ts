@@ -16,6 +16,9 @@ import { mayHaveVoted, membershipOf } from './members/last-known-member-list.ts'
 import { freshStatus, isHealthyVoter, lastStatus, mayServe, raftNumber } from './members/member-health.ts';
 import { survivorsOf } from './members/quorum-loss-survivors.ts';
 
+/** The members of a migration's source are not observed, so a restart looks like a lost quorum at first. */
+const SOURCE_DOWN_MS = 60_000;
+
 export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
   const { cluster, pods, statefulSet } = observed;
   const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
@@ -46,7 +49,13 @@ export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
 
 /** A restore takes the new members' votes from the source, so it runs only if the shared cluster has already failed. */
 function mayReplaceSource(observed: ObservedCluster, migration: MigrationRecord): boolean {
-  const hasFailed = confirmedMembersOf(observed) === undefined && quorumStateOf(observed) !== 'serving';
+  const available = observed.cluster.status?.conditions?.find(({ type }) => type === 'Available');
+  const downMs =
+    available?.status === 'False' ? observed.nowMs - Date.parse(available.lastTransitionTime) : 0;
+  const hasFailed =
+    downMs >= SOURCE_DOWN_MS &&
+    confirmedMembersOf(observed) === undefined &&
+    quorumStateOf(observed) === 'lost';
   const hasData = isCommitted(migration) || (!isAborting(migration) && survivorsOf(observed).length > 0);
   return migration.lost !== undefined || (hasFailed && hasData);
 }

@@ -95,7 +95,7 @@ function checkTarget(
   { stored: { formation }, cluster: { name, size, belongsToSource } }: RestoreFacts,
 ): Objection | undefined {
   if (belongsToSource) {
-    const message = `${name} is in a migration, and shares its data with the members of the source. Nothing was changed. Finish the migration first, or restore into a new cluster.`;
+    const message = `${name} is in a migration, and shares its data with the members of the source. Nothing was changed. Finish the migration first, or restore into a new cluster. If the quorum is lost, try again after a minute.`;
     return { reason: 'ClusterMigrating', message, isFinal: true };
   }
   if (formation.phase !== 'Formed') {

@@ -28,7 +28,7 @@ const ENDPOINT_SLICE: ResourceType = {
 };
 const CLIENT_PORT = { name: 'client', port: PORTS.client, protocol: 'TCP' };
 /** The fields of a Service before it was redirected, as JSON. */
-const ORIGINAL_SPEC = 'etcd.etcd.io/original-spec';
+const ORIGINAL_SPEC_ANNOTATION = 'etcd.etcd.io/original-spec';
 /** Asks Helm and Argo CD not to delete the Service when it is removed from their manifests. */
 const KEEP = { 'helm.sh/resource-policy': 'keep', ...ARGO_CD_NO_PRUNE_ANNOTATIONS };
 
@@ -76,7 +76,7 @@ export async function redirectServices(
       const { selector: before, publishNotReadyAddresses = false } = spec;
       // A repeated redirect keeps the annotation that it finds.
       const original = {
-        [ORIGINAL_SPEC]: JSON.stringify({ selector: before, ports, publishNotReadyAddresses }),
+        [ORIGINAL_SPEC_ANNOTATION]: JSON.stringify({ selector: before, ports, publishNotReadyAddresses }),
       };
       const { metadata } = detached(old);
       await api.update(SERVICE, {
@@ -95,7 +95,7 @@ export async function returnServices(
   { metadata: { name, namespace = '' } }: EtcdCluster,
 ): Promise<void> {
   for (const service of await api.list(SERVICE, { namespace })) {
-    const { [ORIGINAL_SPEC]: original, ...annotations } = service.metadata.annotations ?? {};
+    const { [ORIGINAL_SPEC_ANNOTATION]: original, ...annotations } = service.metadata.annotations ?? {};
     const spec = Object(service['spec']);
     if (original !== undefined && isDeepStrictEqual(spec.selector, selectorLabelsOf(name))) {
       const { selector, ports, publishNotReadyAddresses } = Object(parseJson(original));

@@ -88,7 +88,12 @@ e2eTest(
     );
     await untilMessage(testbed, /majority on its own/);
 
-    await kubectl.must(['delete', 'etcdcluster', TARGET, '--cascade=foreground'], { timeoutMs: 180_000 });
+    await testbed.operator.stop();
+    await kubectl.must(['delete', 'etcdcluster', TARGET, '--cascade=foreground', '--wait=false']);
+    await kubectl.must(['wait', '--for=delete', `configmap/${TARGET}-config`, '--timeout=50s']);
+    await kubectl.must(['scale', 'statefulset', TARGET, '--replicas=0']);
+    await testbed.operator.start();
+    await untilDeleted(testbed);
     assert.deepEqual(await membershipOf(source.etcdctl), before);
     for (const object of [
       `service/${TARGET}-peer`,

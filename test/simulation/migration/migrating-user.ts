@@ -145,7 +145,7 @@ export class MigratingUser {
     } else if (reason === 'SourceDataLost' && quorumLoss?.nextRecovery !== undefined) {
       this.seen.add(reason);
       this.#edit(({ spec }) =>
-        Object.assign(spec, { recovery: { ...quorumLoss.nextRecovery, from: 'Survivor' } }),
+        Object.assign(spec, { size: 3, recovery: { ...quorumLoss.nextRecovery, from: 'Survivor' } }),
       );
     } else if (memberToStop !== undefined && !this.#named.has(memberToStop)) {
       this.#retire(memberToStop);

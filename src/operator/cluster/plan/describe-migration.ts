@@ -93,12 +93,13 @@ function waitOf(
       message: 'Waiting for a decision about the data on the existing volumes.',
     };
   }
-  return step.kind === 'wait'
-    ? step.awaited
-    : {
-        reason: step.migration.lost === undefined ? REASONS_OF_STATES[state] : 'SourceDataLost',
-        message: `Finishing the step ${state}.`,
-      };
+  if (step.kind === 'wait') {
+    return step.awaited;
+  }
+  const { lost } = step.migration;
+  return lost === undefined
+    ? { reason: REASONS_OF_STATES[state], message: `Finishing the step ${state}.` }
+    : { reason: 'SourceDataLost', message: lost };
 }
 
 const REASONS_OF_STATES: Readonly<Record<MigrationState, MigrationReason>> = {

@@ -22,7 +22,7 @@ import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
 
 export type MigrationContext = SafetyBackupDeps & {
   readonly observed: ClusterObservation;
-  readonly writer: Pick<ObjectWriter, 'remove'>;
+  readonly writer: Pick<ObjectWriter, 'apply' | 'remove'>;
   readonly records: Pick<RecordClient, 'update'>;
 };
 

@@ -6,13 +6,15 @@ import type { MigrationStatus } from '../../../api/types/migration.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isCommitted } from '../../../model/migration/migration-record.ts';
 import { podOfPeerUrl } from '../../../model/migration/source-members.ts';
+import { STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { migrateCommandOf, migrationStatusOf } from '../plan/describe-migration.ts';
+import { isFrozenForMigration, migrationSizeOf } from '../plan/plan-migration.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
 import { advanceMigration, type MigrationContext } from './advance-migration.ts';
 import type { Step } from './run-reconcile-steps.ts';
-import { CONTINUE } from './run-reconcile-steps.ts';
+import { CONTINUE, runSteps, unlessChanged } from './run-reconcile-steps.ts';
 
 const NAMESPACE: ResourceType = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces' };
 /** The namespace is not watched, and an abort can end by a timeout. */
@@ -41,11 +43,35 @@ export const leaveSourceBeforeDeletion: Step<MigrationContext & { readonly annou
     if (await isSourceDeletedToo(context, status, signal)) {
       return CONTINUE;
     }
-    const end = await advanceMigration.run(context, signal);
+    const { end } = await runSteps([restoreSize, advanceMigration], context, signal);
     const message = `The deletion is pending. ${whyPending(observed, status)}`;
     return end.kind === 'failed'
       ? end
       : { kind: 'wait', why: message, afterMs: POLL_MS, awaited: { reason: 'Deleting', message } };
+  },
+};
+
+/** Nothing else is applied during a deletion, but the members must run in order to leave. */
+const restoreSize: Step<MigrationContext> = {
+  name: 'size',
+  run: async ({ observed, writer }, signal) => {
+    const { namespace, name, statefulSet } = observed;
+    const replicas = migrationSizeOf(observed);
+    if (!isFrozenForMigration(observed) || statefulSet === undefined || statefulSet.replicas >= replicas) {
+      return CONTINUE;
+    }
+    const { apiVersion, kind } = STATEFUL_SET;
+    const object = {
+      apiVersion,
+      kind,
+      metadata: { namespace, name, uid: statefulSet.uid },
+      spec: { replicas },
+    };
+    // A separate field manager leaves all other fields in place.
+    return unlessChanged(
+      'the StatefulSet',
+      await writer.apply(STATEFUL_SET, object, signal, 'quorate-migration'),
+    );
   },
 };
 
