@@ -150,8 +150,11 @@ function findDenials({ calls, operator, isTestNamespace }: AuditedRun): readonly
       unbound.add(`system:serviceaccount:${namespace}:${name}`);
     }
     const isOperatorCall = account === operator?.account;
+    // The operator revokes this permission when a migration ends, which a stopping agent may not have seen yet.
+    const isRevoked = !isOperatorCall && call.verb === 'get' && call.resource === 'namespaces';
     const isExpected =
-      isOperatorCall && Object.hasOwn(EXPECTED_DENIALS, callText({ ...call, name: undefined }));
+      isRevoked ||
+      (isOperatorCall && Object.hasOwn(EXPECTED_DENIALS, callText({ ...call, name: undefined })));
     const isOurs =
       isOperatorCall || CHART_JOB_ACCOUNT.test(account) || asAgentCall(call, isTestNamespace) !== undefined;
     if (
