@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { RELEASE_NAMESPACE } from '../../scripts/chart/render-install.ts';
+import { ABANDON_SOURCE_ANNOTATION } from '../../src/api/annotations.ts';
+import { newMigrationRecord } from '../../src/model/migration/migration-record.ts';
 import { CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { BACKUP_CASES } from '../api/backup-cases.ts';
 import { RESTORE_CASES } from '../api/restore-cases.ts';
@@ -151,4 +153,28 @@ async function untilCaVersion(
       valueAt(each, 'metadata.name') === `${name}-ca` && matches(valueAt(each, 'metadata.resourceVersion')),
   );
   return valueAt(secret, 'metadata.resourceVersion');
+}
+
+/** Deletes a paused migration whose members cannot leave, so that the operator reads the namespace. */
+export async function deleteMigratingCluster(testbed: OperatorTestbed, namespace: string): Promise<void> {
+  const endpoints = ['http://old:2379'];
+  const cluster = await createCluster(testbed, namespace, 'moving', { migration: { endpoints } });
+  await cluster.until('checking', (each) => valueAt(each, 'status.migration.state') === 'Checking');
+  const members = [{ name: 'old-0', peerUrl: 'http://old-0.old:2380', clientUrl: 'http://old-0.old:2379' }];
+  const clusterUid = valueAt(await cluster.read(), 'metadata.uid');
+  const data = {
+    record: JSON.stringify({ phase: 'Formed', clusterUid, generation: 1, maxLearners: 1, clusterId: 'c1' }),
+    migration: JSON.stringify({ ...newMigrationRecord(endpoints, 1, ''), state: 'Paused', members }),
+  };
+  const path = `/api/v1/namespaces/${namespace}/configmaps/moving-formation`;
+  const contentType = 'application/merge-patch+json';
+  const paused = await testbed.client().send('PATCH', path, { data }, { contentType });
+  assert.equal(paused.status, 200, messageOf(paused));
+  await cluster.until('paused', (each) => valueAt(each, 'status.migration.sourceMembers.0') !== undefined);
+  await cluster.remove();
+  await cluster.until('pending', (each) =>
+    /deletion is pending/.test(String(valueAt(each, 'status.message'))),
+  );
+  await cluster.edit({ metadata: { annotations: { [ABANDON_SOURCE_ANNOTATION]: 'true' } } });
+  await cluster.gone();
 }

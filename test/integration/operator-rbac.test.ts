@@ -34,6 +34,7 @@ import { loseNode } from './lose-node.ts';
 import { configWith, kubeconfigFor } from './operator-config.ts';
 import { setUpOperatorTestbed } from './operator-fixture.ts';
 import {
+  deleteMigratingCluster,
   findOldVolume,
   growAndShrink,
   manageSecrets,
@@ -113,6 +114,7 @@ describe('the operator with the RBAC permissions of its chart', () => {
     await findOldVolume(testbed, namespace);
     await reportMissingReferences(testbed, namespace);
     await runBackupsAndRestores(testbed, namespace);
+    await deleteMigratingCluster(testbed, namespace);
     await loseNode(testbed, namespace);
     await manageSecrets(testbed, namespace);
     stop.abort();
