@@ -46,7 +46,7 @@ export function isStarted(member: Member): boolean {
   return member.name !== '';
 }
 
-export function votersOf<M extends Member>(members: readonly M[]): readonly M[] {
+export function votersOf<M extends Pick<Member, 'isLearner'>>(members: readonly M[]): readonly M[] {
   return members.filter((member) => !member.isLearner);
 }
 

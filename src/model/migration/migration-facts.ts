@@ -82,10 +82,6 @@ export function sourceIn(listed: readonly ConfirmedMember[]): readonly Confirmed
   return listed.filter(({ ordinal }) => ordinal === undefined);
 }
 
-export function votersIn(listed: readonly ConfirmedMember[]): readonly ConfirmedMember[] {
-  return listed.filter(({ isLearner }) => !isLearner);
-}
-
 export function silentIn(listed: readonly ConfirmedMember[]): readonly ConfirmedMember[] {
   return listed.filter(({ responds }) => responds === false);
 }

@@ -1,8 +1,8 @@
 /** What each state of a migration waits for. Every sentence is a statement about the confirmed member list. */
 
-import { quorumOf } from '../member.ts';
+import { quorumOf, votersOf } from '../member.ts';
 import type { ConfirmedMember, MigrationFacts, MigrationWait, NewMember } from './migration-facts.ts';
-import { silentIn, sourceIn, votersIn } from './migration-facts.ts';
+import { silentIn, sourceIn } from './migration-facts.ts';
 import type { MigrationRecord } from './migration-record.ts';
 import { votersBeforeCutover } from './migration-record.ts';
 
@@ -15,7 +15,7 @@ const UNCONFIRMED = 'Waiting for a quorum to confirm the member list.';
 export function notJoined(migration: MigrationRecord, facts: MigrationFacts): MigrationWait | undefined {
   const { members, listed } = facts;
   // The manager of the source can have removed members since the checks.
-  const source = listed === undefined ? migration.members : votersIn(sourceIn(listed));
+  const source = listed === undefined ? migration.members : votersOf(sourceIn(listed));
   const voters = Math.min(votersBeforeCutover(migration), votersBeforeCutover({ members: source }));
   const missing = members
     .slice(0, voters + 1)
@@ -32,7 +32,7 @@ export function notJoined(migration: MigrationRecord, facts: MigrationFacts): Mi
 }
 
 function votes({ listed = [] }: MigrationFacts, { state }: NewMember, ordinal: number): boolean {
-  return state === 'voter' && votersIn(listed).some((member) => member.ordinal === ordinal);
+  return state === 'voter' && votersOf(listed).some((member) => member.ordinal === ordinal);
 }
 
 function isReadyLearner({ listed = [] }: MigrationFacts, { state }: NewMember, ordinal: number): boolean {
@@ -47,7 +47,7 @@ export function pausedWait({ listed }: MigrationFacts): MigrationWait {
   if (listed === undefined) {
     return { reason: 'SourceUnchecked', message: `${UNCONFIRMED} Check that the source is running.` };
   }
-  const voters = votersIn(listed);
+  const voters = votersOf(listed);
   const source = sourceIn(voters);
   const silent = silentIn(source);
   const health = silent.length === 0 ? '' : ` ${notResponding(silent)}`;

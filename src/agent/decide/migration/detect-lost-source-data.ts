@@ -27,7 +27,7 @@ export function guardAgainstLostData(view: MemberView): Decision | undefined {
       'The source of the migration has lost data. Stopping etcd, so that the source cannot overwrite this copy.';
     return { kind: 'stop-etcd', stage: 'gated', reason: 'SourceDataLost', message };
   }
-  // An empty volume may still have to take back its data from a recovery that was rolled back.
+  // An empty volume may still have to restore its data from a recovery that was rolled back.
   return ownIdsOf(view) === undefined
     ? undefined
     : (waitForRecovery(view) ??

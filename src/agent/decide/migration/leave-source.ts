@@ -30,7 +30,7 @@ export function decideAbort(view: MemberView, stage: Stage): Decision | undefine
   };
 }
 
-/** Gives up a vote before the cutover, if the manager of the source has removed a member. See `votersBeforeCutover`. */
+/** Removes one of our voters before the cutover, if the manager of the source has removed a member. See `votersBeforeCutover`. */
 export function returnMajority(view: MemberView): Decision | undefined {
   const state = migrationOf(view)?.state;
   const finding = findQuorum(view.voters);

@@ -12,6 +12,7 @@ import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../model/etcd-version.ts';
+import { votersOf } from '../../../model/member.ts';
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { MigrationTarget } from '../../../model/migration/check-source.ts';
 import { checkSource } from '../../../model/migration/check-source.ts';
@@ -21,7 +22,6 @@ import type {
   MigrationWait,
   NewMember,
 } from '../../../model/migration/migration-facts.ts';
-import { votersIn } from '../../../model/migration/migration-facts.ts';
 import type { MigrationRecord } from '../../../model/migration/migration-record.ts';
 import { nextMigrationStep } from '../../../model/migration/migration-state-machine.ts';
 import { notJoined } from '../../../model/migration/migration-waits.ts';
@@ -117,7 +117,7 @@ export function whyMigrationKeepsPod(observed: ObservedCluster, pod: ObservedPod
   if (!isSettled || input[0].lost !== undefined || notJoined(...input) !== undefined) {
     return 'waiting for the migration to pause or to complete';
   }
-  const voters = votersIn(input[1].listed ?? []);
+  const voters = votersOf(input[1].listed ?? []);
   const silent = voters.find(({ responds }) => responds !== true);
   return silent !== undefined && voters.some(({ ordinal }) => ordinal === pod.ordinal)
     ? `waiting for ${silent.name} to respond`

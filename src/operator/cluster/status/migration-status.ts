@@ -3,8 +3,9 @@
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
+import { votersOf } from '../../../model/member.ts';
 import type { MigrationReason } from '../../../model/migration/migration-facts.ts';
-import { silentIn, sourceIn, votersIn } from '../../../model/migration/migration-facts.ts';
+import { silentIn, sourceIn } from '../../../model/migration/migration-facts.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { migrationStatusOf } from '../plan/describe-migration.ts';
@@ -73,7 +74,7 @@ export function withMigration(
 }
 
 function withSourceHealth(observed: ObservedCluster, degraded: Finding): Finding {
-  const names = silentIn(votersIn(sourceIn(confirmedMembersOf(observed) ?? []))).map(({ name }) => name);
+  const names = silentIn(votersOf(sourceIn(confirmedMembersOf(observed) ?? []))).map(({ name }) => name);
   const message = `These members of the source do not respond: ${names.join(', ')}.`;
   return degraded.status === 'True' || names.length === 0
     ? degraded
