@@ -5,6 +5,7 @@
 
 import * as v from 'valibot';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import { PORTS } from './ports.ts';
 
 const CHART_ANNOTATION = 'etcd.etcd.io/chart';
 
@@ -19,6 +20,9 @@ export const chartSecuritySchema = v.picklist([
 
 const text = v.string();
 const secretKeySchema = v.object({ name: text, key: text });
+const port = v.number();
+/** `service` is the port of the client Service. */
+const portsSchema = v.object({ client: port, peer: port, metrics: port, service: port });
 
 /** The fields with a default are absent in the annotation of commit d8f18d8e. */
 export const chartAnnotationSchema = v.object({
@@ -39,10 +43,21 @@ export const chartAnnotationSchema = v.object({
   setupJob: v.optional(text, ''),
   /** The Helm revision that rendered these values. A rollback applies an earlier one again. */
   revision: v.optional(v.number(), 0),
+  /** Absent if all ports have their defaults. */
+  ports: v.exactOptional(portsSchema),
+  /** Set if the members keep their data in emptyDir volumes, which are deleted with the Pods. */
+  isEphemeral: v.exactOptional(v.boolean()),
 });
 
 export type ChartSecurity = v.InferOutput<typeof chartSecuritySchema>;
 export type ChartAnnotation = v.InferOutput<typeof chartAnnotationSchema>;
+
+/** Returns the ports of a release, or the defaults if there is no release. */
+export function portsOf(
+  release: Pick<ChartAnnotation, 'ports'> | undefined,
+): v.InferOutput<typeof portsSchema> {
+  return release?.ports ?? { ...PORTS, service: PORTS.client };
+}
 
 /** Returns undefined if the StatefulSet does not belong to the etcd chart. */
 export function readChartAnnotation(

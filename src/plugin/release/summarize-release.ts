@@ -10,13 +10,12 @@ import { membershipOf } from '../../cluster/members/last-known-member-list.ts';
 import { lastStatus, servesClients } from '../../cluster/members/member-health.ts';
 import { leaderOf, memberStatuses } from '../../cluster/members/member-statuses.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
-import { readChartAnnotation } from '../../resources/chart-annotation.ts';
+import { portsOf, readChartAnnotation } from '../../resources/chart-annotation.ts';
 import {
   isAgentWarningReason,
   isNoQuorumReason,
   needsManualIntervention,
 } from '../../resources/diagnosis/classify-agent-reasons.ts';
-import { PORTS } from '../../resources/ports.ts';
 import { restoreInEffect } from '../../resources/read/active-restore.ts';
 import type { AgentReport, ObservedCluster, ObservedRecord } from '../../resources/read/observed-cluster.ts';
 import { readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
@@ -59,11 +58,13 @@ export function summarizeRelease(facts: ReleaseFacts): InspectedCluster {
     .toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   const target = observed.statefulSet?.templateVersion;
   const leader = leaderOf(observed).name;
-  const scheme = readChartAnnotation(set)?.security.startsWith('tls-') ? 'https' : 'http';
+  const annotation = readChartAnnotation(set);
+  const scheme = annotation?.security.startsWith('tls-') ? 'https' : 'http';
   const status = {
     phase: phaseOf(observed),
     members,
-    clientEndpoints: set === undefined ? [] : [`${scheme}://${name}.${namespace}.svc:${PORTS.client}`],
+    clientEndpoints:
+      set === undefined ? [] : [`${scheme}://${name}.${namespace}.svc:${portsOf(annotation).service}`],
     ...(message === undefined ? {} : { message }),
     ...(leader === undefined ? {} : { leader }),
     ...(version === undefined ? {} : { version: `v${version}` }),
