@@ -4,6 +4,7 @@
  */
 
 import { writeFileSync } from 'node:fs';
+import { runChartDefrag } from './chart/run-defrag.ts';
 import { runPrepare } from './chart/run-prepare.ts';
 import { runSetup } from './chart/run-setup.ts';
 import { runChartBackup } from './chart/take-backup.ts';
@@ -36,6 +37,7 @@ const TASKS = {
   'chart-prepare': runPrepare,
   'chart-setup': runSetup,
   'chart-backup': runChartBackup,
+  'chart-defrag': runChartDefrag,
 };
 
 const stop = new AbortController();

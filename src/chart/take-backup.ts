@@ -10,6 +10,7 @@ import { membersOf } from '../resources/backup/backup-job.ts';
 import type { BackupJobConfig, StoreConfig } from '../resources/backup/backup-job-config.ts';
 import type { SecretSource } from '../resources/backup/credential-mount-paths.ts';
 import { secretSourcesOf } from '../resources/backup/credential-mount-paths.ts';
+import { portsOf } from '../resources/chart-annotation.ts';
 import { CONFIG_MAP } from '../resources/kubernetes-resource-kinds.ts';
 import type { ObservedRecord } from '../resources/read/observed-cluster.ts';
 import { readRecord } from '../resources/read/parse-kubernetes-objects.ts';
@@ -57,6 +58,15 @@ export function storeSecretsOf(
   }));
 }
 
+/** Returns the settings that a Job needs to connect to the members. */
+export function chartMembersOf(config: ChartConfig): BackupJobConfig['members'] {
+  return {
+    ...membersOf({ name: config.name, tls: tlsModeOf(config.security) }, config),
+    service: chartNamesOf(config.name).peerService,
+    clientPort: portsOf(config).client,
+  };
+}
+
 /** The entry point of the CronJob. */
 export async function runChartBackup(
   environment: Environment,
@@ -91,10 +101,7 @@ export async function takeChartBackup(
     ...{ ...storeFieldsOf(backup), compression },
     backup: { name, namespace, uid, generation: 1 },
     cluster: { name, uid, generation, id, version, ...(parent === undefined ? {} : { parent }) },
-    members: {
-      ...membersOf({ name, tls: tlsModeOf(config.security) }, config),
-      service: chartNamesOf(name).peerService,
-    },
+    members: chartMembersOf(config),
     schedule: kind === 'scheduled' ? { runSpec: {}, retention } : null,
     ...(kind === 'safety' ? { precedes: 'Restore' } : {}),
   };

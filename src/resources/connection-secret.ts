@@ -17,6 +17,8 @@ export type Connection = {
   /** The number of members to list. */
   readonly size: number;
   readonly scheme: Scheme;
+  /** The client ports of the members and of the Service, unless both are the default. */
+  readonly ports?: { readonly client: number; readonly service: number };
   readonly username?: string | undefined;
   readonly password?: string | undefined;
   /** The entries of a Secret of type kubernetes.io/tls, with `ca.crt`. */
@@ -30,10 +32,11 @@ export function connectionSecret(
   keys: ConnectionSecretKeys | undefined,
 ): KubeObject {
   const { names, namespace, clusterDomain, size, scheme, username, password, tlsFiles } = connection;
-  const service = `${serviceHostOf(names.clientService, namespace, clusterDomain)}:${PORTS.client}`;
+  const { ports = { client: PORTS.client, service: PORTS.client } } = connection;
+  const service = `${serviceHostOf(names.clientService, namespace, clusterDomain)}:${ports.service}`;
   const members = everyPodNameOf(names.cluster)
     .slice(0, size)
-    .map((pod) => `${memberHostOf(names, pod, namespace, clusterDomain)}:${PORTS.client}`);
+    .map((pod) => `${memberHostOf(names, pod, namespace, clusterDomain)}:${ports.client}`);
   const key = connectionKeysOf(keys);
   return opaqueSecret(metadata, {
     [key.endpoint]: `${scheme}://${service}`,

@@ -72,10 +72,10 @@ class DefragRun {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { config, access, http, logger } = this.#deps;
+    const { config, logger } = this.#deps;
     const progress = { defragmented: this.#defragmented, restarted: this.#restarted, led: this.#led };
     while (!signal.aborted) {
-      const step = planDefrag(await queryVoters(access, http, signal), progress, config);
+      const step = planDefrag(await queryVoters(this.#deps, signal), progress, config);
       if (step.kind === 'done') {
         const members = new Set([...this.#defragmented, ...this.#restarted]).size;
         logger.info({ members }, 'nothing more to defragment');
@@ -152,8 +152,7 @@ class DefragRun {
 }
 
 async function queryVoters(
-  { members, maintenance, clientUrls }: ClusterAccess,
-  http: HttpClient,
+  { access: { members, maintenance, clientUrls }, http, config }: DefragRunDeps,
   signal: AbortSignal,
 ): Promise<readonly DefragCandidate[]> {
   const { members: listed } = await listConfirmedMembers(members, clientUrls, signal);
@@ -165,7 +164,7 @@ async function queryVoters(
         return {
           member,
           status: status.kind === 'answered' ? status.value : undefined,
-          isSendingSnapshot: await isSendingSnapshot(http, metricsUrlOf(member), signal),
+          isSendingSnapshot: await isSendingSnapshot(http, metricsUrlOf(member, config), signal),
         };
       }),
   );
@@ -176,7 +175,7 @@ function urlOf({ clientUrls }: Member): string {
 }
 
 /** Returns the metrics URL, which always uses plain HTTP. */
-function metricsUrlOf(member: Member): string {
+function metricsUrlOf(member: Member, { metricsPort = PORTS.metrics }: DefragJobConfig): string {
   const url = new URL(urlOf(member));
-  return `http://${url.hostname}:${PORTS.metrics}`;
+  return `http://${url.hostname}:${metricsPort}`;
 }

@@ -6,6 +6,8 @@ const configSchema = v.object({
   cluster: v.string(),
   namespace: v.string(),
   members: membersSchema,
+  /** Absent for the default port. */
+  metricsPort: v.exactOptional(v.number()),
   /** The fraction of a database that must be unused before it is defragmented. */
   freeRatio: v.pipe(v.number(), v.minValue(0), v.maxValue(1)),
   /** Whether to defragment a large database by replacing the member's Pod, so that clients move to other members. */

@@ -2,7 +2,7 @@
 import type { ResolvedSpec } from '../resolved-spec.ts';
 
 /** The schema default of `maintenance.defrag.freeRatio`. */
-const FREE_RATIO_DEFAULT = 0.3;
+export const FREE_RATIO_DEFAULT = 0.3;
 
 export function isDefragScheduled({ spec, ownerUid }: Pick<ResolvedSpec, 'spec' | 'ownerUid'>): boolean {
   return ownerUid !== undefined && spec.maintenance?.defrag?.schedule !== undefined;

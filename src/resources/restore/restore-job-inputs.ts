@@ -14,6 +14,8 @@ export type RestoreTarget = {
   readonly namespace: string;
   readonly clusterDomain: string;
   readonly tls: TlsMode;
+  /** Absent for the default port. */
+  readonly ports?: { readonly peer: number };
   readonly version: string;
   readonly volumeSize: string;
   readonly quotaBytes: number;
@@ -28,9 +30,9 @@ export function restoreInputsOf(
   { uid, survivor, revisionFloor, selection }: Transaction,
   { bumpsRevision, skipsHashCheck }: RestoreOptions,
 ): Pick<RestoreJobConfig, 'target' | 'snapshot' | 'pinned'> {
-  const { names, tls, version, quotaBytes, missingAuth } = cluster;
+  const { names, tls, version, quotaBytes, missingAuth, ports = PORTS } = cluster;
   const memberName = survivor?.name ?? podNameOf(names.cluster, 0);
-  const peerUrl = `${tls.peer === 'tls' ? 'https' : 'http'}://${hostOf(cluster, memberName)}:${PORTS.peer}`;
+  const peerUrl = `${tls.peer === 'tls' ? 'https' : 'http'}://${hostOf(cluster, memberName)}:${ports.peer}`;
   return {
     ...(selection === undefined ? {} : { pinned: selection }),
     // The token is unique to each restore, so that no two restores produce the same cluster ID.

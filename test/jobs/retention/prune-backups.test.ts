@@ -35,6 +35,15 @@ describe('retention', () => {
     assert.equal(world.memory.objects.size, 7);
   });
 
+  it('never deletes the snapshots of the Bitnami chart in the root of the store', async () => {
+    const world = new BackupWorld();
+    await world.store.write('db-2025-01-31_00-30', inChunks(Buffer.of(1)), NEVER);
+    world.jump(400 * DAY_MS);
+    await writeAndBackUp(world, 'nightly', 'nightly');
+    assert.equal((await world.prune({ maxBackups: 1, maxAgeMs: DAY_MS })).removed.length, 1);
+    assert.ok(world.memory.objects.has('db-2025-01-31_00-30'));
+  });
+
   it('never deletes the backups of an earlier cluster of the same name', async () => {
     const world = new BackupWorld();
     await writeAndBackUp(world, 'nightly', 'nightly');
