@@ -43,6 +43,8 @@ export type AgentConfig = Derived & {
   readonly graceSeconds: number;
   /** See `Self`. */
   readonly canStopEtcd: boolean;
+  /** See `Self`. */
+  readonly isEphemeral?: boolean;
   /** Whether the leader's agent keeps root's password equal to the Secret of a release of the etcd chart. */
   readonly syncsPassword?: boolean;
   /** How long the container runtime takes to notice that a process has exited, in ms. 0 if there is no runtime. */
@@ -116,6 +118,7 @@ const environmentSchema = v.object({
   QUORATE_API_TOKEN_FILE: v.optional(required),
   QUORATE_API_CA_FILE: v.optional(required),
   QUORATE_STOP_ETCD: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
+  QUORATE_EPHEMERAL: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
   QUORATE_SYNC_PASSWORD: v.optional(v.picklist(['true', 'false'], 'must be true or false'), 'false'),
   QUORATE_GRACE_SECONDS: v.optional(seconds, '30'),
   // Measured on a busy two-core node: 100 ms to 200 ms.
@@ -164,6 +167,7 @@ function assembleConfig(variables: Variables, derived: Derived): AgentConfig {
     recordConfigMap: `${variables.QUORATE_CLUSTER}-formation`,
     graceSeconds: variables.QUORATE_GRACE_SECONDS,
     canStopEtcd: variables.QUORATE_STOP_ETCD === 'true',
+    ...(variables.QUORATE_EPHEMERAL === 'true' ? { isEphemeral: true } : {}),
     ...(variables.QUORATE_SYNC_PASSWORD === 'true' ? { syncsPassword: true } : {}),
     runtimeLagMs: variables.QUORATE_RUNTIME_LAG_MS,
     logLevel: variables.QUORATE_LOG_LEVEL,

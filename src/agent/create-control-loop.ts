@@ -65,6 +65,7 @@ export function selfOf({
   etcdVersion,
   etcdOptions,
   canStopEtcd,
+  isEphemeral,
   sourceCredentials,
 }: AgentConfig): Self {
   const quotaBytes = etcdOptions.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
@@ -77,6 +78,7 @@ export function selfOf({
     etcdOptions,
     quotaBytes,
     comparesHashes,
+    ...(isEphemeral ? { isEphemeral } : {}),
     ...(canStopEtcd ? { canStopEtcd } : {}),
     ...(sourceCredentials === undefined ? {} : { isMigrating: true }),
   };

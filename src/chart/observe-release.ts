@@ -51,7 +51,7 @@ export async function observeRelease(
   pvcs: 'always' | 'if-needed',
   signal: AbortSignal,
 ): Promise<ObservedRelease> {
-  const { name, namespace, size } = context.config;
+  const { name, namespace, size, isEphemeral } = context.config;
   const parts = { cluster: name, claims: `${DATA_VOLUME}-${name}`, etcdContainer: ETCD_CONTAINER };
   const podNames = everyPodNameOf(name);
   const [liveSet, liveRecord, pods] = await Promise.all([
@@ -74,7 +74,7 @@ export async function observeRelease(
       apiVersion: 'etcd.etcd.io/v1alpha1',
       kind: 'EtcdCluster',
       metadata: { name, namespace },
-      spec: { size },
+      spec: { size, ...(isEphemeral ? { storage: { medium: 'Ephemeral' } } : {}) },
     },
     statefulSet: readStatefulSet(liveSet),
     pods: pods

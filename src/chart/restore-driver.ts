@@ -7,7 +7,7 @@ import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealth
 import { admit } from '../model/restore/accept-or-reject-request.ts';
 import type { ConfigMapData } from '../model/restore/config-map-state.ts';
 import { applyStateChange, readStoredState } from '../model/restore/config-map-state.ts';
-import { membersToStop } from '../model/restore/members-to-stop.ts';
+import { howToStop, membersToStop } from '../model/restore/members-to-stop.ts';
 import { planRestores } from '../model/restore/restore-state-machine.ts';
 import type { RestoreFacts } from '../model/restore/state-machine-types.ts';
 import type { ObservedRecord } from '../resources/read/observed-cluster.ts';
@@ -15,7 +15,7 @@ import { errorText } from '../runtime/error-text.ts';
 import { ChartError } from './config.ts';
 import type { ChartContext, Progress } from './job-context.ts';
 import type { ObservedRelease } from './observe-release.ts';
-import { writeRecordData } from './observe-release.ts';
+import { AgentReports, writeRecordData } from './observe-release.ts';
 import type { RestoreDataServer } from './restore-data-server.ts';
 import { NO_RESTORES, requestOf } from './restore-requests.ts';
 
@@ -64,13 +64,8 @@ export class RestoreDriver {
       }
       return { kind: 'again' };
     }
-    const { api, config } = this.#context;
-    for (const { name, uid } of membersToStop(facts)) {
-      valueOrRetry(
-        `Pod ${name}`,
-        await api.remove(POD, { namespace: config.namespace, name }, { uid }, signal),
-      );
-    }
+    const { config } = this.#context;
+    await this.#stopMembers(observed, facts, signal);
     const { restores, formation } = facts.stored;
     if (action.kind === 'start-job' && config.restore !== null && restores?.active !== undefined) {
       this.#effects.server.start(config.restore, restores.active, formation.maxLearners, observed);
@@ -83,6 +78,22 @@ export class RestoreDriver {
     return restores?.active === undefined
       ? resultOf(facts)
       : { kind: 'again', why: progress?.message || 'Starting the restore.' };
+  }
+
+  async #stopMembers({ pods }: ObservedRelease, facts: RestoreFacts, signal: AbortSignal): Promise<void> {
+    const {
+      api,
+      config: { namespace },
+    } = this.#context;
+    for (const member of membersToStop(facts)) {
+      const { name, uid } = member;
+      const pod = pods.find((each) => each.uid === uid);
+      if (howToStop(member, facts) === 'delete-pod') {
+        valueOrRetry(`Pod ${name}`, await api.remove(POD, { namespace, name }, { uid }, signal));
+      } else if (pod !== undefined) {
+        await new AgentReports(this.#context).recheck(pod, signal);
+      }
+    }
   }
 
   #factsOf(observed: ObservedRelease, data: ConfigMapData): RestoreFacts {

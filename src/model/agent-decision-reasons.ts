@@ -38,6 +38,7 @@ export const REASONS = [
   'FormationUnwritable',
   'IntentUnknown',
   'SeedVolumeLost',
+  'EphemeralDataLost',
   'SeedInterrupted',
   'VolumeUnheard',
   'SeedElsewhere',

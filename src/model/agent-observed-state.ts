@@ -36,6 +36,8 @@ export type Self = {
   readonly formCommand?: string;
   /** Set if the agent shares its process namespace with etcd, and stops etcd for a restore. */
   readonly canStopEtcd?: true;
+  /** Set in a release of the etcd chart without persistence, which starts empty after it has lost all Pods. */
+  readonly isEphemeral?: true;
   /** Set if the Pod was created for a live migration, whose state the agent must know before it gains a vote. */
   readonly isMigrating?: true;
   /** The version of the etcd in this Pod. */

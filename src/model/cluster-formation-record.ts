@@ -9,7 +9,8 @@
  *        └──foreign data found──▶ Blocked ──user adopts or discards it──▶ Formed or Unformed
  *
  * A restore starts the next generation at Unformed. If the restore is rolled back, the generation after that is the
- * previous cluster, in the phase Formed.
+ * previous cluster, in the phase Formed. A release of the etcd chart that has lost its ephemeral data starts the next
+ * generation at Forming.
  *
  * A missing record means unknown, never Unformed. The creator of the record must write `Unformed` explicitly.
  */

@@ -34,6 +34,8 @@ export type SiblingAgent =
       readonly hasData: boolean;
       /** Whether the agent has checked its volume and found it empty. False if unknown. */
       readonly isEmpty: boolean;
+      /** Set if the agent waits because no voter responds to it. */
+      readonly findsNoVoter?: true;
       /** The cluster that its etcd runs in. Absent if etcd is not running. */
       readonly runsCluster?: EtcdId;
       /** The cluster whose data is on its volume, whether or not etcd is running. Absent if there is no data. */

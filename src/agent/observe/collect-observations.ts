@@ -5,6 +5,7 @@ import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
 import { type Known, known, unknown } from '../../model/known-or-unknown-value.ts';
 import type { LocalEtcd } from '../../model/local-etcd-state.ts';
 import type { VotersReport } from '../../model/member-list-query-result.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import type { Volume } from '../../model/member-volume-state.ts';
 import type { CertificatesFinding } from '../../model/mounted-certificate-state.ts';
 import type { Sibling } from '../../model/peer-pod-state.ts';
@@ -19,6 +20,7 @@ import {
 import { migrationOf } from '../decide/migration/join-source.ts';
 import type { ObservationPlan } from '../decide/plan-next-queries.ts';
 import { mayReuseApiAnswers } from '../decide/plan-next-queries.ts';
+import { mayHaveLostAllData } from '../decide/startup/replace-lost-ephemeral-cluster.ts';
 import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
 import { WalEndMonitor } from './last-wal-entry-monitor.ts';
@@ -274,7 +276,8 @@ export class Observer {
     if (!queries.siblings && !queries.siblingPods) {
       return [];
     }
-    const desired = view.intent.known ? view.intent.value.replicas : 0;
+    const replicas = view.intent.known ? view.intent.value.replicas : 0;
+    const desired = mayHaveLostAllData({ ...view, voters }) ? ORDINAL_MAX + 1 : replicas;
     const ordinals = new Set(Array.from({ length: desired }, (_, ordinal) => ordinal));
     for (const ordinal of listedOrdinals(voters, view.self)) {
       ordinals.add(ordinal);

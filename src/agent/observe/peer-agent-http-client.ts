@@ -12,7 +12,9 @@ export type AgentReportStatus = Pick<
   'ordinal' | 'podUid' | 'volumeId' | 'hasData' | 'isEmpty' | 'room' | 'diskPace'
 > & {
   readonly data?: Pick<NonNullable<AgentStatus['data']>, 'clusterId'> | null;
-  readonly decision: Pick<AgentStatus['decision'], 'kind' | 'stage'>;
+  readonly decision: Pick<AgentStatus['decision'], 'kind' | 'stage'> & {
+    readonly reason?: string | undefined;
+  };
   readonly etcd: Pick<AgentStatus['etcd'], 'version'> & Partial<Pick<AgentStatus['etcd'], 'clusterId'>>;
 };
 

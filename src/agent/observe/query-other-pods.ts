@@ -102,6 +102,7 @@ async function queryAgent(
     isEmpty: isFromPod(report.status, target) && reportsEmpty(report.status),
     etcdVersion: etcd.version,
     canReachMe: checksReach ? await agents.canReach(address, ordinal, signal) : 'unasked',
+    ...(decision.reason === 'PeersUnreachable' ? { findsNoVoter: true } : {}),
     ...(room === undefined ? {} : { room }),
     ...(diskPace === undefined ? {} : { diskPace }),
     ...(runsCluster === undefined ? {} : { runsCluster }),

@@ -31,6 +31,7 @@ const INTERVENTION_REASONS: ReadonlySet<string> = new Set<Reason>([
 /** The agent takes a destructive step: it quarantines data, or removes a member that did not leave on its own. */
 const DESTRUCTIVE_REASONS: ReadonlySet<string> = new Set<Reason>([
   'SeedVolumeLost',
+  'EphemeralDataLost',
   'RemovedData',
   'ForeignData',
   'DataDiscarded',

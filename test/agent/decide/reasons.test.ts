@@ -24,6 +24,7 @@ import { HASH_COMPARISON_CASES } from './running/hash-comparison-cases.ts';
 import { HOUSEKEEPING_CASES } from './running/leader-maintenance-tasks-cases.ts';
 import { LATE_HEARTBEATS_CASES } from './running/move-leader-on-late-heartbeats-cases.ts';
 import { SLOW_DISK_CASES } from './running/move-leader-on-slow-disk-cases.ts';
+import { EPHEMERAL_CASES } from './startup/ephemeral-cases.ts';
 import { FIRST_START_CASES } from './startup/first-start-as-learner-cases.ts';
 import { FORMING_CASES } from './startup/forming-cases.ts';
 import { GATE_CASES } from './startup/gate-cases.ts';
@@ -38,6 +39,7 @@ const CASES: readonly DecisionCase[] = [
   ...FAILED_STARTS_CASES,
   ...ROLLED_BACK_CASES,
   ...FORMING_CASES,
+  ...EPHEMERAL_CASES,
   ...REGISTRATION_CASES,
   ...LEARNER_LIMIT_CASES,
   ...FIRST_START_CASES,

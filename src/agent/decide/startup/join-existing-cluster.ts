@@ -11,6 +11,7 @@ import { wait } from '../wait-decisions.ts';
 import { decideFirstStart } from './first-start-as-learner.ts';
 import { decideOldEtcd } from './handle-failed-etcd-starts.ts';
 import { decideRegistration } from './register-as-learner.ts';
+import { replaceLostCluster } from './replace-lost-ephemeral-cluster.ts';
 
 /**
  * Returns the next step to join a formed cluster with an empty volume. The member never uses an ID that may have voted.
@@ -18,7 +19,7 @@ import { decideRegistration } from './register-as-learner.ts';
 export function decideJoining(view: MemberView, record: FormedRecord, marker: Marker): Decision {
   const finding = findQuorum(view.voters);
   if (!finding.found) {
-    return finding.wait;
+    return replaceLostCluster(view, marker) ?? finding.wait;
   }
   const tooOld = decideOldEtcd(view);
   if (tooOld !== undefined) {

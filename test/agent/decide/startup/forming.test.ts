@@ -12,6 +12,7 @@ import {
   VOLUME_ID,
 } from '../../../support/member-view-fixture.ts';
 import { describeCases } from '../decision-case.ts';
+import { EPHEMERAL_CASES } from './ephemeral-cases.ts';
 import { anUnformedView, aRestoringView, FORMING_CASES } from './forming-cases.ts';
 
 describeCases('while the cluster is not formed', FORMING_CASES);
@@ -82,3 +83,5 @@ describe('a seed', () => {
     assert.notEqual(decision.kind, 'seed');
   });
 });
+
+describeCases('a release of the etcd chart without persistence', EPHEMERAL_CASES);
