@@ -7,11 +7,13 @@
  * - The desired size is greater than 0.
  * - The StatefulSet is not being deleted.
  *
- * A migrating member also leaves if its Pod may never return, because the source would keep counting its vote.
+ * A migrating member also leaves if its Pod may never return, because the source would keep counting its vote. So does one
+ * of two voters whose data is deleted with its Pod.
  */
 
-import type { Intent, Self } from '../../../model/agent-observed-state.ts';
+import { type Intent, isOwnPodStaying, type Self } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus, LocalEtcd } from '../../../model/local-etcd-state.ts';
+import { votersOf } from '../../../model/member.ts';
 import type { Volume, Wal } from '../../../model/member-volume-state.ts';
 import { isMarkedAsRemoved } from '../data/removed-member-data.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
@@ -72,12 +74,26 @@ export function decideLeave(view: LeaveView): LeaveVerdict {
     );
   }
   const { replicas } = view.intent.value;
+  if (stayReason?.reason === 'StillWanted' && wouldTakeQuorumAlong(view, view.intent.value)) {
+    const verdict = decideDeparture(view, replicas, view.etcd.status.memberId);
+    const message =
+      'The data is deleted with this Pod. The member leaves, so that the other voter keeps a quorum.';
+    return verdict.kind === 'leave' || verdict.kind === 'move-leader'
+      ? { ...verdict, reason: 'StillWanted', message }
+      : verdict;
+  }
   if (stayReason !== undefined) {
     return stayReason.transfersLeadership
       ? decideRestart(view, view.etcd.status, stayReason, replicas)
       : { kind: 'stay', reason: stayReason.reason, message: stayReason.message };
   }
   return decideDeparture(view, replicas, view.etcd.status.memberId);
+}
+
+/** The replacement of an ephemeral member is a new member, which cannot join without a quorum. */
+function wouldTakeQuorumAlong({ self, voters }: LeaveView, intent: Intent): boolean {
+  const isOneOfTwo = voters.kind === 'linearizable' && votersOf(voters.members).length === 2;
+  return self.isEphemeral === true && isOneOfTwo && !isOwnPodStaying(intent, self);
 }
 
 /**

@@ -26,13 +26,18 @@ import {
   running,
   STARTING,
 } from '../../../support/member-view-fixture.ts';
+import { EPHEMERAL_LEAVE_CASES } from '../startup/ephemeral-cases.ts';
 import { leaveCases } from './leave-table.ts';
 import { MIGRATION_LEAVE_CASES } from './migration-leave-cases.ts';
 
 const REFUSES: PeerContact = { kind: 'refuses' };
 
 describe('the decision table of the preStop hook', () => {
-  for (const { behaviour, view, expected } of [...leaveCases(), ...MIGRATION_LEAVE_CASES]) {
+  for (const { behaviour, view, expected } of [
+    ...leaveCases(),
+    ...MIGRATION_LEAVE_CASES,
+    ...EPHEMERAL_LEAVE_CASES,
+  ]) {
     it(`${behaviour}: ${expected}`, () => {
       const verdict = decideLeave(view);
       assert.equal(summarize(verdict), expected);
