@@ -70,7 +70,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     },
     signal,
   );
-  const passwords = startPasswordSync(
+  const passwords = await startPasswordSync(
     { config, auth: ports.auth, status: () => board.status, logger },
     signal,
   );
@@ -89,20 +89,31 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
   await ports.close();
 }
 
-/** Returns the waker of the password sync, whose code is loaded only in a release of the etcd chart. */
-function startPasswordSync(
+type PasswordSync = {
+  readonly wake: () => void;
+  /** An ephemeral cluster can start empty while its clients run, and must first require their password again. */
+  readonly mayServeClients: (signal: AbortSignal) => Promise<boolean>;
+};
+
+/** Starts the password sync, whose code is loaded only in a release of the etcd chart. */
+async function startPasswordSync(
   deps: Omit<PasswordLoopDeps, 'sleep'> & { readonly config: AgentConfig },
   signal: AbortSignal,
-): Waker {
+): Promise<PasswordSync> {
+  const { syncsPassword, isEphemeral } = deps.config;
   const waker = new Waker(systemClock);
-  if (deps.config.syncsPassword) {
-    import('./password/run-password-sync.ts')
-      .then(({ runPasswordSync }) =>
-        runPasswordSync({ ...deps, sleep: (ms) => waker.sleep(ms, signal) }, signal),
-      )
-      .catch((error: unknown) => deps.logger.error({ err: error }, 'the password sync has stopped'));
-  }
-  return waker;
+  const loaded = syncsPassword ? await import('./password/run-password-sync.ts') : undefined;
+  const sync = loaded?.runPasswordSync({ ...deps, sleep: (ms) => waker.sleep(ms, signal) }, signal);
+  return {
+    wake: () => waker.wake(),
+    mayServeClients: async (scope) => {
+      if (sync === undefined || !isEphemeral || (await sync.mayServeClients(scope).catch(() => false))) {
+        return true;
+      }
+      waker.wake();
+      return false;
+    },
+  };
 }
 
 async function openGate(
@@ -133,7 +144,7 @@ type ListenerDeps = Pick<
   Pick<AgentAdapters, 'members' | 'peers' | 'addresses'> & {
     readonly config: AgentConfig;
     readonly certificates: MemberCertificates;
-    readonly passwords: Waker;
+    readonly passwords: PasswordSync;
   };
 
 function createListeners(parts: ListenerDeps): AgentListeners {
@@ -148,6 +159,7 @@ function createListeners(parts: ListenerDeps): AgentListeners {
       parts.recheck();
       parts.passwords.wake();
     },
+    hasStarted: async (scope) => (await parts.hasStarted(scope)) && parts.passwords.mayServeClients(scope),
     identity: () => certificates.materialOf('agent'),
     isReady: (requestSignal) =>
       checkMemberReadiness(parts.board.status, members, clientUrlOf(names, ordinal), requestSignal),

@@ -11,12 +11,14 @@ import { type Connection, connectionSecret, opaqueSecret } from '../resources/co
 import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import {
+  endsWithLineBreak,
   PASSWORD_KEY_ANNOTATION,
   publishedPasswordOf,
   ROOT_PASSWORD_KEY,
+  rootPasswordOf,
   withEntries,
 } from '../resources/published-password.ts';
-import { isUnformed } from './check-change.ts';
+import { isUnformed, TO_SKIP_CHECKS } from './check-change.ts';
 import { ChartError, chartNamesOf, hasTls, keptMetadataOf } from './config.ts';
 import { type ChartContext, readObject } from './job-context.ts';
 import type { ReleaseFacts } from './observe-release.ts';
@@ -41,6 +43,11 @@ export async function writeSecrets(
   await replaceRetiredPassword(context, release, published, signal);
   await ensurePasswordSecret(context, release, signal);
   const desired = await readDesiredPassword(context, signal);
+  if (endsWithLineBreak(desired.password)) {
+    context.logger.warn(
+      'The root password ends with a line break, which clients must send too. To remove it, change the password.',
+    );
+  }
   const keyProblem = await writeSigningKey(context, signal);
   const certificateProblem = await writeCertificates(context, release, mode, signal);
   const missing = certificateProblem ?? desired.why;
@@ -77,8 +84,11 @@ export async function readDesiredPassword(
   signal: AbortSignal,
 ): Promise<{ readonly password?: string; readonly why?: string }> {
   const { config, environment } = context;
-  const value = environment[PASSWORD_VARIABLE];
-  if (value !== undefined) {
+  const connection = await readObject(context, SECRET, chartNamesOf(config.name).connectionSecret, signal);
+  const normalize = (text: string): string => rootPasswordOf(text, publishedPasswordOf(connection, config));
+  const provided = environment[PASSWORD_VARIABLE];
+  if (provided !== undefined) {
+    const value = normalize(provided);
     const why = whyUnusable(Buffer.from(value));
     if (why !== undefined) {
       throw new ChartError(`auth.rbac.rootPassword ${why}.`);
@@ -89,10 +99,26 @@ export async function readDesiredPassword(
     return {};
   }
   const { name, key } = config.desiredPassword;
-  const found = passwordIn(await readObject(context, SECRET, name, signal), `The Secret ${name}`, key);
+  const found = passwordIn(
+    await readObject(context, SECRET, name, signal),
+    `The Secret ${name}`,
+    key,
+    normalize,
+  );
   return typeof found === 'string'
     ? { password: found }
     : { why: `${found.message}. It must hold the root password.` };
+}
+
+/** The Bitnami image gives etcd only the first word of a password. Returns a sentence if a switch would change that. */
+export async function findTruncatedPassword(
+  context: ChartContext,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { password = '' } = await readDesiredPassword(context, signal);
+  return /\s/.test(password) && !context.config.skipsHealthChecks
+    ? `The root password contains white space, and the Bitnami image has given etcd only its first word. The switch would set the entire password, and lock out the clients. Shorten the password in the values or in its Secret to that word. ${TO_SKIP_CHECKS}`
+    : undefined;
 }
 
 /** Creates the Secret that has the name of the release. Once a member has started, no password in it is replaced here. */

@@ -15,6 +15,8 @@ export const AUTH_SYNCED_ANNOTATION = 'etcd.etcd.io/auth-synced';
 /** The default key in the Secret that has the name of the release. */
 export const ROOT_PASSWORD_KEY = 'etcd-root-password';
 
+const FINAL_LINE_BREAKS = /[\r\n]+$/;
+
 type Keys = Pick<ChartAnnotation, 'connectionKeys'>;
 
 export function authSyncedValue(clusterId: string, { setupJob }: Pick<ChartAnnotation, 'setupJob'>): string {
@@ -23,6 +25,18 @@ export function authSyncedValue(clusterId: string, { setupJob }: Pick<ChartAnnot
 
 export function publishedPasswordOf(connection: LiveObject | undefined, keys: Keys): string | undefined {
   return connection && dataIn(connection).get(passwordKeyOf(connection, keys));
+}
+
+/**
+ * Returns the root password for the text that the user provides. A final line break is removed, as in the Bitnami
+ * chart, unless the `current` password has one, which the clients of that release then send too.
+ */
+export function rootPasswordOf(provided: string, current: string | undefined): string {
+  return endsWithLineBreak(current) ? provided : provided.replace(FINAL_LINE_BREAKS, '');
+}
+
+export function endsWithLineBreak(password = ''): boolean {
+  return FINAL_LINE_BREAKS.test(password);
 }
 
 /** Returns the connection Secret with these credentials, or without any if `password` is undefined. */

@@ -33,7 +33,11 @@ const RETRY_MS = 3_000;
 /** Checking for leadership needs no request. */
 const FOLLOWER_MS = 1_000;
 
-export async function runPasswordSync(deps: PasswordLoopDeps, signal: AbortSignal): Promise<void> {
+/** Starts the loop, which runs until `signal` aborts. */
+export function runPasswordSync(
+  deps: PasswordLoopDeps,
+  signal: AbortSignal,
+): Pick<RootPasswordSync, 'mayServeClients'> {
   const { names, ordinal, apiUrl, apiTokenFile = '' } = deps.config;
   const transport = createHttpTransport({ ...podCredentials(dirname(apiTokenFile), {}), server: apiUrl });
   const sync = new RootPasswordSync({
@@ -42,9 +46,20 @@ export async function runPasswordSync(deps: PasswordLoopDeps, signal: AbortSigna
     clientUrl: clientUrlOf(names, ordinal),
     nowMs: () => systemClock.nowMs(),
   });
+  repeatSync(deps, sync, signal)
+    .then(() => transport.close())
+    .catch((error: unknown) => deps.logger.error({ err: error }, 'the password sync has stopped'));
+  return sync;
+}
+
+async function repeatSync(
+  deps: PasswordLoopDeps,
+  sync: RootPasswordSync,
+  signal: AbortSignal,
+): Promise<void> {
   let lastWhy: string | undefined;
   while (!signal.aborted) {
-    const led = ledClusterOf(names, deps.status());
+    const led = ledClusterOf(deps.config.names, deps.status());
     const why = led && (await sync.run(led, signal).then(() => undefined, errorText));
     if (why !== undefined && why !== lastWhy && !signal.aborted) {
       deps.logger.warn(`The root password is not up to date yet: ${why}.`);
@@ -53,7 +68,6 @@ export async function runPasswordSync(deps: PasswordLoopDeps, signal: AbortSigna
     lastWhy = why;
     await deps.sleep(led === undefined ? FOLLOWER_MS : pauseMs);
   }
-  await transport.close();
 }
 
 /** Returns undefined unless this member leads, and all members belong to the release. A migration adds others. */

@@ -16,12 +16,14 @@ import { ROOT } from '../../model/etcd-auth.ts';
 import { type ChartAnnotation, readChartAnnotation } from '../../resources/chart-annotation.ts';
 import { SECRET, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
-import { objectNamesOf } from '../../resources/object-names.ts';
+import { everyPodNameOf, objectNamesOf } from '../../resources/object-names.ts';
 import {
   AUTH_SYNCED_ANNOTATION,
   authSyncedValue,
+  endsWithLineBreak,
   publishedPasswordOf,
   ROOT_PASSWORD_KEY,
+  rootPasswordOf,
   withEntries,
   withPublishedPassword,
 } from '../../resources/published-password.ts';
@@ -65,7 +67,12 @@ export class RootPasswordSync {
       return;
     }
     const synced = authSyncedValue(led.clusterId, desired);
-    const password = await this.#readPassword(desired, copy, signal);
+    const password = await this.#readPassword(
+      desired,
+      copy,
+      publishedPasswordOf(connection, desired),
+      signal,
+    );
     // Authentication is disabled once for each revision, so that it stays on if a user enables it afterward.
     if (password === undefined && connection?.metadata.annotations?.[AUTH_SYNCED_ANNOTATION] === synced) {
       return;
@@ -85,9 +92,24 @@ export class RootPasswordSync {
     await publish({ [AUTH_SYNCED_ANNOTATION]: synced });
   }
 
+  /**
+   * Returns whether etcd requires the password, or cannot be expected to. A rollout that enables authentication must be
+   * able to continue, so a Pod without a certificate is such a reason.
+   * @throws Error if that is unknown
+   */
+  async mayServeClients(signal: AbortSignal): Promise<boolean> {
+    const { cluster } = this.#deps;
+    return (
+      (await this.#isAuthEnabled(signal)) ||
+      readChartAnnotation(await this.#read(STATEFUL_SET, cluster, signal))?.desiredPassword === null ||
+      (await this.#findPodWithoutCertificate(everyPodNameOf(cluster), signal)) !== undefined
+    );
+  }
+
   async #readPassword(
     { desiredPassword }: ChartAnnotation,
     copy: LiveObject | undefined,
+    published: string | undefined,
     signal: AbortSignal,
   ): Promise<string | undefined> {
     if (desiredPassword === null) {
@@ -95,11 +117,33 @@ export class RootPasswordSync {
     }
     const { name, key } = desiredPassword;
     const secret = name === this.#deps.cluster ? copy : await this.#read(SECRET, name, signal);
-    const password = passwordIn(secret, `the Secret ${name}`, key);
+    const current = published ?? (await this.#ifAccepted(secret && dataIn(secret).get(key), signal));
+    const password = passwordIn(secret, `the Secret ${name}`, key, (text) => rootPasswordOf(text, current));
     if (typeof password !== 'string') {
       throw new Error(password.message);
     }
     return password;
+  }
+
+  /** Asks etcd whether a final line break is part of the password, for a release that has lost its connection Secret. */
+  async #ifAccepted(provided: string | undefined, signal: AbortSignal): Promise<string | undefined> {
+    const { auth, clientUrl } = this.#deps;
+    if (provided === undefined || !endsWithLineBreak(provided) || !(await this.#isAuthEnabled(signal))) {
+      return undefined;
+    }
+    const verdict = await auth.checkPassword(clientUrl, ROOT, provided, signal);
+    if (verdict.kind === 'unknown') {
+      throw new Error(verdict.why);
+    }
+    return verdict.value === 'right' ? provided : undefined;
+  }
+
+  async #isAuthEnabled(signal: AbortSignal): Promise<boolean> {
+    const status = await this.#deps.auth.status(this.#deps.clientUrl, signal);
+    if (status.kind === 'unknown') {
+      throw new Error(status.why);
+    }
+    return status.value.enabled;
   }
 
   async #syncEtcd(
@@ -111,7 +155,10 @@ export class RootPasswordSync {
     const { auth, clientUrl, nowMs, logger } = this.#deps;
     const change: AuthApi['change'] = async (url, each, secret, scope) => {
       if (each.kind === 'enable') {
-        await this.#checkPodsHaveCertificates(members, scope);
+        const plain = await this.#findPodWithoutCertificate(members, scope);
+        if (plain !== undefined) {
+          throw new Error(`authentication is enabled after Kubernetes has replaced ${plain}`);
+        }
         // Root has the password at this point, and clients need it from the next one.
         await beforeEnabling();
       }
@@ -138,13 +185,17 @@ export class RootPasswordSync {
   }
 
   /** An agent without a certificate could not call etcd once authentication is enabled. */
-  async #checkPodsHaveCertificates(members: readonly string[], signal: AbortSignal): Promise<void> {
+  async #findPodWithoutCertificate(
+    members: readonly string[],
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     for (const name of members) {
       const pod = await this.#read(POD, name, signal);
       if (pod !== undefined && isPlain(tlsModeIn(pod.metadata.annotations?.[TLS_ANNOTATION]))) {
-        throw new Error(`authentication is enabled after Kubernetes has replaced ${name}`);
+        return name;
       }
     }
+    return undefined;
   }
 
   async #read(type: ResourceType, name: string, signal: AbortSignal): Promise<LiveObject | undefined> {

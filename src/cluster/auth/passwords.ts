@@ -27,11 +27,12 @@ export function newPassword(): string {
   return randomBytes(RANDOM_BYTES).toString('base64url');
 }
 
-/** Returns the password exactly as it is stored, including any trailing newline. */
+/** Returns the password as it is stored, including any trailing newline unless `normalize` removes that. */
 export function passwordIn(
   secret: LiveObject | undefined,
   what: string,
   key = PASSWORD_KEY,
+  normalize = (stored: string): string => stored,
 ): string | Omit<PasswordProblem, 'user'> {
   if (secret === undefined) {
     return { reason: 'SecretMissing', message: `${what} does not exist` };
@@ -41,7 +42,8 @@ export function passwordIn(
   if (typeof value !== 'string') {
     return { reason: 'SecretMissing', message: `${what} has no key "${key}"` };
   }
-  const bytes = Buffer.from(value, 'base64');
+  const stored = Buffer.from(value, 'base64');
+  const bytes = isUtf8(stored) ? Buffer.from(normalize(stored.toString())) : stored;
   const why = whyUnusable(bytes);
   return why === undefined ? bytes.toString() : { reason: 'PasswordUnusable', message: `${what} ${why}` };
 }
