@@ -2,7 +2,6 @@
 
 import { findDuplicateConnectionKey } from '../api/connection-secret-keys.ts';
 import { timeSpanMs } from '../api/parse-duration.ts';
-import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { planShrink } from '../cluster/scale-down.ts';
 import { versionStep } from '../model/allowed-version-changes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
@@ -10,6 +9,7 @@ import { isSupported, parseEtcdVersion } from '../model/etcd-version.ts';
 import { quorumOf } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import { isOutagePlanned } from '../model/restore-progress-record.ts';
+import { awaitDeletedVolumes, checkClientPort, checkStoredSettings, checkVolumes } from './check-storage.ts';
 import { type ChartConfig, hasTls } from './config.ts';
 import type { ReleaseFacts } from './observe-release.ts';
 import { joinedSizeOf, oldestVersionRun } from './recorded-state.ts';
@@ -31,8 +31,15 @@ export function checkChange(config: ChartConfig, release: ReleaseFacts): Objecti
   if (release.annotation?.setupJob === config.setupJob && release.statefulSet?.replicas === config.size) {
     return undefined;
   }
+  const deleting = awaitDeletedVolumes(release);
+  if (deleting !== undefined) {
+    return { kind: 'wait', message: deleting };
+  }
   const message =
-    checkCompatibility(config, release) ?? checkVolumes(config, release) ?? checkStoppedSize(config, release);
+    checkCompatibility(config, release) ??
+    checkVolumes(config, release) ??
+    checkStoppedSize(config, release) ??
+    (isUnformed(release) ? undefined : checkClientPort(config, release));
   return message === undefined
     ? (checkScaleDown(config, release) ?? checkDisabling(config, release) ?? checkRestart(config, release))
     : { kind: 'refuse', message };
@@ -43,6 +50,7 @@ export function checkCompatibility(config: ChartConfig, release: ReleaseFacts): 
   return (
     checkValues(config) ??
     checkSecurity(config, release) ??
+    (isUnformed(release) ? undefined : checkStoredSettings(config, release)) ??
     checkVersion(config, release) ??
     checkRestoreName(config.restore, release.annotation?.restore ?? null, release.restores)
   );
@@ -64,21 +72,6 @@ function checkValues({ version, options, connectionKeys, backup }: ChartConfig):
   return backup?.maxAge !== undefined && !(timeSpanMs(backup.maxAge) > 0)
     ? 'backup.maxAge must be longer than zero.'
     : undefined;
-}
-
-function checkVolumes(config: ChartConfig, release: ReleaseFacts): string | undefined {
-  const { name, namespace, restore } = config;
-  const { annotation, statefulSet, claims, restores } = release;
-  const kubectl = `kubectl --namespace ${namespace}`;
-  if (annotation !== undefined && annotation.claimDigest !== config.claimDigest) {
-    return `Kubernetes does not allow the persistence values of a StatefulSet to change. To grow the volumes, expand each PVC, run \`${kubectl} delete statefulset ${name} --cascade=orphan\`, and upgrade again.`;
-  }
-  const willRestore = restore !== null && !restores.history.some(({ name: used }) => used === restore.name);
-  if (formationOf(release) !== 'Formed' || statefulSet !== undefined || claims.length > 0 || willRestore) {
-    return undefined;
-  }
-  const remedy = restore === null ? 'set restore.name' : `replace the used restore.name ${restore.name}`;
-  return `The cluster ${name} existed before, but its PVCs are gone. Bring back the PVCs, or ${remedy} to restore a backup. To start an empty cluster instead, run \`${kubectl} delete configmap ${name}-formation\`, and install again without restore.name.`;
 }
 
 /** Authentication can be enabled and disabled. TLS cannot, and the source of the certificates cannot change. */
@@ -106,17 +99,12 @@ function checkVersion({ version }: ChartConfig, release: ReleaseFacts): string |
 }
 
 function checkStoppedSize(
-  { size }: ChartConfig,
+  { size, isEphemeral }: ChartConfig,
   { statefulSet, recorded }: ReleaseFacts,
 ): string | undefined {
-  return size > 0 && !statefulSet?.replicas && recorded !== undefined && size < recorded.size
-    ? `The stopped cluster has ${recorded.size} members, which must run before any can leave. Set replicaCount=${oddAtLeast(recorded.size)} first.`
+  return size > 0 && !isEphemeral && !statefulSet?.replicas && recorded !== undefined && size < recorded.size
+    ? `The stopped cluster has ${recorded.size} members, which must run before any can leave. Set replicaCount=${recorded.size} first.`
     : undefined;
-}
-
-/** The values allow only odd sizes. */
-function oddAtLeast(size: number): number {
-  return size + 1 - (size % 2);
 }
 
 function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection | undefined {

@@ -4,6 +4,7 @@
  */
 
 import * as v from 'valibot';
+import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from '../cluster/members/last-known-member-list.ts';
 import { lastStatus } from '../cluster/members/member-health.ts';
@@ -11,7 +12,12 @@ import { type EtcdVersion, formatEtcdVersion, parseEtcdVersion } from '../model/
 import { ordinalsOf } from '../model/member-names-and-urls.ts';
 import { parseConfigMapEntry } from '../model/parse-config-map-entry.ts';
 import type { ConfigMapData } from '../model/restore/config-map-state.ts';
-import { type ChartSecurity, chartSecuritySchema } from '../resources/chart-annotation.ts';
+import {
+  type ChartAnnotation,
+  type ChartSecurity,
+  chartAnnotationSchema,
+  chartSecuritySchema,
+} from '../resources/chart-annotation.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { ChartError } from './config.ts';
 
@@ -24,14 +30,23 @@ const stateSchema = v.object({
   /** The oldest version that a voter last ran. */
   version: v.string(),
   security: chartSecuritySchema,
+  ...v.pick(chartAnnotationSchema, ['ports', 'isEphemeral']).entries,
+  /** Set if Kubernetes deletes the PVCs with the StatefulSet. */
+  deletesClaims: v.exactOptional(v.boolean()),
 });
 
 export type RecordedState = Omit<v.InferOutput<typeof stateSchema>, 'format'>;
 
 type Observed = ObservedCluster & { readonly recorded: RecordedState | undefined };
 
-export function recordedStateEntry({ size, version, security }: RecordedState): ConfigMapData {
-  return { [STATE_KEY]: JSON.stringify({ format: 1, size, version, security }) };
+type Served = Observed & {
+  readonly annotation: ChartAnnotation | undefined;
+  readonly liveSet: LiveObject | undefined;
+};
+
+export function recordedStateEntry(state: RecordedState): ConfigMapData {
+  // The schema removes all other fields.
+  return { [STATE_KEY]: JSON.stringify(v.parse(stateSchema, { ...state, format: 1 })) };
 }
 
 /** @throws ChartError if the entry exists and cannot be parsed */
@@ -47,12 +62,18 @@ export function readRecordedState(data: ConfigMapData): RecordedState | undefine
 }
 
 /** Returns the state to record, or undefined while no voter serves. */
-export function servedStateOf(observed: Observed, security: ChartSecurity): RecordedState | undefined {
+export function servedStateOf(observed: Served, security: ChartSecurity): RecordedState | undefined {
   const size = listedSizeOf(observed);
   const version = oldestVersionRun(observed);
-  return size === undefined || version === undefined
-    ? undefined
-    : { size, version: formatEtcdVersion(version), security };
+  if (size === undefined || version === undefined) {
+    return undefined;
+  }
+  const policy = Object(observed.liveSet?.['spec']).persistentVolumeClaimRetentionPolicy;
+  return {
+    ...(observed.annotation ?? observed.recorded),
+    ...{ size, version: formatEtcdVersion(version), security },
+    ...(policy?.whenDeleted === 'Delete' ? { deletesClaims: true } : {}),
+  };
 }
 
 /** Returns the smallest size that gives every voter a Pod, or undefined if that is unknown. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { checkChange } from '../../src/chart/check-change.ts';
+import { describeDataLoss, wasDeletedOnRequest } from '../../src/chart/check-storage.ts';
 import type { ChartConfig } from '../../src/chart/config.ts';
 import type { ReleaseFacts } from '../../src/chart/observe-release.ts';
 import { NO_RESTORES, withdrawRestores } from '../../src/chart/restore-requests.ts';
@@ -35,6 +36,12 @@ const USED_BY_FORMAT_1 = {
 };
 const RAN_3_5 = { recorded: { ...CHART_CONFIG, size: 1, version: '3.5.35' } };
 const WITH_PASSWORD = { recorded: { ...CHART_CONFIG, security: 'password' } } as const;
+
+const PORTS = { client: 2379, peer: 2380, metrics: 2381, service: 2379 };
+const EPHEMERAL = { isEphemeral: true };
+const RAN_EPHEMERAL = { recorded: { ...CHART_CONFIG, ...EPHEMERAL } };
+const STOPPED = release(THREE.withoutPods().set({ replicas: 0 }));
+const deleting = <T>(objects: readonly T[]): T[] => objects.map((each) => ({ ...each, deleting: true }));
 
 const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, RegExp?])[] = [
   ['an unchanged release', {}, release(THREE)],
@@ -105,6 +112,36 @@ const CASES: readonly (readonly [string, Partial<ChartConfig>, ReleaseFacts, Reg
   ['disabling the password', {}, release(THREE, 3, WITH_PASSWORD)],
   ['enabling TLS', { security: 'tls-generated' }, release(THREE), /^refuse.*cannot change the security/],
   ['another volume size', { claimDigest: 'other' }, release(THREE), /^refuse.*--cascade=orphan/],
+  ['other Service and metrics ports', { ports: { ...PORTS, service: 80, metrics: 9090 } }, release(THREE)],
+  ['another client port', { ports: { ...PORTS, client: 4001 } }, release(THREE), /^refuse.*client=2379/],
+  ['the same while no member runs', { ports: { ...PORTS, client: 4001 } }, STOPPED],
+  ['another peer port', { ports: { ...PORTS, peer: 7001 } }, STOPPED, /^refuse.*peer=2380/],
+  ['the same after an uninstall', { ports: { ...PORTS, peer: 7001 } }, UNINSTALLED, /^refuse.*peer=2380/],
+  ['disabling persistence', EPHEMERAL, UNINSTALLED, /^refuse.*persistence.enabled=true/],
+  ['enabling persistence', {}, release(THREE, 3, RAN_EPHEMERAL), /^refuse.*persistence.enabled=false/],
+  [
+    'a smaller size for a stopped ephemeral cluster',
+    { size: 1, ...EPHEMERAL },
+    { ...STOPPED, ...RAN_EPHEMERAL },
+  ],
+  [
+    'a reinstall while the PVCs are being deleted',
+    {},
+    { ...UNINSTALLED, claims: deleting(UNINSTALLED.claims) },
+    /^wait.*still deleting/,
+  ],
+  [
+    'a reinstall while ephemeral Pods are being deleted',
+    EPHEMERAL,
+    { ...NO_VOLUMES, ...RAN_EPHEMERAL, pods: deleting(THREE.observed.pods) },
+    /^wait.*still deleting demo-0/,
+  ],
+  [
+    'a smaller reinstall of four members',
+    {},
+    { ...UNINSTALLED, recorded: { ...CHART_CONFIG, size: 4 } },
+    /^refuse.*replicaCount=4/,
+  ],
   ['an invalid etcd option', { options: { heartbeatIntervalMs: 500 } }, release(THREE), /electionTimeoutMs/],
 ];
 
@@ -117,3 +154,18 @@ for (const [title, change, current, expected] of CASES) {
     );
   });
 }
+
+it('the chart forgets a cluster only if an uninstall was meant to delete its data, and has done so', () => {
+  const policy = { recorded: { ...CHART_CONFIG, deletesClaims: true } };
+  const orphaned = { ...NO_VOLUMES, ...RAN_EPHEMERAL, pods: THREE.observed.pods };
+  const kept = [NO_VOLUMES, { ...UNINSTALLED, ...policy }, { ...STOPPED, ...policy, claims: [] }, orphaned];
+  assert.deepEqual(kept.filter(wasDeletedOnRequest), []);
+  assert.ok([policy, RAN_EPHEMERAL].every((each) => wasDeletedOnRequest({ ...NO_VOLUMES, ...each })));
+});
+
+it('the chart warns of a change that deletes the last ephemeral Pod', () => {
+  const warns = (change: Partial<ChartConfig>): boolean =>
+    describeDataLoss({ ...CHART_CONFIG, ...EPHEMERAL, ...change }, release(ONE, 1)) !== undefined;
+  const changes = [{ size: 0 }, { size: 1, ...RESTART }, { size: 1 }, { size: 2, ...RESTART }];
+  assert.deepEqual(changes.map(warns), [true, true, false, false]);
+});
