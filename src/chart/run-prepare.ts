@@ -10,6 +10,7 @@ import type { Environment } from '../jobs/job-runtime/create-job-status-writer.t
 import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { checkChange, isUnformed, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
+import { describeDataLoss, wasDeletedOnRequest } from './check-storage.ts';
 import { ChartError } from './config.ts';
 import type { ChartContext, Step } from './job-context.ts';
 import { FIELD_MANAGER, mustSucceed, openChartContext, repeatUntilDone } from './job-context.ts';
@@ -18,7 +19,7 @@ import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
 import { checkOldStatefulSet, handOverPods, surveyOldCluster } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
-import { writeSecrets } from './write-secrets.ts';
+import { findTruncatedPassword, writeSecrets } from './write-secrets.ts';
 import { findSigningKeyProblem } from './write-signing-key.ts';
 
 /** Shorter than Helm's default timeout of five minutes, so that Helm shows the reason. */
@@ -54,6 +55,13 @@ export function createPrepareStep(context: ChartContext): Step {
       return liveSet === undefined
         ? { kind: 'done' }
         : { kind: 'again', why: 'Waiting for the StatefulSet to release its Pods.' };
+    }
+    if (wasDeletedOnRequest(observed)) {
+      logger.info(
+        'The data was deleted with the earlier release, as its values requested. This cluster is new.',
+      );
+      await writeRecordData(context, observed, {}, signal);
+      return { kind: 'again' };
     }
     const objection = await findObjection(context, observed, signal);
     const first = changeToMakeFirst(context, observed, objection);
@@ -100,6 +108,10 @@ async function accept(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { logger } = context;
+  const loss = describeDataLoss(context.config, observed);
+  if (loss !== undefined) {
+    logger.warn(loss);
+  }
   const missing = await writeSecrets(context, observed, 'create', signal);
   if (missing !== undefined) {
     logger.info(`The setup Job will wait for a Secret. ${missing}`);
@@ -182,7 +194,10 @@ async function switchFromOldChart(
   signal: AbortSignal,
 ): Promise<Objection> {
   const { config, http } = context;
-  const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
+  const unfit =
+    checkOldStatefulSet(config, liveSet) ??
+    (await findSigningKeyProblem(context, signal)) ??
+    (await findTruncatedPassword(context, signal));
   if (unfit !== undefined) {
     return { kind: 'refuse', message: unfit };
   }
