@@ -157,6 +157,7 @@ function configOf(world: World, { ordinal, uid, clusterUid, address }: Pod): Age
     recordConfigMap: 'sim-formation',
     graceSeconds: GRACE_SECONDS,
     canStopEtcd: world.canStopEtcd,
+    isEphemeral: world.kube.isEphemeralRelease === true,
     runtimeLagMs: RUNTIME_LAG_MS,
     logLevel: 'info',
   };

@@ -102,6 +102,8 @@ export type KubeModel = {
   isVolumeShared: boolean;
   /** Whether agents know the UID of their cluster. In a release of the etcd chart, they do not. */
   hasClusterUid: boolean;
+  /** Set in a release of the etcd chart without persistence. */
+  isEphemeralRelease?: boolean;
   /** Returns whether the Pod has a node, its images and its Secrets. */
   canStart: (pod: Pod) => boolean;
   /** Pods whose deletion cannot finish, because their node is lost. */

@@ -67,7 +67,11 @@ function reportOf(world: World, target: Pod | undefined | null): AgentReport | u
     kind: 'answers',
     status: {
       // The defaults are those of `StatusPublisher` before the first decision.
-      decision: { kind: decision?.kind ?? 'wait', stage: decision?.stage ?? 'gated' },
+      decision: {
+        kind: decision?.kind ?? 'wait',
+        stage: decision?.stage ?? 'gated',
+        reason: decision?.reason,
+      },
       ordinal: target.ordinal,
       podUid: target.uid,
       volumeId: volume?.marker.kind === 'present' ? volume.marker.marker.volumeId : null,

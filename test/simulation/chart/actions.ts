@@ -8,7 +8,9 @@ import { CLUSTER, sleep } from '../operator/stage.ts';
 import { deletePod, forceDeletePod, replaceVolume } from '../stateful-set.ts';
 import { deploy, type Outcome, rollBack, uninstall } from './deploy.ts';
 import {
+  annotationOf,
   fail,
+  isReady,
   isRolledOut,
   leaderOf,
   note,
@@ -139,6 +141,28 @@ async function loseNode(release: Release): Promise<void> {
   }
 }
 
+/** Deletes all Pods. No Job runs afterward. */
+async function replaceAllPods(release: Release): Promise<void> {
+  const { world, store } = release;
+  const passwordOf = (): string | undefined => {
+    const auth = [...release.authStores].find(([id]) => id === Object(world.kube.api.record).clusterId)?.[1];
+    return auth?.enabled ? auth.users.get('root')?.password : undefined;
+  };
+  const isSettled = (await settle(release)) && release.obstacles.size === 0;
+  const hadPassword = passwordOf() !== undefined && annotationOf(release)?.desiredPassword;
+  for (const { metadata } of store.all('Pod')) {
+    store.remove('Pod', metadata.name);
+  }
+  if (
+    (await waitFor(release, 150, () => store.all('Pod').some(isReady))) &&
+    isSettled &&
+    hadPassword &&
+    passwordOf() === undefined
+  ) {
+    fail(release, 'emptyClusterNeedsPassword', 'a Pod is ready before etcd requires the password');
+  }
+}
+
 const block =
   (obstacle: Obstacle): Action =>
   (release) =>
@@ -151,6 +175,8 @@ export const ACTIONS = {
   resumeOversized: (release) => change(release, { size: 3, cpu: TOO_MANY_CPUS }),
   scaleUp: (release) => change(release, { size: release.values.size === 1 ? 3 : 5 }),
   scaleToOne: (release) => change(release, { size: 1 }, 150),
+  scaleToTwo: (release) => change(release, { size: 2 }, 150),
+  scaleToFour: (release) => change(release, { size: 4 }, 150),
   stop: (release) => change(release, { size: 0 }),
   upgrade: (release) => change(release, versionAfter(release, 1)),
   downgrade: (release) => change(release, versionAfter(release, -1)),
@@ -193,6 +219,11 @@ export const ACTIONS = {
       fail(release, 'passwordFollowsSecret', 'authentication stays enabled');
     }
   },
+  expectSameCluster: (release) => {
+    if (release.seen.has('started empty') || leaderOf(release) === undefined) {
+      fail(release, 'survivingDataIsKept', 'the first cluster no longer serves');
+    }
+  },
   revertUpgrade: (release, checker) => changeAndRevert(release, checker, versionAfter(release, 1)),
   revertScaleUp: (release, checker) =>
     changeAndRevert(release, checker, { size: 5, cpu: release.world.random.pick([1, 9]) }),
@@ -226,6 +257,7 @@ export const ACTIONS = {
     }
   },
   loseNode,
+  replaceAllPods,
   loseVolume: (release) => loseVolume(release, { ordinal: release.world.random.below(3) }),
   loseQuorum: (release) => [0, 2].map((ordinal) => loseVolume(release, { ordinal })),
   evictMember: ({ world }) => deletePod(world, world.random.below(3)),

@@ -111,9 +111,7 @@ async function repeatFailedDeployment(release: Release, { dataMinor }: ReleaseCh
   const needsAllPvcs =
     replicas === 0 || (record === null && release.store.all('PersistentVolumeClaim').length > replicas);
   const size =
-    needsAllPvcs || (release.mayLoseQuorum && replicas !== values.size)
-      ? 5
-      : Math.max(values.size, replicas | 1);
+    needsAllPvcs || (release.mayLoseQuorum && replicas !== values.size) ? 5 : Math.max(values.size, replicas);
   release.values = { ...values, size, version: version ?? values.version, cpu: values.cpu % TOO_MANY_CPUS };
   const isAbandoned = history.at(-1) !== applied.at(-1) && resultOf(release, HOOK)?.type === 'Complete';
   if (

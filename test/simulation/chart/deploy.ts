@@ -60,6 +60,11 @@ export async function uninstall(release: Release): Promise<void> {
   for (const { kind, metadata } of revisions.flatMap(({ objects }) => objects)) {
     release.store.remove(kind, metadata.name);
   }
+  for (const { kind, metadata } of release.values.deletesPvcs
+    ? release.store.all('PersistentVolumeClaim')
+    : []) {
+    release.store.remove(kind, metadata.name);
+  }
   release.history.length = 0;
   await waitFor(release, 300, () => release.store.all('StatefulSet').length === 0);
 }

@@ -17,6 +17,8 @@ const RECORDED = 'chart/recorded-state.ts';
 const SECRETS = 'chart/write-secrets.ts';
 const SYNC = 'agent/password/sync-root-password.ts';
 
+const EPHEMERAL = 'agent/decide/startup/replace-lost-ephemeral-cluster.ts';
+
 const KEEP_WITHDRAWN: Edit = [RETIRE, 'restores !== observed.restores', 'false'];
 const KEEP_JOBS: Edit = [RETIRE, 'const job of jobs', 'const job of []'];
 const RUN_SUPERSEDED: Edit = [SETUP, 'observed.annotation?.setupJob !== config.setupJob', 'false'];
@@ -137,7 +139,7 @@ export const CHART_BUGS: readonly ChartBug[] = [
   },
   {
     name: 'a used restore name makes up for lost PVCs',
-    edits: [[CHECK, 'used === restore.name', 'false']],
+    edits: [['chart/check-storage.ts', 'used === restore.name', 'false']],
     breaks: 'usedNameIsRefused',
     story: 'usedName',
   },
@@ -206,5 +208,32 @@ export const CHART_BUGS: readonly ChartBug[] = [
     edits: [[SETUP, 'await replaceStuckPods(deps, observed, signal)', 'undefined']],
     breaks: 'releaseConverges',
     story: 'correctedInstall',
+  },
+  {
+    name: 'an ephemeral cluster starts empty although a Pod has the data',
+    edits: [
+      [EPHEMERAL, 'holders.length > 0 || ', ''],
+      [EPHEMERAL, "voters.kind === 'silent'", "voters.kind !== 'linearizable'"],
+    ],
+    breaks: 'survivingDataIsKept',
+    story: 'ephemeralPods',
+  },
+  {
+    name: 'the Pod of an empty cluster does not wait for the password',
+    edits: [[SYNC, '?.desiredPassword === null', '?.desiredPassword !== null']],
+    breaks: 'emptyClusterNeedsPassword',
+    story: 'ephemeralPod',
+  },
+  {
+    name: 'one of two ephemeral voters stays a member when its Pod is deleted',
+    edits: [['agent/decide/leave/decide-prestop-action.ts', 'self.isEphemeral === true', 'false']],
+    breaks: 'survivingDataIsKept',
+    story: 'ephemeralPair',
+  },
+  {
+    name: 'a restore deletes ephemeral Pods',
+    edits: [['chart/restore-driver.ts', "howToStop(member, facts) === 'delete-pod'", 'true']],
+    breaks: 'survivingDataIsKept',
+    story: 'ephemeralRollback',
   },
 ];

@@ -4,6 +4,8 @@ import type { ChartConfig } from '../../../src/chart/config.ts';
 import type { Step } from '../../../src/chart/job-context.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import { readChartAnnotation } from '../../../src/resources/chart-annotation.ts';
+import type { ObservedRecord } from '../../../src/resources/read/observed-cluster.ts';
+import { readRecord } from '../../../src/resources/read/parse-kubernetes-objects.ts';
 import type { Change, Json } from '../operator/object-store.ts';
 import { CLUSTER, FORMATION, restoreRecordOf } from '../operator/stage.ts';
 import type { WorldFact } from '../world.ts';
@@ -30,6 +32,8 @@ export class ReleaseChecker {
   readonly #memberMinors = new Map<EtcdId, number>();
   readonly #dataMinors = new Map<EtcdId, number>();
   #desired: { readonly name: string; readonly key: string } | null | undefined;
+  /** The hook drops the record of a cluster whose data was deleted on request. */
+  #startsOfEarlierClusters = 0;
   /** How often etcd has started in any Pod. */
   starts = 0;
 
@@ -160,8 +164,33 @@ export class ReleaseChecker {
       }
     } else if (object.kind === 'ConfigMap') {
       this.#onRestores(restoreRecordOf(object), restoreRecordOf(before));
+      this.#onRecord(readRecord(object), readRecord(before));
     } else if (name === `${CLUSTER}-connection` && kind !== 'deleted') {
       this.#onPublished(entryOf(object, 'password'), entryOf(before, 'password'));
+    }
+  }
+
+  #onRecord(now: ObservedRecord, before: ObservedRecord): void {
+    const release = this.#release;
+    if (now.kind !== 'present') {
+      this.#startsOfEarlierClusters = this.starts;
+    }
+    if (
+      now.kind !== 'present' ||
+      before.kind !== 'present' ||
+      before.record.phase !== 'Formed' ||
+      now.record.phase !== 'Forming'
+    ) {
+      return;
+    }
+    note(release, 'started empty');
+    const { clusterId } = before.record;
+    const copies = release.world.kube.volumes.flatMap((volume) => [
+      volume?.data,
+      ...(volume?.discarded ?? []).map(({ data }) => data),
+    ]);
+    if (!release.isEphemeral || copies.some((data) => data?.clusterId === clusterId)) {
+      fail(release, 'survivingDataIsKept', `an empty cluster replaces ${clusterId}`);
     }
   }
 
@@ -199,13 +228,14 @@ export class ReleaseChecker {
       return;
     }
     note(release, before === undefined ? 'password published' : 'password replaced');
-    if (this.starts > 0 && !isRecent(this.#heldAtMs.get(password))) {
+    const hasCluster = this.starts > this.#startsOfEarlierClusters;
+    if (hasCluster && !isRecent(this.#heldAtMs.get(password))) {
       fail(release, 'publishedPasswordWorks', `etcd does not have the published password ${password}`);
     }
     if (this.#retired.delete(password) && !isRecent(this.#namedAtMs.get(password))) {
       fail(release, 'retiredPasswordStaysRetired', `the password ${password} has returned`);
     }
-    if (this.starts > 0) {
+    if (hasCluster) {
       this.#retired.add(before);
     }
   }

@@ -24,6 +24,8 @@ export type Invariant =
   | 'scaleDownKeepsQuorum'
   | 'lateSecretsWork'
   | 'certificateIsUsable'
+  | 'survivingDataIsKept'
+  | 'emptyClusterNeedsPassword'
   | 'releaseConverges';
 
 /** What cannot start or proceed: member Pods, setup Jobs, setup Jobs with a work volume, image pulls, or backup reads. */

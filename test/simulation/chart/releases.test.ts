@@ -18,7 +18,7 @@ const EXPECTED = [
   ],
   ...['timed-out', 'hook-timed-out', 'automatic rollback', 'reverted', 'uninstall', 'rescue'],
   ...['Job evicted', 'password replaced', 'refused for usedNameIsRefused', 'refused for versionFitsData'],
-  ...['refused for certificateIsUsable', 'superseded Job exits'],
+  ...['refused for certificateIsUsable', 'superseded Job exits', 'started empty'],
 ];
 
 describe('simulated releases of the etcd chart', { concurrency: 2 }, () => {

@@ -22,6 +22,10 @@ export type Values = {
   readonly auth: 'none' | 'generated' | 'existingSecret' | { readonly rootPassword: string };
   readonly hasOwnTls: boolean;
   readonly restore: ChartConfig['restore'];
+  /** `persistence.enabled: false`. No action changes it. */
+  readonly isEphemeral?: true;
+  /** The retention policy `whenDeleted: Delete`. */
+  readonly deletesPvcs?: true;
 };
 
 export const DEFAULT_VALUES: Values = {
@@ -51,7 +55,7 @@ export function render(values: Values, revision: number): Manifest {
     config;
   const annotation = {
     ...{ security, templateDigest, claimDigest, rootPasswordSecret, desiredPassword, restore, setupJob },
-    ...{ revision, connectionKeys: {}, flags: {} },
+    ...{ revision, connectionKeys: {}, flags: {}, isEphemeral: values.isEphemeral },
   };
   const labels = { [CLUSTER_LABEL]: CLUSTER };
   const job = (name: string, environment = {}): Json => ({
@@ -71,7 +75,10 @@ export function render(values: Values, revision: number): Manifest {
           annotations: { [TLS_ANNOTATION]: tlsAnnotationOf(tlsModeOf(security)), cpu: `${values.cpu}` },
         },
       },
-      volumeClaimTemplates: [{ metadata: {}, spec: { resources: { requests: { storage: '8Gi' } } } }],
+      volumeClaimTemplates: values.isEphemeral
+        ? []
+        : [{ metadata: {}, spec: { resources: { requests: { storage: '8Gi' } } } }],
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: values.deletesPvcs ? 'Delete' : 'Retain' },
     },
   };
   const password = typeof values.auth === 'string' ? undefined : values.auth.rootPassword;
@@ -80,7 +87,10 @@ export function render(values: Values, revision: number): Manifest {
   return { values, config, hook, objects: [...secrets, set, job(setupJob)] };
 }
 
-function configOf({ size, version, cpu, auth, hasOwnTls, restore }: Values, revision: number): ChartConfig {
+function configOf(
+  { size, version, cpu, auth, hasOwnTls, restore, isEphemeral }: Values,
+  revision: number,
+): ChartConfig {
   const security = hasOwnTls ? 'tls-secret' : auth === 'none' ? 'none' : 'password';
   const isPasswordProvided = auth === 'existingSecret';
   const rootPasswordSecret =
@@ -94,7 +104,7 @@ function configOf({ size, version, cpu, auth, hasOwnTls, restore }: Values, revi
         : { name: `${CLUSTER}-desired-password`, key: 'password' },
     ...{ templateDigest: digestOf([version, cpu, security]).slice(0, 16), claimDigest: 'claim' },
     ...{ tlsSecret: hasOwnTls ? OWN_TLS : '', extraSANs: [], skipsHealthChecks: false, backup: null },
-    ...{ options: {}, flags: {}, connectionKeys: {} },
+    ...{ options: {}, flags: {}, connectionKeys: {}, ...(isEphemeral && { isEphemeral }) },
   };
   return { ...config, security, setupJob: `${CLUSTER}-setup-${digestOf(config).slice(0, 6)}` };
 }

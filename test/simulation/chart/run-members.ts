@@ -7,7 +7,7 @@ import { errorText } from '../../../src/runtime/error-text.ts';
 import type { Agent } from '../agent-state.ts';
 import type { Pod } from '../kube-state.ts';
 import { addressOf } from '../operator/member-objects.ts';
-import { CLUSTER, later, traceLine } from '../operator/stage.ts';
+import { CLUSTER, later, sleep, traceLine } from '../operator/stage.ts';
 import { NAMES } from '../world.ts';
 import { apiOf, authApiOf } from './connections.ts';
 import { isReady, isUpdated, type Release, spawn, waitFor } from './release.ts';
@@ -36,6 +36,9 @@ export function runMembers(release: Release, checker: ReleaseChecker): void {
     return !isTooOld && !world.kube.stranded.has(pod) && secrets.every((each) => store.get('Secret', each));
   };
   const syncing = new WeakSet<Agent>();
+  const started = new WeakSet<Pod>();
+  world.kube.isEphemeralRelease = release.isEphemeral;
+  release.hasStarted = (pod) => !release.isEphemeral || isPlain(tlsOf(pod)) || started.has(pod);
   const tick = (): void => {
     rollOut(release);
     for (const pod of world.kube.pods) {
@@ -45,7 +48,7 @@ export function runMembers(release: Release, checker: ReleaseChecker): void {
         store.edit('Pod', `${CLUSTER}-${ordinal}`, ({ spec }) =>
           Object.assign(spec, { nodeName: `node-${ordinal}` }),
         );
-        spawn(release, isPlain(tlsOf(pod)) ? Promise.resolve() : syncPassword(release, agent));
+        spawn(release, isPlain(tlsOf(pod)) ? Promise.resolve() : syncPassword(release, agent, started));
       }
     }
     later(release, world.random.between(200, 1_000), tick);
@@ -74,7 +77,7 @@ function rollOut(release: Release): void {
 }
 
 /** The same loop as `runPasswordSync`, which opens real connections. */
-async function syncPassword(release: Release, agent: Agent): Promise<void> {
+async function syncPassword(release: Release, agent: Agent, started: WeakSet<Pod>): Promise<void> {
   const { signal } = new AbortController();
   const process = {
     dead: Object.defineProperty(new AbortController().signal, 'aborted', { get: () => !agent.isAlive }),
@@ -86,6 +89,15 @@ async function syncPassword(release: Release, agent: Agent): Promise<void> {
     ...{ cluster: CLUSTER, namespace: CLUSTER, nowMs: () => release.world.nowMs },
     logger: { info: (fields: unknown) => log(JSON.stringify(fields)) },
   });
+  const probe = async (): Promise<void> => {
+    while (release.isEphemeral && agent.isAlive && !started.has(agent.pod)) {
+      await sleep(release, 1_000);
+      if (await sync.mayServeClients(signal).catch(() => false)) {
+        started.add(agent.pod);
+      }
+    }
+  };
+  spawn(release, probe());
   while (agent.isAlive) {
     const status = release.publishers.get(agent)?.status;
     const led = status && ledClusterOf(NAMES, status);

@@ -16,7 +16,13 @@ import { runJobs } from './run-jobs.ts';
 import { runMembers } from './run-members.ts';
 
 const TOOLS = ['helm', 'helm', 'helm-atomic', 'sync', 'sync-prune'] as const;
-const ACTION_NAMES = Object.keys(ACTIONS) as (keyof typeof ACTIONS)[];
+/** An expectation holds only at its place in a fixed story. */
+const ACTION_NAMES = Object.keys(ACTIONS).filter(
+  (name) => !name.startsWith('expect'),
+) as (keyof typeof ACTIONS)[];
+
+/** One in this many random stories has no persistence. */
+const EPHEMERAL_EVERY = 5;
 
 const THEMES: readonly Story['actions'][] = [
   ['restore', 'restore', 'recover', 'withdraw', 'revert', 'blockDownload', 'loseQuorum', 'unblock'],
@@ -40,12 +46,16 @@ export async function runRelease(
   given?: Story,
   trace?: (line: string) => void,
 ): Promise<Omit<RunResult, 'commits'>> {
-  const stage = createStage(seed, { isEphemeral: false, onFact: (fact) => checker.onFact(fact) }, trace);
+  const isEphemeral = given === undefined ? seed % EPHEMERAL_EVERY === 0 : given.values?.isEphemeral === true;
+  const stage = createStage(seed, { isEphemeral, onFact: (fact) => checker.onFact(fact) }, trace);
   const { world } = stage;
   const { random } = world;
   const story = given ?? drawStory(random);
   const release: Release = Object.assign(stage, {
-    ...{ tool: story.tool ?? random.pick(TOOLS), values: { ...DEFAULT_VALUES, ...story.values } },
+    ...{
+      tool: story.tool ?? random.pick(TOOLS),
+      values: { ...DEFAULT_VALUES, ...story.values, ...(isEphemeral && { isEphemeral }) },
+    },
     ...{
       history: [],
       applied: [],
@@ -94,7 +104,7 @@ function drawStory(random: Prng): Story {
   const restore = random.chance(0.15) ? FIRST_RESTORE : null;
   return {
     values: {
-      size: random.pick([1, 3, 3]),
+      size: random.pick([1, 2, 3, 3]),
       version: random.pick(VERSIONS.slice(0, 2)),
       auth,
       restore,

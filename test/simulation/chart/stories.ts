@@ -10,6 +10,7 @@ function story(actions: Story['actions'], values: Partial<Values> = {}, fields: 
 const HELM = { tool: 'helm' } as const;
 const SYNC = { tool: 'sync' } as const;
 const THREE = { size: 3 };
+const EPHEMERAL = { isEphemeral: true, auth: 'generated' } as const;
 const OLD = { version: '3.5.35' };
 
 export const STORIES = {
@@ -82,4 +83,15 @@ export const STORIES = {
     { ...THREE, ...OLD },
     { ...SYNC, before: ['blockSetup'] },
   ),
+  ephemeralPod: story(['replaceAllPods', 'restart'], EPHEMERAL),
+  ephemeralPods: story(['loseQuorum', 'wait', 'replaceAllPods'], { ...THREE, ...EPHEMERAL }),
+  ephemeralPair: story(['settle', 'restart', 'settle', 'expectSameCluster'], { size: 2, ...EPHEMERAL }, HELM),
+  ephemeralRestore: story(['restore', 'settle', 'replaceAllPods', 'reinstall'], EPHEMERAL),
+  ephemeralRollback: story(
+    ['blockDownload', 'restore', 'wait', 'withdraw', 'wait', 'expectSameCluster'],
+    { ...THREE, ...EPHEMERAL },
+    SYNC,
+  ),
+  deletedPvcs: story(['settle', 'reinstall'], { deletesPvcs: true, auth: 'generated' }, HELM),
+  evenSizes: story(['restart', 'restore', 'settle', 'scaleToFour', 'upgrade', 'scaleToTwo'], { size: 2 }),
 } satisfies Record<string, Story>;

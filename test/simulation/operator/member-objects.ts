@@ -201,6 +201,7 @@ function syncPod(stage: Stage, pod: Pod, readyAtMs: Map<Pod, number>): void {
   }
   const ready =
     pod.etcd.kind === 'serving' &&
+    stage.hasStarted?.(pod) !== false &&
     world.nowMs - (readyAtMs.get(pod) ?? Number.NEGATIVE_INFINITY) < PROBE_FAILURES_MAX * PROBE_MS;
   const status = {
     phase: 'Running',

@@ -49,6 +49,8 @@ export type Stage = {
   faults: ActiveFaults;
   /** Whether a fault has removed or stopped a member, so that the quorum may really be lost. */
   mayLoseQuorum: boolean;
+  /** Returns whether the startup probe has succeeded, if it checks more than that etcd serves. */
+  hasStarted?: (pod: Pod) => boolean;
   killOperator: () => void;
 };
 
