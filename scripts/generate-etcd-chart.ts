@@ -3,12 +3,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
-import { renderValuesFile, renderValuesTable } from './chart/render-values.ts';
-import { readValuesSchema } from './chart/values-schema.ts';
-import { BITNAMI_VALUES } from './etcd-chart/bitnami-values.ts';
+import { PORTS } from '../src/resources/ports.ts';
+import { renderValuesFile } from './chart/render-values.ts';
 import { chartParts } from './etcd-chart/parts.ts';
-import { mergeSchemas } from './etcd-chart/schema-builders.ts';
-import { DOCUMENTED_VALUES } from './etcd-chart/values.ts';
+import { buildSchema, listDefaults, listValues, VALUES_TABLE } from './etcd-chart/values/table.ts';
 
 export const ETCD_CHART = 'manifests/charts/etcd';
 
@@ -20,33 +18,70 @@ This Helm chart runs a self-organizing etcd cluster in one namespace, without an
 dependency of other charts. See [Run etcd with Helm](../../../docs/install/etcd-chart.md) and
 [Switch from the Bitnami chart](../../../docs/how-to/switch-from-bitnami.md).
 
-## Values
+## How values are read
 
+- Each value of Bitnami's charts 6 to 12 is [honored](#values), [without effect](#values-without-effect) or [refused](#refused-values). One
+  run of Helm reports all refusals.
+- A value is never refused if it is empty, at Bitnami's default, or in a section that is disabled.
+- Unknown keys are accepted, because a parent chart can read them. The sections \`agent\`, \`tls\`, \`connectionSecret\`, \`backup\`, \`restore\`
+  and \`jobs\` refuse unknown keys.
+- The release notes name the unknown keys and the values without effect. So does the annotation \`etcd.etcd.io/values-notes\` of the
+  StatefulSet, because Helm prints the notes of a dependency only with \`--render-subchart-notes\`.
+- Numbers, booleans and text are converted to each other. A null value selects the default, except that it disables a default feature if it
+  does so in Bitnami's chart. Only \`false\` disables \`persistence.enabled\`.
+- A Helm template in a value is evaluated, except in \`auth.rbac.rootPassword\`. Other text in double braces, such as the template of an
+  alert, stays as it is.
 `;
+
+/** Returns a section of the README. */
+function renderSection(kind: string, heading: string, ...columns: readonly string[]): string {
+  const rows = listValues().filter((row) => row.kind === kind);
+  const lines = rows.map(({ path, default: fallback, description }) => {
+    const shown = fallback === undefined ? '' : `\`${JSON.stringify(fallback)}\``;
+    return [`\`${path}\``, ...(kind === 'honored' ? [shown] : []), description];
+  });
+  const table = [columns, columns.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |\n`);
+  return `\n## ${heading}\n\n${table.join('')}`;
+}
 
 /** Returns the content of each generated file, keyed by its path in the repository. */
 export function renderEtcdChart(): ReadonlyMap<string, string> {
-  const entries = readValuesSchema(JSON.stringify(DOCUMENTED_VALUES));
-  const schema = {
-    $schema: 'http://json-schema.org/draft-07/schema#',
-    ...mergeSchemas(DOCUMENTED_VALUES, BITNAMI_VALUES),
-  };
-  // Strings are quoted, because the names that replace the placeholders could look like numbers.
-  const parts = stringify(chartParts(), {
+  const schema = { $schema: 'http://json-schema.org/draft-07/schema#', ...buildSchema(VALUES_TABLE) };
+  const readme = [
+    README_INTRO,
+    renderSection('honored', 'Values', 'Value', 'Default', 'Description'),
+    renderSection('ignored', 'Values without effect', 'Value', 'Reason'),
+    renderSection('refused', 'Refused values', 'Value', 'Replacement'),
+  ];
+  const source = 'scripts/etcd-chart/values';
+  return new Map([
+    [`${ETCD_CHART}/values.schema.json`, `${JSON.stringify(schema, undefined, 2)}\n`],
+    [`${ETCD_CHART}/values.yaml`, renderValuesFile(listDefaults(VALUES_TABLE), source)],
+    [`${ETCD_CHART}/README.md`, readme.join('')],
+    [`${ETCD_CHART}/files/values-table.yaml`, renderData(VALUES_TABLE, source)],
+    [
+      `${ETCD_CHART}/files/parts.yaml`,
+      withPortPlaceholders(renderData(chartParts(), 'scripts/etcd-chart/parts.ts')),
+    ],
+  ]);
+}
+
+/** Strings are quoted, because the names that replace the placeholders could look like numbers. */
+function renderData(data: object, source: string): string {
+  const text = stringify(data, {
     lineWidth: 0,
     aliasDuplicateObjects: false,
     defaultStringType: 'QUOTE_DOUBLE',
     defaultKeyType: 'PLAIN',
   });
-  return new Map([
-    [`${ETCD_CHART}/values.schema.json`, `${JSON.stringify(schema, undefined, 2)}\n`],
-    [`${ETCD_CHART}/values.yaml`, renderValuesFile(entries, 'scripts/etcd-chart/values.ts')],
-    [`${ETCD_CHART}/README.md`, `${README_INTRO}${renderValuesTable(entries)}`],
-    [
-      `${ETCD_CHART}/files/parts.yaml`,
-      `# Generated from scripts/etcd-chart/parts.ts by \`make manifests\`; do not edit.\n${parts}`,
-    ],
-  ]);
+  return `# Generated from ${source} by \`make manifests\`; do not edit.\n${text}`;
+}
+
+function withPortPlaceholders(text: string): string {
+  return (['client', 'peer', 'metrics'] as const).reduce(
+    (result, name) => result.replaceAll(new RegExp(`\\b${PORTS[name]}\\b`, 'g'), `__PORT_${name}__`),
+    text,
+  );
 }
 
 if (import.meta.main) {

@@ -1,5 +1,6 @@
 /** Builds the parts of the etcd chart with the operator's own builders. The templates add the user's values to them. */
 
+import { REPOSITORY_DEFAULT } from '../../src/api/validation/image-rules.ts';
 import { chartNamesOf, tlsModeOf } from '../../src/chart/config.ts';
 import { storeSecretsOf } from '../../src/chart/take-backup.ts';
 import { chartLeavesOf } from '../../src/chart/write-certificates.ts';
@@ -19,23 +20,29 @@ import { API_VOLUME, tlsVolumes, workVolume } from '../../src/resources/backup/j
 import type { ChartSecurity } from '../../src/resources/chart-annotation.ts';
 import { claimTemplateOf } from '../../src/resources/claim-template.ts';
 import { BACKUP_RESOURCES, RESTORE_RESOURCES } from '../../src/resources/container-resources.ts';
+import { etcdProbesOf, OLDER_PROBE_PATCHES } from '../../src/resources/etcd-probes.ts';
 import { claimNameOf, everyPodNameOf } from '../../src/resources/object-names.ts';
 import type { PodTemplate } from '../../src/resources/pod-template.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';
 import { POD_ADDRESS_VARIABLE, RESTORE_PORT } from '../../src/resources/restore/restore-job-config.ts';
-import { clientService, peerService } from '../../src/resources/services.ts';
+import { peerService } from '../../src/resources/services.ts';
 import { etcdOptionsOf, signingKeyPartsOf } from '../../src/resources/token-signing-key.ts';
 import { resolveStandaloneSpec } from '../generate-standalone.ts';
 import { chartAlerts } from '../monitoring/rule-file.ts';
+import {
+  BITNAMI_IMAGES,
+  IGNORED_VARIABLES,
+  RESOURCE_PRESETS,
+  VARIABLE_REPLACEMENTS,
+} from './bitnami-facts.ts';
 
 const NAME = '__NAME__';
 const NAMESPACE = '__NAMESPACE__';
 const DOMAIN = '__DOMAIN__';
 const NAMES = chartNamesOf(NAME);
 
-/** Older patch releases need other probes. */
-const SUPPORTED_VERSIONS = `>=3.5.19 <3.${Math.max(...SUPPORTED_MINORS) + 1}.0`;
+const SUPPORTED_VERSIONS = `>=3.${Math.min(...SUPPORTED_MINORS)}.0 <3.${Math.max(...SUPPORTED_MINORS) + 1}.0`;
 
 export function chartParts(): object {
   const plain = resolvedFor('none');
@@ -43,11 +50,21 @@ export function chartParts(): object {
   return {
     defaultVersion: formatEtcdVersion(plain.version),
     supportedVersions: SUPPORTED_VERSIONS,
+    olderProbes: OLDER_PROBE_PATCHES.map((patch) => ({
+      versions: `<3.5.${patch}`,
+      probes: etcdProbesOf({ major: 3, minor: 5, patch: patch - 1 }),
+    })),
+    bitnami: {
+      images: BITNAMI_IMAGES,
+      presets: RESOURCE_PRESETS,
+      ignored: IGNORED_VARIABLES,
+      replacements: VARIABLE_REPLACEMENTS,
+    },
+    upstreamRepository: REPOSITORY_DEFAULT,
     extraArgs: [...EXTRA_ARGS.keys()],
     pods: { none: pod('none'), password: pod('password'), tls: pod('tls-generated') },
     claim: claimTemplateOf(plain),
     peerPorts: peerService(resolvedFor('tls-generated')).spec.ports,
-    clientPorts: clientService(plain).spec.ports,
     jobs: jobsOf(plain),
     tlsVolumes: tlsVolumes(NAME, tlsModeOf('tls-generated')),
     jwt: jwtParts(),
@@ -166,6 +183,7 @@ function chartRules(): object {
       ...[rule('statefulsets', [NAME], 'get', 'update', 'delete'), rule('pods', pods, 'get', 'patch')],
     ],
     setup: [...common, rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'get', 'delete')],
+    defrag: [rule('configmaps', [NAMES.formation], 'get')],
     backup: [rule('configmaps', [NAMES.formation], 'get')],
   };
 }

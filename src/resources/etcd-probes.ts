@@ -24,6 +24,9 @@ const LIVENESS_PERIOD_SECONDS = 20;
 const LIVEZ_SINCE_PATCH = 12;
 const LEARNER_UNREADY_SINCE_PATCH = 19;
 
+/** The 3.5 patch releases before which the probes differ, newest first. */
+export const OLDER_PROBE_PATCHES = [LEARNER_UNREADY_SINCE_PATCH, LIVEZ_SINCE_PATCH] as const;
+
 /**
  * Returns the probes of the etcd container. They use the metrics listener, which opens immediately, because the client
  * port is served only with a quorum.

@@ -6,38 +6,10 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { parseAllDocuments } from 'yaml';
-import { ETCD_CHART } from '../../scripts/generate-etcd-chart.ts';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
-import { HELM, PROMTOOL } from '../../scripts/tools/go-tools.ts';
+import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
 import { parseChartConfig } from '../../src/chart/config.ts';
-
-const helm = await ensureGoTool(HELM);
-
-function render(values: object) {
-  const args = [
-    'template',
-    'shop',
-    join(import.meta.dirname, '..', '..', ETCD_CHART),
-    '--namespace=team',
-    '--values=-',
-  ];
-  const text = execFileSync(helm, args, { input: JSON.stringify(values), encoding: 'utf8', stdio: 'pipe' });
-  const objects = parseAllDocuments(text).flatMap((document) => document.toJSON() ?? []);
-  const all = (kind: string) => objects.filter((object) => object.kind === kind);
-  const [set] = all('StatefulSet');
-  const pod = set.spec.template.spec;
-  const variable = (name: string) =>
-    pod.initContainers.at(-1).env.find((each: { name: string }) => each.name === name).value;
-  return {
-    objects,
-    all,
-    set,
-    pod,
-    version: variable('QUORATE_ETCD_VERSION'),
-    options: JSON.parse(variable('QUORATE_ETCD_OPTIONS')),
-  };
-}
+import { render } from './render-etcd-chart.ts';
 
 const quota = (value: string) => ({ name: 'ETCD_QUOTA_BACKEND_BYTES', value });
 
@@ -166,15 +138,11 @@ for (const [values, name] of [
     /auth.token cannot be combined/,
   ],
   [{ auth: { token: { ttl: '0s' } } }, /auth.token.ttl/],
-  [{ sidecars: [] }, /sidecars/],
-  [{ disasterRecovery: { enabled: true } }, /disasterRecovery.enabled/],
   [{ auth: { client: { secureTransport: true } } }, /auth.client.secureTransport/],
-  [{ persistence: { enabled: false } }, /persistence.enabled/],
-  [{ replicaCount: 2 }, /replicaCount/],
-  [{ extraEnvVars: [{ name: 'ETCD_INITIAL_CLUSTER_STATE', value: 'new' }] }, /ETCD_INITIAL_CLUSTER_STATE/],
-  [{ podAnnotations: { a: '{{ .Release.Name }}' } }, /podAnnotations contains a template/],
-  [{ image: { tag: 'latest' } }, /Set version/],
-  [{ image: { tag: '3.5.6-debian-11' } }, /selects etcd 3.5.6/],
+  [{ replicaCount: 11 }, /replicaCount/],
+  [{ extraEnvVars: [{ name: 'ETCD_DATA_DIR', value: '/data' }] }, /ETCD_DATA_DIR/],
+  [{ backup: { encryptionKeySecrte: 'key' } }, /backup.encryptionKeySecrte is unknown/],
+  [{ backup: { s3: { bukcet: 'b' } } }, /backup.s3 must be a map without bukcet and with bucket/],
   [{ restore: { name: 'x' } }, /need a backup store/],
 ] as const) {
   it(`fails with the name of ${JSON.stringify(values)}`, () => assert.throws(() => render(values), name));

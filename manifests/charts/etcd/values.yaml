@@ -1,4 +1,4 @@
-# Generated from scripts/etcd-chart/values.ts by `make manifests`; do not edit.
+# Generated from scripts/etcd-chart/values by `make manifests`; do not edit.
 
 # The number of members. 0 stops the cluster and keeps its data.
 replicaCount: 3
@@ -20,6 +20,8 @@ image:
   pullPolicy: IfNotPresent
   # The names of the image pull Secrets for all Pods.
   pullSecrets: []
+  # Whether to set `logLevel` to `debug`.
+  debug: false
 
 # The sidecar that manages each member. The Jobs use the same image.
 agent:
@@ -39,11 +41,20 @@ agent:
 # Replaces the default resources of etcd: requests of 100m and 128Mi, and limits of 1000m and 1Gi.
 resources: {}
 
+# One of Bitnami’s sizes for etcd, if `resources` is empty. `none` sets no requests or limits.
+resourcesPreset: ""
+
 # The mode of automatic compaction.
 autoCompactionMode: periodic
 
 # How much key history to keep: a duration, or a number of revisions. An empty string disables compaction.
 autoCompactionRetention: 1h
+
+# The log level of etcd. The default is `info`.
+logLevel: ""
+
+# The variable `GOMAXPROCS` of etcd.
+maxProcs: ""
 
 # etcd flags by name, such as `quota-backend-bytes`. Flags that the agent manages are rejected.
 extraArgs: {}
@@ -53,6 +64,8 @@ extraEnvVars: []
 
 # The volumes of the members. These values cannot change after the installation.
 persistence:
+  # If false, each member stores its data in an `emptyDir` volume, which is deleted with the Pod.
+  enabled: true
   # The size of each volume.
   size: 8Gi
   # The StorageClass. The default is that of the Kubernetes cluster, and `-` means none.
@@ -67,6 +80,15 @@ persistence:
   # Annotations for the PVCs.
   annotations: {}
 
+# Whether Kubernetes deletes the PVCs.
+persistentVolumeClaimRetentionPolicy:
+  # If false, the PVCs are always kept.
+  enabled: false
+  # `Delete` deletes the data with the release.
+  whenDeleted: Retain
+  # `Delete` deletes the PVCs of the members that a scale-down removes.
+  whenScaled: Retain
+
 # Skips the checks of images and certificates, and allows an upgrade that could lose the quorum.
 skipHealthChecks: false
 
@@ -76,14 +98,18 @@ auth:
   rbac:
     # Whether to enable authentication.
     create: true
+    # If false, the chart refuses to run without authentication.
+    allowNoneAuthentication: true
     # The password. By default, a password is generated once and stored in the Secret `NAME`.
     rootPassword: ""
-    # A Secret of yours that has the password.
+    # A Secret of yours that has the password. It takes precedence over `rootPassword`.
     existingSecret: ""
     # The key of the password. The default is `etcd-root-password`.
     existingSecretPasswordKey: ""
   # The tokens of clients that use a password. JWTs stay valid when members restart.
   token:
+    # If false, the members issue simple tokens.
+    enabled: true
     # `simple` or `jwt`. The default is `jwt` if `signMethod`, `ttl` or `privateKey.existingSecret` is set, or
     # if Helm finds the Secret `NAME-jwt-token`.
     type: ""
@@ -98,6 +124,40 @@ auth:
     signMethod: ""
     # How long a JWT is valid. The default is `10m`.
     ttl: ""
+  # Bitnami’s TLS for the client port. These values exist only because parent charts read them.
+  client:
+    # Not supported. For a new release, set `tls.enabled` and `tls.existingSecret`. A running release with TLS
+    # needs a live migration to an EtcdCluster (docs/how-to/migrating.md).
+    secureTransport: false
+    # Has no effect. It belongs to `auth.client.secureTransport`.
+    useAutoTLS: false
+    # Has no effect. It belongs to `auth.client.secureTransport`.
+    enableAuthentication: false
+    # Has no effect. It belongs to `auth.client.secureTransport`.
+    existingSecret: ""
+    # Has no effect. It belongs to `auth.client.secureTransport`.
+    certFilename: cert.pem
+    # Has no effect. It belongs to `auth.client.secureTransport`.
+    certKeyFilename: key.pem
+    # Has no effect. It belongs to `auth.client.secureTransport`.
+    caFilename: ""
+  # Bitnami’s TLS for the peer port. These values exist only because parent charts read them.
+  peer:
+    # Not supported. For a new release, set `tls.enabled` and `tls.existingSecret`. A running release with TLS
+    # needs a live migration to an EtcdCluster (docs/how-to/migrating.md).
+    secureTransport: false
+    # Has no effect. It belongs to `auth.peer.secureTransport`.
+    useAutoTLS: false
+    # Has no effect. It belongs to `auth.peer.secureTransport`.
+    enableAuthentication: false
+    # Has no effect. It belongs to `auth.peer.secureTransport`.
+    existingSecret: ""
+    # Has no effect. It belongs to `auth.peer.secureTransport`.
+    certFilename: cert.pem
+    # Has no effect. It belongs to `auth.peer.secureTransport`.
+    certKeyFilename: key.pem
+    # Has no effect. It belongs to `auth.peer.secureTransport`.
+    caFilename: ""
 
 # Mutual TLS for clients and members. Only `extraSANs` can change after the installation.
 tls:
@@ -123,8 +183,17 @@ networkPolicy:
   enabled: true
   # If false, only Pods with the label `NAME-client: "true"` can reach the client port.
   allowExternal: true
+  # The labels of namespaces that can also reach the client port.
+  ingressNSMatchLabels: {}
+  # The labels that Pods in those namespaces must have.
+  ingressNSPodMatchLabels: {}
   # Additional ingress rules.
   extraIngress: []
+  # If false, members can reach only each other, the Jobs, DNS, and the usual ports of the Kubernetes API
+  # (443, 6443 and 8443).
+  allowExternalEgress: true
+  # Additional egress rules, if `allowExternalEgress` is false.
+  extraEgress: []
 
 # Scheduled backups. Set one of `s3`, `gcs`, `azure` and `local`.
 backup:
@@ -132,14 +201,13 @@ backup:
   schedule: ""
   # The time zone of the schedule.
   timeZone: Etc/UTC
-  # An S3 store: `bucket`, `path`, `region`, `endpoint`, `forcePathStyle`, `serverSideEncryption` and
-  # `kmsKeyID`.
+  # An S3 store: `bucket`, `path`, `region`, `endpoint`, `forcePathStyle`, `serverSideEncryption`, `kmsKeyID`.
   s3: {}
-  # A GCS store: `bucket`, `path`, `endpoint` and `kmsKeyName`.
+  # A GCS store: `bucket`, `path`, `endpoint`, `kmsKeyName`.
   gcs: {}
-  # An Azure store: `account`, `container`, `path`, `endpoint` and `encryptionScope`.
+  # An Azure store: `account`, `container`, `path`, `endpoint`, `encryptionScope`.
   azure: {}
-  # A store on an existing PVC: `claimName` and `path`.
+  # A store on an existing PVC: `claimName`, `path`.
   local: {}
   # The Secret with the credentials for the store, under the default key names of an EtcdBackup.
   credentialsSecret: ""
@@ -170,10 +238,159 @@ restore:
   # Recovers from quorum loss with the data of this member, or of the most recent member if set to `Newest`.
   survivor: ""
 
-# Monitoring. etcd always serves its metrics on port 2381, and the agent on port 2386.
+# Bitnami’s values for backups to a PVC, as an alternative to `backup`.
+disasterRecovery:
+  # Whether to take these backups. Only `restore.name` restores one; the chart never does so automatically.
+  enabled: false
+  # The CronJob `NAME-backup`.
+  cronjob:
+    # A cron expression.
+    schedule: "*/30 * * * *"
+    # How many backups to keep.
+    snapshotHistoryLimit: 1
+    # The directory of the backups, where `/snapshots` is the root of the PVC.
+    snapshotsDir: /snapshots
+    # How many successful Jobs to keep.
+    historyLimit: 1
+    # Labels for the Pods of this Job.
+    podLabels: {}
+    # Annotations for the Pods of this Job.
+    podAnnotations: {}
+    # Replaces `nodeSelector` for this Job.
+    nodeSelector: {}
+    # Replaces `tolerations` for this Job.
+    tolerations: []
+  # The PVC for the backups.
+  pvc:
+    # A PVC of yours. By default, the chart creates `NAME-snapshotter`, and never deletes it.
+    existingClaim: ""
+    # The size of `NAME-snapshotter`.
+    size: 2Gi
+    # Its StorageClass, which must support `ReadWriteMany`.
+    storageClassName: nfs
+    # A directory of the PVC to use as its root.
+    subPath: ""
+
+# Scheduled defragmentation of one member at a time.
+defrag:
+  # Whether to defragment.
+  enabled: false
+  # The CronJob `NAME-defrag`.
+  cronjob:
+    # A cron expression.
+    schedule: 0 0 * * *
+    # Whether to suspend the schedule.
+    suspend: false
+    # How many successful Jobs to keep.
+    successfulJobsHistoryLimit: 1
+    # How many failed Jobs to keep.
+    failedJobsHistoryLimit: 1
+    # Labels for the CronJob.
+    labels: {}
+    # Annotations for the CronJob.
+    annotations: {}
+    # Labels for the Pods of this Job.
+    podLabels: {}
+    # Annotations for the Pods of this Job.
+    podAnnotations: {}
+    # Replaces `nodeSelector` for this Job.
+    nodeSelector: {}
+    # Replaces `tolerations` for this Job.
+    tolerations: []
+
+# The Pods of the Jobs.
+jobs:
+  # Replaces the default resources.
+  resources: {}
+  # Labels for these Pods.
+  podLabels: {}
+  # Annotations for these Pods, for example to disable the sidecar of a service mesh.
+  podAnnotations: {}
+
+# Bitnami’s name for the hook `NAME-prepare`.
+preUpgradeJob:
+  # Labels for the Pods of this Job.
+  podLabels: {}
+  # Annotations for the Pods of this Job.
+  podAnnotations: {}
+  # Replaces `nodeSelector` for this Job.
+  nodeSelector: {}
+  # Replaces `tolerations` for this Job.
+  tolerations: []
+
+# The DNS domain of the Kubernetes cluster.
+clusterDomain: cluster.local
+
+# The ports of etcd.
+containerPorts:
+  # The client port. It cannot change after the installation.
+  client: 2379
+  # The peer port. It cannot change after the installation.
+  peer: 2380
+  # The metrics port, if `metrics.useSeparateEndpoint` is true.
+  metrics: 9090
+
+# The Service `NAME`, which clients use.
+service:
+  # Whether to create the Service. `NAME-connection` names it in either case.
+  enabled: true
+  # The type of the Service.
+  type: ClusterIP
+  # Annotations for the Service.
+  annotations: {}
+  # The ports of the Service.
+  ports:
+    # The client port.
+    client: 2379
+    # The peer port. A `NodePort` or `LoadBalancer` has it only if `nodePorts.peer` is set.
+    peer: 2380
+    # The metrics port, if `metrics.useSeparateEndpoint` is true.
+    metrics: 9090
+  # Node ports, for the other types.
+  nodePorts:
+    # The node port for clients.
+    client: ""
+    # The node port for the peer port.
+    peer: ""
+    # The node port for metrics.
+    metrics: ""
+  # Replaces the port name `client` in both Services.
+  clientPortNameOverride: ""
+  # Replaces the port name `peer` in both Services.
+  peerPortNameOverride: ""
+  # Replaces the port name `metrics` in both Services.
+  metricsPortNameOverride: ""
+  # Additional ports, for example of a sidecar.
+  extraPorts: []
+  # A fixed address, or `None`.
+  clusterIP: ""
+  # External addresses of the Service.
+  externalIPs: []
+  # `Cluster` or `Local`, for the other types.
+  externalTrafficPolicy: ""
+  # The address of the load balancer.
+  loadBalancerIP: ""
+  # The class of the load balancer.
+  loadBalancerClass: ""
+  # The networks that the load balancer accepts.
+  loadBalancerSourceRanges: []
+  # `None` or `ClientIP`.
+  sessionAffinity: ""
+  # The settings of the session affinity.
+  sessionAffinityConfig: {}
+  # The Service `NAME-headless`.
+  headless:
+    # Annotations for that Service.
+    annotations: {}
+
+# Monitoring. etcd serves its metrics on port 2381, and the agent on port 2386.
 metrics:
   # Whether to add the `prometheus.io` annotations to the Pods.
   enabled: false
+  # Replaces or extends those annotations.
+  podAnnotations: {}
+  # Whether to serve the metrics of etcd on `containerPorts.metrics` instead, and through the Service.
+  useSeparateEndpoint: false
   # A PodMonitor for the Prometheus Operator.
   podMonitor:
     # Whether to create the PodMonitor.
@@ -208,8 +425,8 @@ nameOverride: ""
 # Replaces `NAME`.
 fullnameOverride: ""
 
-# The DNS domain of the Kubernetes cluster.
-clusterDomain: cluster.local
+# Replaces the namespace of the release.
+namespaceOverride: ""
 
 # Labels for all objects.
 commonLabels: {}
@@ -217,24 +434,8 @@ commonLabels: {}
 # Annotations for all objects.
 commonAnnotations: {}
 
-# The Service `NAME`, which clients use.
-service:
-  # The type of the Service.
-  type: ClusterIP
-  # Annotations for the Service.
-  annotations: {}
-  # Node ports, for the other types.
-  nodePorts:
-    # The node port for clients.
-    client: ""
-  # The class of the load balancer.
-  loadBalancerClass: ""
-  # The networks that the load balancer accepts.
-  loadBalancerSourceRanges: []
-  # The Service `NAME-headless`.
-  headless:
-    # Annotations for that Service.
-    annotations: {}
+# Additional objects of the release.
+extraDeploy: []
 
 # The PodDisruptionBudget. By default, one member can be unavailable.
 pdb:
@@ -254,7 +455,19 @@ podAnnotations: {}
 # Whether members prefer (`soft`) or require (`hard`) different nodes.
 podAntiAffinityPreset: soft
 
-# Replaces the affinity of the members.
+# Whether members prefer (`soft`) or require (`hard`) the same node.
+podAffinityPreset: ""
+
+# The nodes of the members.
+nodeAffinityPreset:
+  # Whether members prefer (`soft`) or require (`hard`) these nodes.
+  type: ""
+  # A label of the nodes.
+  key: ""
+  # The accepted values of that label.
+  values: []
+
+# Replaces the affinity of the members, and the presets.
 affinity: {}
 
 # Replaces the default constraint, which prefers different zones.
@@ -269,17 +482,77 @@ tolerations: []
 # The PriorityClass of all Pods.
 priorityClassName: ""
 
+# The scheduler of all Pods.
+schedulerName: ""
+
+# The RuntimeClass of all Pods.
+runtimeClassName: ""
+
+# Entries for `/etc/hosts` in the member Pods.
+hostAliases: []
+
+# Whether the containers of a member share their process namespace.
+shareProcessNamespace: false
+
 # The time that a member has to leave the cluster. The default is 60.
 terminationGracePeriodSeconds: ""
 
-# If neither this nor `containerSecurityContext` is enabled, or on OpenShift, the chart sets no IDs.
+# The liveness probe of etcd.
+livenessProbe:
+  # Whether to use the probe.
+  enabled: true
+
+# The readiness probe of etcd.
+readinessProbe:
+  # Whether to use the probe.
+  enabled: true
+
+# Replaces the liveness probe. If it runs a command, or uses a port that etcd does not serve, only its timing
+# is used.
+customLivenessProbe: {}
+
+# Replaces the readiness probe. If it runs a command, or uses a port that etcd does not serve, only its timing
+# is used.
+customReadinessProbe: {}
+
+# Additional init containers, which run before the agent.
+initContainers: []
+
+# Additional containers.
+sidecars: []
+
+# Additional volumes of the member Pods.
+extraVolumes: []
+
+# Additional mounts of the etcd container.
+extraVolumeMounts: []
+
+# Additional PVC templates. They cannot change after the installation.
+extraVolumeClaimTemplates: []
+
+# The ServiceAccount of the members. It gets the Role of the agents, which can read the root password.
+serviceAccount:
+  # Whether to create the ServiceAccount that `name` names.
+  create: true
+  # Its name. If empty or `default`, the chart creates `NAME-agent`.
+  name: ""
+  # Labels for the ServiceAccount.
+  labels: {}
+  # Annotations for the ServiceAccount.
+  annotations: {}
+
+# Whether containers other than the agent get the token of the ServiceAccount.
+automountServiceAccountToken: false
+
+# Other keys are passed to the Pods. If neither this nor `containerSecurityContext` is enabled, or on
+# OpenShift, the chart sets no IDs.
 podSecurityContext:
-  # Whether to set `fsGroup`.
+  # Whether to apply these values.
   enabled: true
   # The group that owns the volumes.
   fsGroup: 1001
 
-# The user of all containers.
+# The IDs and `seLinuxOptions` apply to all containers. Other keys are passed to the etcd container.
 containerSecurityContext:
   # See `podSecurityContext`.
   enabled: true
@@ -292,14 +565,20 @@ containerSecurityContext:
 volumePermissions:
   # Whether to change the owner of the volume.
   enabled: false
-  # The `registry`, `repository` and `tag` of an image that has `chown`.
-  image: {}
-
-# The Pods of the Jobs.
-jobs:
-  # Replaces the default resources.
+  # An image that has `chown`. Without a tag or a digest, and instead of Bitnami’s withdrawn images, the agent
+  # image is used.
+  image:
+    # Replaces the registry in `repository`.
+    registry: ""
+    # The repository of the image.
+    repository: ""
+    # The tag.
+    tag: ""
+    # A digest to use instead of the tag.
+    digest: ""
+    # The pull policy.
+    pullPolicy: IfNotPresent
+    # Additional image pull Secrets.
+    pullSecrets: []
+  # The resources of the container. The default is those of the agent.
   resources: {}
-  # Labels for these Pods.
-  podLabels: {}
-  # Annotations for these Pods, for example to disable the sidecar of a service mesh.
-  podAnnotations: {}

@@ -1,6 +1,148 @@
 # Generated from scripts/etcd-chart/parts.ts by `make manifests`; do not edit.
 defaultVersion: "3.6.16"
-supportedVersions: ">=3.5.19 <3.8.0"
+supportedVersions: ">=3.5.0 <3.8.0"
+olderProbes:
+  - versions: "<3.5.19"
+    probes:
+      startupProbe:
+        httpGet:
+          path: "/started?wait=20s"
+          port: 2382
+        periodSeconds: 1
+        timeoutSeconds: 25
+        failureThreshold: 31536000
+      livenessProbe:
+        httpGet:
+          path: "/livez"
+          port: __PORT_metrics__
+        periodSeconds: 20
+        timeoutSeconds: 15
+        failureThreshold: 30
+      readinessProbe:
+        httpGet:
+          path: "/readyz"
+          port: 2382
+        periodSeconds: 1
+        timeoutSeconds: 2
+        failureThreshold: 3
+  - versions: "<3.5.12"
+    probes:
+      startupProbe:
+        httpGet:
+          path: "/started?wait=20s"
+          port: 2382
+        periodSeconds: 1
+        timeoutSeconds: 25
+        failureThreshold: 31536000
+      livenessProbe:
+        tcpSocket:
+          port: __PORT_metrics__
+        periodSeconds: 20
+        timeoutSeconds: 15
+        failureThreshold: 30
+      readinessProbe:
+        httpGet:
+          path: "/readyz"
+          port: 2382
+        periodSeconds: 1
+        timeoutSeconds: 2
+        failureThreshold: 3
+bitnami:
+  images:
+    repository: "bitnamilegacy/etcd"
+    versions: "<=3.5.21 || >=3.6.0 <=3.6.4"
+    lastTag: "3.6.4-debian-12-r3"
+    floatingTags:
+      "3": "3.6.4"
+      latest: "3.6.4"
+      "3.6": "3.6.4"
+      "3.5": "3.5.21"
+  presets:
+    none: {}
+    nano:
+      requests:
+        cpu: "100m"
+        memory: "128Mi"
+        ephemeral-storage: "50Mi"
+      limits:
+        cpu: "150m"
+        memory: "192Mi"
+        ephemeral-storage: "2Gi"
+    micro:
+      requests:
+        cpu: "250m"
+        memory: "256Mi"
+        ephemeral-storage: "50Mi"
+      limits:
+        cpu: "375m"
+        memory: "384Mi"
+        ephemeral-storage: "2Gi"
+    small:
+      requests:
+        cpu: "500m"
+        memory: "512Mi"
+        ephemeral-storage: "50Mi"
+      limits:
+        cpu: "750m"
+        memory: "768Mi"
+        ephemeral-storage: "2Gi"
+    medium:
+      requests:
+        cpu: "500m"
+        memory: "1024Mi"
+        ephemeral-storage: "50Mi"
+      limits:
+        cpu: "750m"
+        memory: "1536Mi"
+        ephemeral-storage: "2Gi"
+    large:
+      requests:
+        cpu: "1"
+        memory: "2048Mi"
+        ephemeral-storage: "50Mi"
+      limits:
+        cpu: "1500m"
+        memory: "3072Mi"
+        ephemeral-storage: "2Gi"
+    xlarge:
+      requests:
+        cpu: "1"
+        memory: "3072Mi"
+        ephemeral-storage: "50Mi"
+      limits:
+        cpu: "3"
+        memory: "6144Mi"
+        ephemeral-storage: "2Gi"
+    2xlarge:
+      requests:
+        cpu: "1"
+        memory: "3072Mi"
+        ephemeral-storage: "50Mi"
+      limits:
+        cpu: "6"
+        memory: "12288Mi"
+        ephemeral-storage: "2Gi"
+  ignored:
+    cluster-domain: "the agents manage the members"
+    disable-prestop: "the agents manage the members"
+    disable-store-member-id: "the agents manage the members"
+    initial-cluster-state: "the agents manage the members"
+    initial-cluster-token: "the agents manage the members"
+    on-k8s: "the agents manage the members"
+    initial-corrupt-check: "the corruption checks are always on"
+    compact-hash-check-enabled: "the corruption checks are always on"
+    logger: "etcd always logs to standard error"
+    log-outputs: "etcd always logs to standard error"
+    listen-client-http-urls: "etcd serves HTTP and gRPC on its client port"
+    snapshot-history-limit: "disasterRecovery.cronjob.snapshotHistoryLimit limits the backups"
+  replacements:
+    root-password: "Use auth.rbac.rootPassword or auth.rbac.existingSecret."
+    listen-client-urls: "Use containerPorts.client."
+    listen-peer-urls: "Use containerPorts.peer."
+    listen-metrics-urls: "Use metrics.useSeparateEndpoint and containerPorts.metrics."
+    advertise-client-urls: "Members advertise the names of their Pods. Remove it, and give clients fixed endpoints."
+    enable-v2: "The v2 API is not available. Move its clients and data to the v3 API, and remove it."
+upstreamRepository: "quay.io/coreos/etcd"
 extraArgs:
   - "auth-token"
   - "auth-token-ttl"
@@ -144,11 +286,11 @@ pods:
             - name: "QUORATE_HOST_TEMPLATE"
               value: "{fqdn}"
             - name: "QUORATE_CLIENT_PORT"
-              value: "2379"
+              value: "__PORT_client__"
             - name: "QUORATE_PEER_PORT"
-              value: "2380"
+              value: "__PORT_peer__"
             - name: "QUORATE_METRICS_PORT"
-              value: "2381"
+              value: "__PORT_metrics__"
             - name: "QUORATE_AGENT_PORT"
               value: "2382"
             - name: "QUORATE_VOLUME"
@@ -187,13 +329,13 @@ pods:
           workingDir: "/"
           ports:
             - name: "client"
-              containerPort: 2379
+              containerPort: __PORT_client__
               protocol: "TCP"
             - name: "peer"
-              containerPort: 2380
+              containerPort: __PORT_peer__
               protocol: "TCP"
             - name: "metrics"
-              containerPort: 2381
+              containerPort: __PORT_metrics__
               protocol: "TCP"
           resources:
             requests:
@@ -223,14 +365,14 @@ pods:
           livenessProbe:
             httpGet:
               path: "/livez"
-              port: 2381
+              port: __PORT_metrics__
             periodSeconds: 20
             timeoutSeconds: 15
             failureThreshold: 30
           readinessProbe:
             httpGet:
               path: "/readyz"
-              port: 2381
+              port: __PORT_metrics__
             periodSeconds: 1
             timeoutSeconds: 2
             failureThreshold: 3
@@ -390,11 +532,11 @@ pods:
             - name: "QUORATE_HOST_TEMPLATE"
               value: "{fqdn}"
             - name: "QUORATE_CLIENT_PORT"
-              value: "2379"
+              value: "__PORT_client__"
             - name: "QUORATE_PEER_PORT"
-              value: "2380"
+              value: "__PORT_peer__"
             - name: "QUORATE_METRICS_PORT"
-              value: "2381"
+              value: "__PORT_metrics__"
             - name: "QUORATE_AGENT_PORT"
               value: "2382"
             - name: "QUORATE_CLIENT_SCHEME"
@@ -447,13 +589,13 @@ pods:
           workingDir: "/"
           ports:
             - name: "client"
-              containerPort: 2379
+              containerPort: __PORT_client__
               protocol: "TCP"
             - name: "peer"
-              containerPort: 2380
+              containerPort: __PORT_peer__
               protocol: "TCP"
             - name: "metrics"
-              containerPort: 2381
+              containerPort: __PORT_metrics__
               protocol: "TCP"
           resources:
             requests:
@@ -486,14 +628,14 @@ pods:
           livenessProbe:
             httpGet:
               path: "/livez"
-              port: 2381
+              port: __PORT_metrics__
             periodSeconds: 20
             timeoutSeconds: 15
             failureThreshold: 30
           readinessProbe:
             httpGet:
               path: "/readyz"
-              port: 2381
+              port: __PORT_metrics__
             periodSeconds: 1
             timeoutSeconds: 2
             failureThreshold: 3
@@ -682,11 +824,11 @@ pods:
             - name: "QUORATE_HOST_TEMPLATE"
               value: "{fqdn}"
             - name: "QUORATE_CLIENT_PORT"
-              value: "2379"
+              value: "__PORT_client__"
             - name: "QUORATE_PEER_PORT"
-              value: "2380"
+              value: "__PORT_peer__"
             - name: "QUORATE_METRICS_PORT"
-              value: "2381"
+              value: "__PORT_metrics__"
             - name: "QUORATE_AGENT_PORT"
               value: "2382"
             - name: "QUORATE_CLIENT_SCHEME"
@@ -741,13 +883,13 @@ pods:
           workingDir: "/"
           ports:
             - name: "client"
-              containerPort: 2379
+              containerPort: __PORT_client__
               protocol: "TCP"
             - name: "peer"
-              containerPort: 2380
+              containerPort: __PORT_peer__
               protocol: "TCP"
             - name: "metrics"
-              containerPort: 2381
+              containerPort: __PORT_metrics__
               protocol: "TCP"
           resources:
             requests:
@@ -783,14 +925,14 @@ pods:
           livenessProbe:
             httpGet:
               path: "/livez"
-              port: 2381
+              port: __PORT_metrics__
             periodSeconds: 20
             timeoutSeconds: 15
             failureThreshold: 30
           readinessProbe:
             httpGet:
               path: "/readyz"
-              port: 2381
+              port: __PORT_metrics__
             periodSeconds: 1
             timeoutSeconds: 2
             failureThreshold: 3
@@ -900,15 +1042,15 @@ claim:
         storage: "10Gi"
 peerPorts:
   - name: "peer"
-    port: 2380
+    port: __PORT_peer__
     protocol: "TCP"
     appProtocol: "etcd-server"
   - name: "client"
-    port: 2379
+    port: __PORT_client__
     protocol: "TCP"
     appProtocol: "etcd-client"
   - name: "metrics"
-    port: 2381
+    port: __PORT_metrics__
     protocol: "TCP"
     appProtocol: "http"
   - name: "agent"
@@ -919,11 +1061,6 @@ peerPorts:
     port: 2383
     protocol: "TCP"
     appProtocol: "https"
-clientPorts:
-  - name: "client"
-    port: 2379
-    protocol: "TCP"
-    appProtocol: "etcd-client"
 jobs:
   plain:
     backoffLimit: 6
@@ -1530,6 +1667,15 @@ rules:
       verbs:
         - "get"
         - "delete"
+  defrag:
+    - apiGroups:
+        - ""
+      resources:
+        - "configmaps"
+      resourceNames:
+        - "__NAME__-formation"
+      verbs:
+        - "get"
   backup:
     - apiGroups:
         - ""

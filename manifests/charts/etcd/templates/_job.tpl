@@ -1,21 +1,24 @@
-{{/* The spec of a Job. Takes `root`, `task`, which is prepare, setup or backup, and optionally `revision`. */}}
+{{/* The spec of a Job. Takes `root`, `task`, which is prepare, setup, backup or defrag, and optionally `revision`. */}}
 {{- define "etcd.job" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $name := include "etcd.fullname" $root -}}
-{{- $parts := include "etcd.parts" $root | fromYaml -}}
+{{- $parts := deepCopy (pick $root.Parts "jobs" "tlsVolumes" "storeSecrets" "paths") -}}
 {{- $restores := and (eq .task "setup") (not (empty $values.restore.name)) -}}
 {{- $job := get $parts.jobs ($restores | ternary "restore" (eq .task "prepare" | ternary "prepare" "plain")) -}}
 {{- $spec := $job.template.spec -}}
 {{- $container := first $spec.containers -}}
 {{- with $values.jobs.resources }}{{ $_ := set $container "resources" . }}{{ end -}}
 {{- include "etcd.applyCommonValues" (dict "root" $root "spec" $spec) -}}
+{{- $own := get (dict "prepare" $values.preUpgradeJob "backup" $values.disasterRecovery.cronjob "defrag" $values.defrag.cronjob) .task | default (dict "podLabels" dict "podAnnotations" dict) -}}
+{{- range $field, $value := pick $own "nodeSelector" "tolerations" }}{{ with $value }}{{ $_ := set $spec $field . }}{{ end }}{{ end -}}
+{{- with $own.activeDeadlineSeconds }}{{ $_ := set $job "activeDeadlineSeconds" . }}{{ end -}}
 {{- if eq .task "prepare" }}{{ include "etcd.adaptHook" (dict "root" $root "job" $job) }}{{ end -}}
 {{- $usesStore := and (or $restores (eq .task "backup")) (include "etcd.store" $root) -}}
 
 {{- /* The labels differ from those of the operator's Jobs, because an operator would clean up such Pods. */ -}}
 {{- $labels := dict "app.kubernetes.io/name" (printf "etcd-%s" .task) "app.kubernetes.io/instance" $root.Release.Name "etcd.etcd.io/chart-job" $name (printf "%s-client" $name) "true" -}}
-{{- $_ := set $job.template "metadata" (dict "labels" (merge $labels $values.jobs.podLabels $values.commonLabels) "annotations" $values.jobs.podAnnotations) -}}
+{{- $_ := set $job.template "metadata" (dict "labels" (merge $labels $own.podLabels $values.jobs.podLabels $values.commonLabels) "annotations" (merge dict $own.podAnnotations $values.jobs.podAnnotations)) -}}
 {{- $account := printf "%s-%s" $name .task -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}
 {{- $_ := set $container "command" (append (initial $container.command) (printf "chart-%s" .task)) -}}
@@ -51,7 +54,9 @@
 {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" .volume.name "mountPath" .mountPath "readOnly" (not .isWritable))) -}}
 {{- end -}}
 {{- range $spec.volumes -}}
-{{- if .ephemeral -}}
+{{- if and .ephemeral (not $values.persistence.enabled) -}}
+{{- $_ := set (unset . "ephemeral") "emptyDir" dict -}}
+{{- else if .ephemeral -}}
 {{- $work := .ephemeral.volumeClaimTemplate.spec -}}
 {{- range $field, $value := pick (include "etcd.claim" $root | fromYaml).spec "resources" "storageClassName" }}{{ $_ := set $work $field $value }}{{ end -}}
 {{- end -}}
@@ -90,23 +95,29 @@
 {{- define "etcd.account" -}}
 {{- $name := printf "%s-%s" (include "etcd.fullname" .root) .task -}}
 {{- $metadata := include "etcd.metadata" (dict "root" .root "suffix" (printf "-%s" .task) "annotations" .annotations) -}}
-{{- $all := (include "etcd.parts" .root | fromYaml).rules -}}
+{{- $all := .root.Parts.rules -}}
 {{- $rules := get $all .task -}}
 {{- $secrets := list (include "etcd.desiredPassword" .root | fromJson).name -}}
-{{- if eq .task "backup" -}}
+{{- if has .task (list "backup" "defrag") -}}
 {{- $secrets = list -}}
 {{- else if ne .task "agent" -}}
-{{- $secrets = concat $secrets (list .root.Values.tls.existingSecret (include "etcd.token" .root | fromJson).privateKey.existingSecret) -}}
+{{- $secrets = concat $secrets (list .root.Values.tls.existingSecret .root.Values.auth.token.privateKey.existingSecret) -}}
 {{- else if ne (include "etcd.security" .root) "none" -}}
 {{- $rules = concat $rules $all.password -}}
 {{- end -}}
 {{- with compact $secrets -}}
 {{- $rules = append $rules (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" . "verbs" (list "get")) -}}
 {{- end -}}
+{{- $account := dict "root" .root "name" $name "annotations" .annotations "create" true -}}
+{{- if eq .task "agent" -}}
+{{- $account = merge (dict "root" .root "name" (include "etcd.serviceAccountName" .root)) .root.Values.serviceAccount -}}
+{{- end -}}
+{{- if or $account.create (eq $account.name $name) -}}
 apiVersion: v1
 kind: ServiceAccount
-metadata: {{- $metadata | nindent 2 }}
+metadata: {{- include "etcd.metadata" $account | nindent 2 }}
 automountServiceAccountToken: false
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -118,7 +129,7 @@ kind: RoleBinding
 metadata: {{- $metadata | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $name }}}
 subjects:
-  {{- range list $name .otherAccount | compact | uniq }}
+  {{- range list $account.name .otherAccount | compact | uniq }}
   - {kind: ServiceAccount, name: {{ quote . }}, namespace: {{ quote $.root.Release.Namespace }}}
   {{- end }}
 {{- end -}}

@@ -1,16 +1,23 @@
-{{/* The name of the StatefulSet and of the client Service. It follows the same rules as in the Bitnami chart. */}}
-{{- define "etcd.fullname" -}}
-{{- $chart := .Values.nameOverride | default .Chart.Name -}}
-{{- $name := .Values.fullnameOverride | default (contains $chart .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $chart)) -}}
-{{- if not (regexMatch "^[a-z]([-a-z0-9]{0,43}[a-z0-9])?$" $name) -}}
-{{- fail (printf "The name %s must be a DNS label of at most 45 characters that starts with a letter. Set fullnameOverride." $name) -}}
-{{- end -}}
-{{- $name -}}
+{{/* Parent charts call the templates for names with values that `etcd.init` has not read. */}}
+{{- define "etcd.name" -}}
+{{- include "etcd.text" .Values.nameOverride | default .Chart.Name | trimSuffix "-" -}}
 {{- end -}}
 
-{{/* The parts that `make manifests` generates with the operator's builders, for this release. */}}
+{{- define "etcd.chart" -}}
+{{- printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" -}}
+{{- end -}}
+
+{{/* The name of the StatefulSet and of the client Service. It follows the same rules as in the Bitnami chart. */}}
+{{- define "etcd.fullname" -}}
+{{- $chart := include "etcd.name" . -}}
+{{- include "etcd.text" .Values.fullnameOverride | default (contains $chart .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $chart)) | trunc 63 | trimSuffix "-" -}}
+{{- end -}}
+
+{{/* The parts that `make manifests` generates with the operator's builders. .Parts has them for reading. */}}
 {{- define "etcd.parts" -}}
-{{- .Files.Get "files/parts.yaml" | replace "__NAME__" (include "etcd.fullname" .) | replace "__NAMESPACE__" .Release.Namespace | replace "__DOMAIN__" .Values.clusterDomain -}}
+{{- $text := .Files.Get "files/parts.yaml" -}}
+{{- range $name, $port := .Values.containerPorts }}{{ $text = replace (printf "__PORT_%s__" $name) (toString $port) $text }}{{ end -}}
+{{- $text | replace "__NAME__" (include "etcd.fullname" .) | replace "__NAMESPACE__" .Release.Namespace | replace "__DOMAIN__" .Values.clusterDomain -}}
 {{- end -}}
 
 {{/* One label selects the members, so that the Pods of a Bitnami release can get it without losing their own. */}}
@@ -18,39 +25,30 @@
 etcd.etcd.io/cluster: {{ include "etcd.fullname" . | quote }}
 {{- end -}}
 
+{{/* As in the Bitnami chart, the user's labels can replace the name, the instance and the component. */}}
 {{- define "etcd.labels" -}}
-{{- $own := dict "app.kubernetes.io/name" (.Values.nameOverride | default .Chart.Name) "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/component" "etcd" "app.kubernetes.io/managed-by" .Release.Service "etcd.etcd.io/cluster" (include "etcd.fullname" .) -}}
-{{- merge $own .Values.commonLabels | toYaml -}}
+{{- $usual := dict "app.kubernetes.io/name" (include "etcd.name" .) "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/component" "etcd" -}}
+{{- merge (dict "app.kubernetes.io/managed-by" .Release.Service "etcd.etcd.io/cluster" (include "etcd.fullname" .)) .Values.commonLabels $usual | toYaml -}}
 {{- end -}}
 
-{{/* Takes `root`, and optionally `suffix`, `namespace`, `labels` and `annotations`. */}}
+{{/* Takes `root`, and optionally `suffix` or `name`, `namespace`, `labels` and `annotations`. */}}
 {{- define "etcd.metadata" -}}
-name: {{ printf "%s%s" (include "etcd.fullname" .root) (.suffix | default "") | quote }}
+name: {{ .name | default (print (include "etcd.fullname" .root) (.suffix | default "")) | quote }}
 namespace: {{ .namespace | default .root.Release.Namespace | quote }}
-{{- $chart := dict "helm.sh/chart" (printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_") }}
+{{- $chart := dict "helm.sh/chart" (include "etcd.chart" .root) }}
 labels: {{- merge (include "etcd.labels" .root | fromYaml) $chart (.labels | default dict) | toYaml | nindent 2 }}
 {{- with merge dict (.annotations | default dict) .root.Values.commonAnnotations }}
 annotations: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}
 
-{{/* Takes `root`, and `image` with `repository`, `tag` and optionally `registry` and `digest`. */}}
-{{- define "etcd.image" -}}
-{{- $registry := dig "imageRegistry" "" (.root.Values.global | default dict) | default .image.registry -}}
-{{- $repository := .image.repository -}}
-{{- if $registry -}}
-{{- $repository = printf "%s/%s" $registry (regexReplaceAll "^[^/]*[.:][^/]*/" $repository "") -}}
-{{- end -}}
-{{- $repository }}{{ if .image.digest }}@{{ .image.digest }}{{ else }}:{{ .image.tag }}{{ end -}}
+{{/* The ServiceAccount of the members. The default ServiceAccount must not get their permissions. */}}
+{{- define "etcd.serviceAccountName" -}}
+{{- without (list .Values.serviceAccount.name) "default" | first | default (printf "%s-agent" (include "etcd.fullname" .)) -}}
 {{- end -}}
 
-{{- define "etcd.etcdImage" -}}
-{{- $tag := .Values.image.tag | default (printf "v%s" (include "etcd.version" .)) -}}
-{{- include "etcd.image" (dict "root" . "image" (merge (dict "tag" $tag) .Values.image)) -}}
-{{- end -}}
-
-{{- define "etcd.agentImage" -}}
-{{- include "etcd.image" (dict "root" . "image" (merge dict .Values.agent.image (dict "tag" .Chart.AppVersion))) -}}
+{{- define "etcd.clientProtocol" -}}
+{{- .Values.tls.enabled | empty | ternary "http" "https" -}}
 {{- end -}}
 
 {{/* The Secret with the root password, and its key. */}}

@@ -1,9 +1,8 @@
 {{/* The image pull Secrets, as JSON. */}}
 {{- define "etcd.pullSecrets" -}}
-{{- $global := .Values.global | default dict -}}
 {{- $secrets := list -}}
-{{- range concat ($global.imagePullSecrets | default list) .Values.image.pullSecrets (dig "image" "pullSecrets" list .Values.volumePermissions) -}}
-{{- $secrets = append $secrets (kindIs "string" . | ternary (dict "name" .) .) -}}
+{{- range concat .Values.global.imagePullSecrets .Values.image.pullSecrets .Values.volumePermissions.image.pullSecrets -}}
+{{- with include "etcd.text" (kindIs "map" . | ternary . (dict "name" .)).name }}{{ $secrets = append $secrets (dict "name" .) }}{{ end -}}
 {{- end -}}
 {{- uniq $secrets | toJson -}}
 {{- end -}}
@@ -13,25 +12,27 @@
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $spec := .spec -}}
-{{- $global := $values.global | default dict -}}
 {{- range $field := list "nodeSelector" "tolerations" "priorityClassName" "schedulerName" "runtimeClassName" -}}
 {{- with get $values $field }}{{ $_ := set $spec $field . }}{{ end -}}
 {{- end -}}
 {{- with include "etcd.pullSecrets" $root | fromJsonArray }}{{ $_ := set $spec "imagePullSecrets" . }}{{ end -}}
 {{- /* All containers of a Pod use the same files, so they must run as the same user. */ -}}
-{{- $adapt := dig "compatibility" "openshift" "adaptSecurityContext" "auto" $global -}}
+{{- $adapt := $values.global.compatibility.openshift.adaptSecurityContext | default "auto" -}}
 {{- $isOpenShift := or (eq $adapt "force") (and (eq $adapt "auto") ($root.Capabilities.APIVersions.Has "security.openshift.io/v1")) -}}
 {{- $context := omit $spec.securityContext "runAsUser" "runAsGroup" "fsGroup" -}}
-{{- if and (not $isOpenShift) (or $values.podSecurityContext.enabled $values.containerSecurityContext.enabled) -}}
-{{- range $field, $value := pick $values.containerSecurityContext "runAsUser" "runAsGroup" "runAsNonRoot" }}{{ $_ := set $context $field $value }}{{ end -}}
-{{- if $values.podSecurityContext.enabled -}}
-{{- range $field, $value := omit $values.podSecurityContext "enabled" }}{{ $_ := set $context $field $value }}{{ end -}}
+{{- $given := dict -}}
+{{- if or $values.podSecurityContext.enabled $values.containerSecurityContext.enabled $values.image.isBitnami -}}
+{{- $given = pick $values.containerSecurityContext "runAsUser" "runAsGroup" "runAsNonRoot" "seLinuxOptions" -}}
 {{- end -}}
+{{- if $values.podSecurityContext.enabled }}{{ range $field, $value := omit $values.podSecurityContext "enabled" }}{{ $_ := set $given $field $value }}{{ end }}{{ end -}}
+{{- range $field, $value := $isOpenShift | ternary (omit $given "runAsUser" "runAsGroup" "fsGroup") $given -}}
+{{- if not (has (toJson $value) (list "null" "{}" "[]")) }}{{ $_ := set $context $field $value }}{{ end -}}
 {{- end -}}
+{{- if eq (toJson $context.runAsUser) "0" }}{{ $_ := set $context "runAsNonRoot" false }}{{ end -}}
 {{- $_ := set $spec "securityContext" $context -}}
 {{- range concat ($spec.initContainers | default list) $spec.containers -}}
 {{- $isEtcd := eq .name "etcd" -}}
-{{- $_ := set . "image" (include ($isEtcd | ternary "etcd.etcdImage" "etcd.agentImage") $root) -}}
+{{- $_ := set . "image" ($isEtcd | ternary $values.image.name (include "etcd.agentImage" $root)) -}}
 {{- $_ := set . "imagePullPolicy" ($isEtcd | ternary $values.image.pullPolicy $values.agent.image.pullPolicy) -}}
 {{- end -}}
 {{- end -}}
@@ -39,48 +40,31 @@
 {{/* The template of the member Pods. It must not depend on replicaCount, or scaling would restart all members. */}}
 {{- define "etcd.pod" -}}
 {{- $values := .Values -}}
-{{- range $field := list "podLabels" "podAnnotations" "commonLabels" "commonAnnotations" "affinity" "nodeSelector" "topologySpreadConstraints" "extraEnvVars" "auth" "persistence" -}}
-{{- if contains "{{" (get $values $field | toJson) }}{{ fail (printf "%s contains a template, which this chart does not evaluate." $field) }}{{ end -}}
-{{- end -}}
 {{- $security := include "etcd.security" . -}}
-{{- $pod := get (include "etcd.parts" . | fromYaml).pods (hasPrefix "tls-" $security | ternary "tls" $security) -}}
+{{- $pod := get .Parts.pods (hasPrefix "tls-" $security | ternary "tls" $security) | deepCopy -}}
 {{- $spec := $pod.spec -}}
 {{- $agent := first $spec.initContainers -}}
 {{- $etcd := first $spec.containers -}}
-{{- $version := include "etcd.version" . -}}
 {{- include "etcd.applyCommonValues" (dict "root" . "spec" $spec) -}}
 
-{{- $_ := set $pod.metadata "labels" (merge (dict "app.kubernetes.io/version" $version) (include "etcd.labels" . | fromYaml) $values.podLabels) -}}
-{{- $scrape := $values.metrics.enabled | ternary (dict "prometheus.io/scrape" "true" "prometheus.io/port" "2381") dict -}}
-{{- $_ := merge $pod.metadata.annotations $values.podAnnotations $scrape -}}
+{{- $own := merge (dict "app.kubernetes.io/version" $values.version "app.kubernetes.io/managed-by" .Release.Service) (include "etcd.selector" . | fromYaml) -}}
+{{- $_ := set $pod.metadata "labels" (merge $own $values.podLabels (include "etcd.labels" . | fromYaml)) -}}
+{{- $scrape := merge dict $values.metrics.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" (toString $values.containerPorts.metrics)) -}}
+{{- $_ := merge $pod.metadata.annotations $values.podAnnotations ($values.metrics.enabled | ternary $scrape dict) -}}
+{{- $_ := set $spec "serviceAccountName" (include "etcd.serviceAccountName" .) -}}
+{{- range $field := list "automountServiceAccountToken" "hostAliases" "shareProcessNamespace" }}{{ with get $values $field }}{{ $_ := set $spec $field . }}{{ end }}{{ end -}}
 
-{{- $grace := $values.terminationGracePeriodSeconds | default $spec.terminationGracePeriodSeconds | int -}}
+{{- $grace := atoi $values.terminationGracePeriodSeconds | default $spec.terminationGracePeriodSeconds | int -}}
 {{- $_ := set $spec "terminationGracePeriodSeconds" $grace -}}
-{{- $settings := dict "QUORATE_ETCD_VERSION" $version "QUORATE_ETCD_OPTIONS" (include "etcd.options" . | replace "$" "\\u0024") "QUORATE_GRACE_SECONDS" (toString $grace) -}}
+{{- $settings := dict "QUORATE_ETCD_VERSION" $values.version "QUORATE_ETCD_OPTIONS" (include "etcd.options" . | replace "$" "\\u0024") "QUORATE_GRACE_SECONDS" (toString $grace) -}}
 {{- range $agent.env }}{{ if hasKey $settings .name }}{{ $_ := set . "value" (get $settings .name) }}{{ end }}{{ end -}}
 {{- if ne $security "none" }}{{ $_ := set $agent "env" (append $agent.env (dict "name" "QUORATE_SYNC_PASSWORD" "value" "true")) }}{{ end -}}
+{{- if not $values.persistence.enabled -}}
+{{- $_ := set $agent "env" (append $agent.env (dict "name" "QUORATE_EPHEMERAL" "value" "true")) -}}
+{{- $_ := set $spec "volumes" (append $spec.volumes (dict "name" "data" "emptyDir" dict)) -}}
+{{- end -}}
 {{- with $values.agent.resources }}{{ $_ := set $agent "resources" . }}{{ end -}}
-{{- with $values.resources }}{{ $_ := set $etcd "resources" . }}{{ end -}}
-{{- $env := list -}}
-{{- with $values.maxProcs }}{{ $env = append $env (dict "name" "GOMAXPROCS" "value" (include "etcd.text" .)) }}{{ end -}}
-{{- range $values.extraEnvVars }}{{ if not (hasPrefix "ETCD_" .name) }}{{ $env = append $env . }}{{ end }}{{ end -}}
-{{- with $env }}{{ $_ := set $etcd "env" . }}{{ end -}}
-{{- range $probe := list "livenessProbe" "readinessProbe" -}}
-{{- range $field, $value := omit (get $values $probe | default dict) "enabled" }}{{ $_ := set (get $etcd $probe) $field $value }}{{ end -}}
-{{- end -}}
-
-{{- $members := dict "matchLabels" (include "etcd.selector" . | fromYaml) -}}
-{{- range $spec.topologySpreadConstraints }}{{ $_ := set . "labelSelector" $members }}{{ end -}}
-{{- with $values.topologySpreadConstraints }}{{ $_ := set $spec "topologySpreadConstraints" . }}{{ end -}}
-{{- $term := (first $spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution).podAffinityTerm -}}
-{{- $_ := set $term "labelSelector" $members -}}
-{{- if $values.affinity -}}
-{{- $_ := set $spec "affinity" $values.affinity -}}
-{{- else if eq $values.podAntiAffinityPreset "hard" -}}
-{{- $_ := set $spec.affinity "podAntiAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $term)) -}}
-{{- else if not $values.podAntiAffinityPreset -}}
-{{- $_ := unset $spec "affinity" -}}
-{{- end -}}
+{{- include "etcd.applyScheduling" (dict "root" . "spec" $spec) -}}
 
 {{- /* The user's Secret is mounted directly, so that a renewed certificate needs no upgrade. */ -}}
 {{- range $spec.volumes -}}
@@ -92,7 +76,7 @@
 {{- end -}}
 
 {{- with include "etcd.signingKey" . | default "{}" | fromJson -}}
-{{- $jwt := (include "etcd.parts" $ | fromYaml).jwt -}}
+{{- $jwt := deepCopy $.Parts.jwt -}}
 {{- $secret := (first (first $jwt.volumes).projected.sources).secret -}}
 {{- $_ := set $secret "name" .name -}}
 {{- $_ := set (first $secret.items) "key" .key -}}
@@ -100,21 +84,97 @@
 {{- $_ := set $etcd "volumeMounts" (concat $etcd.volumeMounts $jwt.mounts) -}}
 {{- end -}}
 
-{{- if $values.volumePermissions.enabled -}}
-{{- $owner := printf "%d:%d" (int $values.containerSecurityContext.runAsUser) (int $values.podSecurityContext.fsGroup) -}}
-{{- $data := first $etcd.volumeMounts -}}
-{{- $image := required "volumePermissions.enabled needs volumePermissions.image, with a repository and a tag." ($values.volumePermissions.image | default nil) -}}
-{{- $chown := dict "name" "volume-permissions" "image" (include "etcd.image" (dict "root" . "image" $image)) "imagePullPolicy" ($image.pullPolicy | default "IfNotPresent") "command" (list "chown" "-R" $owner $data.mountPath) "volumeMounts" (list $data) "resources" $agent.resources "securityContext" (dict "runAsUser" 0 "runAsNonRoot" false) -}}
-{{- $_ := set $spec "initContainers" (prepend $spec.initContainers $chown) -}}
-{{- end -}}
+{{- include "etcd.adaptContainer" (dict "root" . "spec" $spec) -}}
+{{- include "etcd.addContainers" (dict "root" . "spec" $spec) -}}
 {{- toYaml $pod -}}
+{{- end -}}
+
+{{/* Takes `root`, and the `spec` of a member, which it modifies. */}}
+{{- define "etcd.applyScheduling" -}}
+{{- $values := .root.Values -}}
+{{- $members := dict "matchLabels" (include "etcd.selector" .root | fromYaml) -}}
+{{- range .spec.topologySpreadConstraints }}{{ $_ := set . "labelSelector" $members }}{{ end -}}
+{{- with $values.topologySpreadConstraints }}{{ $_ := set $.spec "topologySpreadConstraints" . }}{{ end -}}
+{{- $preferred := first .spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution -}}
+{{- $_ := set $preferred.podAffinityTerm "labelSelector" $members -}}
+{{- $affinity := dict -}}
+{{- range $field, $preset := dict "podAntiAffinity" $values.podAntiAffinityPreset "podAffinity" $values.podAffinityPreset -}}
+{{- if eq $preset "hard" }}{{ $_ := set $affinity $field (dict "requiredDuringSchedulingIgnoredDuringExecution" (list $preferred.podAffinityTerm)) }}{{ end -}}
+{{- if eq $preset "soft" }}{{ $_ := set $affinity $field (dict "preferredDuringSchedulingIgnoredDuringExecution" (list $preferred)) }}{{ end -}}
+{{- end -}}
+{{- with $values.nodeAffinityPreset -}}
+{{- $term := dict "matchExpressions" (list (dict "key" .key "operator" "In" "values" .values)) -}}
+{{- if eq .type "hard" }}{{ $_ := set $affinity "nodeAffinity" (dict "requiredDuringSchedulingIgnoredDuringExecution" (dict "nodeSelectorTerms" (list $term))) }}{{ end -}}
+{{- if eq .type "soft" }}{{ $_ := set $affinity "nodeAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 1 "preference" $term))) }}{{ end -}}
+{{- end -}}
+{{- $_ := unset .spec "affinity" -}}
+{{- with $values.affinity | default $affinity }}{{ $_ := set $.spec "affinity" . }}{{ end -}}
+{{- end -}}
+
+{{/* Adds the user's containers and volumes. Takes `root`, and the `spec` of a member, which it modifies. */}}
+{{- define "etcd.addContainers" -}}
+{{- $root := .root -}}
+{{- $values := $root.Values -}}
+{{- $spec := .spec -}}
+{{- $first := $values.initContainers -}}
+{{- if and $values.volumePermissions.enabled $values.persistence.enabled -}}
+{{- $first = append $first (include "etcd.volumePermissions" . | fromYaml) -}}
+{{- end -}}
+{{- $_ := set $spec "initContainers" (concat $first $spec.initContainers) -}}
+{{- $_ := set $spec "containers" (concat $spec.containers $values.sidecars) -}}
+{{- $_ := set $spec "volumes" (concat $spec.volumes $values.extraVolumes) -}}
+{{- $volumes := $values.persistence.enabled | ternary (list "data") list -}}
+{{- range $spec.volumes }}{{ $volumes = append $volumes (toString .name) }}{{ end -}}
+{{- range $values.extraVolumeClaimTemplates }}{{ if kindIs "map" .metadata }}{{ $volumes = append $volumes (toString .metadata.name) }}{{ end }}{{ end -}}
+{{- $containers := list -}}
+{{- range concat $spec.initContainers $spec.containers -}}
+{{- $containers = append $containers (toString .name) -}}
+{{- range kindIs "slice" .volumeMounts | ternary .volumeMounts list -}}
+{{- $name := (kindIs "map" . | ternary . dict).name | toString -}}
+{{- if has $name $volumes -}}
+{{- else if eq $name "empty-dir" -}}
+{{- $volumes = append $volumes $name -}}
+{{- $_ := set $spec "volumes" (append $spec.volumes (dict "name" $name "emptyDir" dict)) -}}
+{{- else -}}
+{{- include "etcd.refuse" (list $root "extraVolumeMounts, sidecars or initContainers mounts the volume %s, which the Pods do not have. Add it to extraVolumes." $name) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- range $key, $names := dict "extraVolumes" $volumes "sidecars or initContainers" $containers -}}
+{{- if ne (len $names) (uniq $names | len) }}{{ include "etcd.refuse" (list $root "%s repeats one of the names %s. Use another name." $key (uniq $names | join ", ")) }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The init container that changes the owner of the volume. Takes `root` and `spec`. */}}
+{{- define "etcd.volumePermissions" -}}
+{{- $values := .root.Values -}}
+{{- $agent := first .spec.initContainers -}}
+{{- $data := first $agent.volumeMounts -}}
+{{- $owner := list (int $values.containerSecurityContext.runAsUser) (int $values.podSecurityContext.fsGroup) -}}
+{{- $image := $values.volumePermissions.image -}}
+{{- $repository := include "etcd.repository" (dict "root" .root "image" $image) -}}
+{{- $container := dict "volumeMounts" (list $data) "resources" ($values.volumePermissions.resources | default $agent.resources) "securityContext" (dict "runAsUser" 0 "runAsNonRoot" false) -}}
+{{- if and $image.repository (or $image.tag $image.digest) (not (and (include "etcd.isOnDockerHub" $repository) (regexMatch "(^|/)bitnami/" $repository))) -}}
+{{- $_ := merge $container (dict "name" "volume-permissions" "image" (include "etcd.image" (dict "root" .root "image" $image)) "imagePullPolicy" $image.pullPolicy "command" (list "chown" "-R" (join ":" $owner) $data.mountPath)) -}}
+{{- else -}}
+{{- $script := printf "for (const file of ['.', ...fs.readdirSync('.', {recursive: true})]) fs.lchownSync(file, %s)" (join ", " $owner) -}}
+{{- $_ := merge $container (pick $agent "image" "imagePullPolicy") (dict "name" "volume-owner" "workingDir" $data.mountPath "command" (list (first $agent.command) "--eval" $script)) -}}
+{{- end -}}
+{{- toYaml $container -}}
+{{- end -}}
+
+{{/* The PVC templates as YAML documents, or nothing. They are immutable, and the hook compares the digest of this text. */}}
+{{- define "etcd.claims" -}}
+{{- if .Values.persistence.enabled -}}
+{{- include "etcd.claim" . }}{{ range .Values.extraVolumeClaimTemplates }}{{ print "\n---\n" (toYaml .) }}{{ end -}}
+{{- end -}}
 {{- end -}}
 
 {{/* The template of the PVCs. It is immutable, so it must not depend on the version of the chart. */}}
 {{- define "etcd.claim" -}}
 {{- $values := .Values.persistence -}}
-{{- $global := .Values.global | default dict -}}
-{{- $claim := (include "etcd.parts" . | fromYaml).claim -}}
+{{- $global := .Values.global -}}
+{{- $claim := deepCopy .Parts.claim -}}
 {{- $_ := set $claim.metadata "labels" (merge (include "etcd.selector" . | fromYaml) $values.labels) -}}
 {{- $_ := merge $claim.metadata.annotations $values.annotations -}}
 {{- $_ := set $claim.spec "accessModes" ($values.accessMode | empty | ternary $values.accessModes (list $values.accessMode)) -}}

@@ -1,5 +1,6 @@
+{{- include "etcd.init" . -}}
 {{- if eq (include "etcd.security" .) "tls-cert-manager" }}
-{{- range $leaf, $spec := (include "etcd.parts" . | fromYaml).certificates }}
+{{- range $leaf, $spec := deepCopy .Parts.certificates }}
 {{- $_ := set $spec "issuerRef" (merge dict $.Values.tls.issuerRef $spec.issuerRef) }}
 {{- if eq $leaf "server" }}
 {{- range $.Values.tls.extraSANs }}

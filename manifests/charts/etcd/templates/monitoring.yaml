@@ -1,3 +1,4 @@
+{{- include "etcd.init" . -}}
 {{- $name := include "etcd.fullname" . -}}
 {{- $monitor := .Values.metrics.podMonitor -}}
 {{- if $monitor.enabled }}
@@ -10,14 +11,14 @@ spec:
     matchLabels: {{- include "etcd.selector" . | nindent 6 }}
   podMetricsEndpoints:
     {{- /* kube-prometheus-stack applies its control plane rules to every job with "etcd" in its name. */}}
-    {{- range $job, $port := dict "quorate-member" 2381 "quorate-agent" 2386 }}
+    {{- range $job, $port := dict "quorate-member" .Values.containerPorts.metrics "quorate-agent" 2386 }}
     - port: metrics
       interval: {{ quote $monitor.interval }}
       {{- with $monitor.scrapeTimeout }}
       scrapeTimeout: {{ quote . }}
       {{- end }}
       relabelings:
-        - {sourceLabels: [__address__], regex: "(.+):2381", targetLabel: __address__, replacement: "$1:{{ $port }}"}
+        - {sourceLabels: [__address__], regex: "(.+):{{ $.Values.containerPorts.metrics }}", targetLabel: __address__, replacement: "$1:{{ $port }}"}
         - {targetLabel: job, replacement: {{ $job }}}
         - {targetLabel: cluster, replacement: {{ quote $name }}}
         - {targetLabel: etcd_cluster, replacement: {{ quote $name }}}
@@ -30,9 +31,9 @@ spec:
 {{- $rule := .Values.metrics.prometheusRule }}
 {{- if $rule.enabled }}
 {{- $alerts := list }}
-{{- range (include "etcd.parts" . | fromYaml).alerts }}
+{{- range deepCopy .Parts.alerts }}
 {{- if or $.Values.backup.schedule (ne .alert "EtcdBackupStale") }}
-{{- $_ := set .annotations "runbook_url" (replace "docs/runbooks" ($rule.runbooks | default "docs/runbooks") .annotations.runbook_url) }}
+{{- $_ := set .annotations "runbook_url" (replace "docs/runbooks" $rule.runbooks .annotations.runbook_url) }}
 {{- $alerts = append $alerts . }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- include "etcd.init" . -}}
 {{- /* The hook cannot start if its pull Secret comes with this release. The setup Job then does the work of a first install. */ -}}
 {{- $events := "pre-install,pre-upgrade,pre-rollback" -}}
 {{- range include "etcd.pullSecrets" . | fromJsonArray -}}
@@ -8,7 +9,6 @@
 {{- $first := merge (dict "helm.sh/hook-weight" "-20") $hook -}}
 {{ include "etcd.account" (dict "root" . "task" "prepare" "annotations" $first) }}
 {{- with .Values.auth.rbac.rootPassword }}
-{{- if $.Values.auth.rbac.existingSecret }}{{ fail "Set only one of auth.rbac.rootPassword and auth.rbac.existingSecret." }}{{ end }}
 ---
 apiVersion: v1
 kind: Secret

@@ -1,3 +1,4 @@
+{{- include "etcd.init" . -}}
 {{- /* This is not a hook. With --wait, a hook would wait for applications that cannot start until it has run. */ -}}
 {{- $name := include "etcd.fullname" . -}}
 {{ include "etcd.account" (dict "root" . "task" "setup" "otherAccount" .Values.backup.serviceAccountName) }}

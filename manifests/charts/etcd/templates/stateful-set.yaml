@@ -1,3 +1,4 @@
+{{- include "etcd.init" . -}}
 {{ include "etcd.account" (dict "root" . "task" "agent") }}
 {{- with .Values.auth.rbac.rootPassword }}
 ---
@@ -10,7 +11,9 @@ data:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {{- include "etcd.metadata" (dict "root" . "annotations" (dict "etcd.etcd.io/chart" (merge (include "etcd.annotation" . | fromJson) (include "etcd.revision" . | fromJson) | toJson))) | nindent 2 }}
+{{- $annotations := dict "etcd.etcd.io/chart" (merge (include "etcd.annotation" . | fromJson) (include "etcd.revision" . | fromJson) | toJson) }}
+{{- with .Notes }}{{ $_ := set $annotations "etcd.etcd.io/values-notes" (join "\n" . | trunc 16000) }}{{ end }}
+metadata: {{- include "etcd.metadata" (dict "root" . "annotations" $annotations) | nindent 2 }}
 spec:
   replicas: {{ int .Values.replicaCount }}
   serviceName: {{ include "etcd.fullname" . }}-headless
@@ -19,8 +22,12 @@ spec:
   selector:
     matchLabels: {{- include "etcd.selector" . | nindent 6 }}
   template: {{- include "etcd.pod" . | nindent 4 }}
-  volumeClaimTemplates:
-    - {{- include "etcd.claim" . | nindent 6 }}
+  {{- if .Values.persistence.enabled }}
+  volumeClaimTemplates: {{- prepend .Values.extraVolumeClaimTemplates (include "etcd.claim" . | fromYaml) | toYaml | nindent 4 }}
+  {{- if .Values.persistentVolumeClaimRetentionPolicy.enabled }}
+  persistentVolumeClaimRetentionPolicy: {{ omit .Values.persistentVolumeClaimRetentionPolicy "enabled" | toJson }}
+  {{- end }}
+  {{- end }}
 {{- if .Values.pdb.create }}
 ---
 apiVersion: policy/v1
@@ -28,12 +35,11 @@ kind: PodDisruptionBudget
 metadata: {{- include "etcd.metadata" (dict "root" .) | nindent 2 }}
 spec:
   {{- if .Values.pdb.minAvailable }}
-  minAvailable: {{ toJson .Values.pdb.minAvailable }}
+  minAvailable: {{ .Values.pdb.minAvailable }}
   {{- else }}
-  maxUnavailable: {{ .Values.pdb.maxUnavailable | default 1 | toJson }}
+  maxUnavailable: {{ .Values.pdb.maxUnavailable | default 1 }}
   {{- end }}
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {{- include "etcd.selector" . | nindent 6 }}
-{{- if and .Values.pdb.minAvailable .Values.pdb.maxUnavailable }}{{ fail "Set only one of pdb.minAvailable and pdb.maxUnavailable." }}{{ end }}
 {{- end }}

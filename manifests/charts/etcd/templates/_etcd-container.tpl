@@ -1,0 +1,78 @@
+{{/* Applies the values for the etcd container. Takes `root`, and the Pod's `spec`, which it modifies. */}}
+{{- define "etcd.adaptContainer" -}}
+{{- $root := .root -}}
+{{- $values := $root.Values -}}
+{{- $spec := .spec -}}
+{{- $etcd := first $spec.containers -}}
+{{- if or $values.resources $values.resourcesPreset -}}
+{{- $_ := set $etcd "resources" ($values.resources | default (get $root.Parts.bitnami.presets $values.resourcesPreset)) -}}
+{{- end -}}
+{{- if $values.containerSecurityContext.enabled -}}
+{{- range $field, $value := omit $values.containerSecurityContext "enabled" "runAsUser" "runAsGroup" "runAsNonRoot" "seLinuxOptions" -}}
+{{- $_ := set $etcd.securityContext $field $value -}}
+{{- end -}}
+{{- end -}}
+{{- include "etcd.adaptProbes" (dict "root" $root "etcd" $etcd) -}}
+
+{{- $env := list -}}
+{{- if $values.image.isBitnami -}}
+{{- /* Scripts that run in Bitnami's image expect its variables and its writable directories. */ -}}
+{{- range $name, $path := dict "MY_POD_NAME" "metadata.name" "MY_POD_IP" "status.podIP" -}}
+{{- $env = append $env (dict "name" $name "valueFrom" (dict "fieldRef" (dict "fieldPath" $path))) -}}
+{{- end -}}
+{{- $env = append $env (dict "name" "MY_STS_NAME" "value" (include "etcd.fullname" $root)) -}}
+{{- if $values.auth.rbac.create -}}
+{{- $secret := dict "name" (include "etcd.secretName" $root) "key" (include "etcd.secretPasswordKey" $root) "optional" true -}}
+{{- $env = append $env (dict "name" "ETCD_ROOT_PASSWORD" "valueFrom" (dict "secretKeyRef" $secret)) -}}
+{{- end -}}
+{{- $mounts := list (dict "name" "data" "mountPath" "/bitnami/etcd") (dict "name" "empty-dir" "mountPath" "/tmp" "subPath" "tmp-dir") -}}
+{{- range $values.extraVolumeMounts }}{{ if eq (toString .mountPath | clean) "/tmp" }}{{ $mounts = list (first $mounts) }}{{ end }}{{ end -}}
+{{- $_ := set $etcd "volumeMounts" (concat $etcd.volumeMounts $mounts) -}}
+{{- end -}}
+{{- with $values.maxProcs }}{{ $env = append $env (dict "name" "GOMAXPROCS" "value" .) }}{{ end -}}
+{{- range $values.extraEnvVars -}}
+{{- $name := include "etcd.text" .name -}}
+{{- if not $name -}}
+{{- include "etcd.refuse" (list $root "Each item of extraEnvVars must have a name.") -}}
+{{- else if not (hasPrefix "ETCD_" $name) -}}
+{{- /* Server-side apply rejects a name that is listed twice. */ -}}
+{{- range $env }}{{ if eq .name $name }}{{ $env = without $env . }}{{ end }}{{ end -}}
+{{- $env = append $env (dict "name" $name (empty .valueFrom | ternary "value" "valueFrom") (.valueFrom | default (include "etcd.text" .value))) -}}
+{{- end -}}
+{{- end -}}
+{{- with $env }}{{ $_ := set $etcd "env" . }}{{ end -}}
+
+{{- range $values.extraVolumeMounts -}}
+{{- if regexMatch "^(/bitnami|/(bitnami|var/lib)/etcd(/data(/.*)?)?)$" (toString .mountPath | clean) -}}
+{{- include "etcd.refuse" (list $root "extraVolumeMounts puts the data of etcd on another volume (%v). Use persistence. A running release needs a live migration to an EtcdCluster." .mountPath) -}}
+{{- end -}}
+{{- end -}}
+{{- $_ := set $etcd "volumeMounts" (concat $etcd.volumeMounts $values.extraVolumeMounts) -}}
+{{- end -}}
+
+{{/* Takes `root`, and the container `etcd`, which it modifies. */}}
+{{- define "etcd.adaptProbes" -}}
+{{- $root := .root -}}
+{{- $values := $root.Values -}}
+{{- $etcd := .etcd -}}
+{{- range $root.Parts.olderProbes -}}
+{{- if semverCompare .versions $values.version }}{{ range $name, $probe := .probes }}{{ $_ := set $etcd $name (deepCopy $probe) }}{{ end }}{{ end -}}
+{{- end -}}
+{{- $ports := concat (keys $values.containerPorts) (values $values.containerPorts | toStrings) -}}
+{{- range $name := list "livenessProbe" "readinessProbe" -}}
+{{- $custom := get $values (print "custom" (title $name)) -}}
+{{- $handler := $custom.httpGet | default $custom.tcpSocket | default $custom.grpc -}}
+{{- if and (kindIs "map" $handler) (has (include "etcd.text" $handler.port) $ports) -}}
+{{- $_ := set $etcd $name $custom -}}
+{{- else if or $custom (get $values $name).enabled -}}
+{{- if $custom -}}
+{{- include "etcd.note" (list $root "Only the timing of custom%s is used, because the probe runs a command or does not use a port of etcd." (title $name)) -}}
+{{- end -}}
+{{- range $field, $value := pick ($custom | default (get $values $name)) "initialDelaySeconds" "periodSeconds" "timeoutSeconds" "successThreshold" "failureThreshold" -}}
+{{- if not (kindIs "invalid" $value) }}{{ $_ := set (get $etcd $name) $field $value }}{{ end -}}
+{{- end -}}
+{{- else -}}
+{{- $_ := unset $etcd $name -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,5 @@
+{{- include "etcd.init" . -}}
+{{- range .Values.extraDeploy }}
+---
+{{ kindIs "string" . | ternary . (toYaml .) }}
+{{- end }}
