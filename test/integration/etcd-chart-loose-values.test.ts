@@ -45,7 +45,7 @@ for (const value of ODD_VALUES) {
     findRefusals(fill(VALUES_TABLE, value, (path) => path.includes('.')));
     // A refusal stops Helm before it renders the objects, so the refused values are removed until none is left.
     let removed =
-      'extraDeploy restore. backup. tls. containerPorts. nameOverride namespaceOverride global.imageRegistry image. ';
+      'extraDeploy restore. backup. tls. containerPorts. nameOverride fullnameOverride namespaceOverride auth.rbac.allow global.imageRegistry image. ';
     const isOdd = (path: string, row: Row) =>
       row.kind === 'honored' &&
       !removed.split(/[\s,]+/).some((word) => word.length > 3 && path.startsWith(word));

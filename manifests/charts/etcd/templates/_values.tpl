@@ -32,7 +32,7 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 
 {{/* Formats a scalar. Helm would format a large integer with an exponent. */}}
 {{- define "etcd.text" -}}
-{{- if kindIs "invalid" . }}{{ else if and (kindIs "float64" .) (eq (floor .) .) }}{{ int64 . }}{{ else }}{{ . }}{{ end -}}
+{{- if kindIs "invalid" . }}{{ else if and (kindIs "float64" .) (eq (floor .) .) }}{{ printf "%.0f" . }}{{ else }}{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* Reads `given` into `result`. Takes `root`, `row`, `prefix`, and `isOff` if a section above is disabled. */}}
@@ -69,11 +69,12 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- end -}}
 {{- end -}}
 
+{{/* Sets `result` to whether the value is set. */}}
 {{- define "etcd.checkUnsupported" -}}
 {{- $given := .given -}}
-{{- $isUsual := or (empty $given) (eq (toJson $given) "\"false\"") -}}
-{{- range .row.usual }}{{ $isUsual = or $isUsual (eq (toJson . | trimAll "\"") (toJson $given | trimAll "\"")) }}{{ end -}}
 {{- $_ := set . "result" (not (or (empty $given) (eq (toJson $given) "\"false\""))) -}}
+{{- $isUsual := not .result -}}
+{{- range .row.usual }}{{ $isUsual = or $isUsual (eq (toJson . | trimAll "\"") (toJson $given | trimAll "\"")) }}{{ end -}}
 {{- if or $isUsual .isOff -}}
 {{- else if eq .row.kind "refused" -}}
 {{- include "etcd.refuse" (list .root "%s is not supported. %s" .path .row.description) -}}
@@ -87,7 +88,7 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- $row := .row -}}
 {{- $none := get (dict "text" "" "integer" nil "boolean" (hasKey $row "default" | ternary false nil) "map" dict "object" dict "texts" list "list" list "any" list) $row.type -}}
 {{- $_ := set . "result" (hasKey $row "default" | ternary $row.default $none) -}}
-{{- if or (kindIs "invalid" .given) (has (toJson .given) (list "\"\"" "{}" "[]")) -}}
+{{- if or (kindIs "invalid" .given) (has (toJson .given) (list "\"\"" "{}" "[]" (eq $row.type "boolean" | ternary "" "false"))) -}}
 {{- if and $row.isNullable .hasSiblings }}{{ $_ := set . "result" $none }}{{ end -}}
 {{- else if not .isOff -}}
 {{- $call := dict "root" .root "value" .given "row" $row -}}
@@ -96,7 +97,7 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- if not $expected }}{{ $expected = include "etcd.checkRules" $call }}{{ end -}}
 {{- if not $expected -}}
 {{- $_ := set . "result" $call.value -}}
-{{- else if not (has (toJson $call.value) (list "\"\"" "false")) -}}
+{{- else if ne (toJson $call.value) "\"\"" -}}
 {{- include "etcd.refuse" (list .root "%s must be %s." .path $expected) -}}
 {{- end -}}
 {{- end -}}
