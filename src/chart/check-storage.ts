@@ -21,10 +21,12 @@ export function checkStoredSettings(config: ChartConfig, release: ReleaseFacts):
 /** An agent calls all members on its own client port. The members publish their client URLs at each start. */
 export function checkClientPort(config: ChartConfig, { annotation, pods }: ReleaseFacts): string | undefined {
   const { client } = portsOf(annotation ?? config);
-  const remedy = config.isEphemeral ? ', which deletes the data' : '';
+  const remedy = config.isEphemeral
+    ? 'uninstall the release, which deletes the data'
+    : 'upgrade with replicaCount=0';
   return client === portsOf(config).client || config.size === 0 || pods.length === 0
     ? undefined
-    : `The client port cannot change while members run, because the agents could not reach the other members. Set containerPorts.client=${client}, and change service.ports.client instead. Or first upgrade with replicaCount=0${remedy}, and wait until the Pods are gone.`;
+    : `The client port cannot change while members run, because the agents could not reach the other members. Set containerPorts.client=${client}, and change service.ports.client instead. Or first ${remedy}, and wait until the Pods are gone.`;
 }
 
 export function checkVolumes(config: ChartConfig, release: ReleaseFacts): string | undefined {
@@ -61,7 +63,7 @@ export function describeDataLoss(
   { isEphemeral, size, templateDigest }: ChartConfig,
   { annotation, pods }: ReleaseFacts,
 ): string | undefined {
-  const replacesAll = size === 0 || (size === 1 && annotation?.templateDigest !== templateDigest);
+  const replacesAll = size === 1 && annotation?.templateDigest !== templateDigest;
   return isEphemeral && replacesAll && pods.length > 0
     ? 'This change deletes the last Pod that has the data. All data will be lost, because persistence.enabled is false.'
     : undefined;

@@ -19,7 +19,7 @@ import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
 import { checkOldStatefulSet, handOverPods, surveyOldCluster } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
-import { findTruncatedPassword, writeSecrets } from './write-secrets.ts';
+import { writeSecrets } from './write-secrets.ts';
 import { findSigningKeyProblem } from './write-signing-key.ts';
 
 /** Shorter than Helm's default timeout of five minutes, so that Helm shows the reason. */
@@ -194,10 +194,7 @@ async function switchFromOldChart(
   signal: AbortSignal,
 ): Promise<Objection> {
   const { config, http } = context;
-  const unfit =
-    checkOldStatefulSet(config, liveSet) ??
-    (await findSigningKeyProblem(context, signal)) ??
-    (await findTruncatedPassword(context, signal));
+  const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
   if (unfit !== undefined) {
     return { kind: 'refuse', message: unfit };
   }

@@ -18,7 +18,7 @@ import {
   rootPasswordOf,
   withEntries,
 } from '../resources/published-password.ts';
-import { isUnformed, TO_SKIP_CHECKS } from './check-change.ts';
+import { isUnformed } from './check-change.ts';
 import { ChartError, chartNamesOf, hasTls, keptMetadataOf } from './config.ts';
 import { type ChartContext, readObject } from './job-context.ts';
 import type { ReleaseFacts } from './observe-release.ts';
@@ -108,17 +108,6 @@ export async function readDesiredPassword(
   return typeof found === 'string'
     ? { password: found }
     : { why: `${found.message}. It must hold the root password.` };
-}
-
-/** The Bitnami image gives etcd only the first word of a password. Returns a sentence if a switch would change that. */
-export async function findTruncatedPassword(
-  context: ChartContext,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const { password = '' } = await readDesiredPassword(context, signal);
-  return /\s/.test(password) && !context.config.skipsHealthChecks
-    ? `The root password contains white space, and the Bitnami image has given etcd only its first word. The switch would set the entire password, and lock out the clients. Shorten the password in the values or in its Secret to that word. ${TO_SKIP_CHECKS}`
-    : undefined;
 }
 
 /** Creates the Secret that has the name of the release. Once a member has started, no password in it is replaced here. */

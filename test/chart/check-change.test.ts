@@ -166,6 +166,6 @@ it('the chart forgets a cluster only if an uninstall was meant to delete its dat
 it('the chart warns of a change that deletes the last ephemeral Pod', () => {
   const warns = (change: Partial<ChartConfig>): boolean =>
     describeDataLoss({ ...CHART_CONFIG, ...EPHEMERAL, ...change }, release(ONE, 1)) !== undefined;
-  const changes = [{ size: 0 }, { size: 1, ...RESTART }, { size: 1 }, { size: 2, ...RESTART }];
-  assert.deepEqual(changes.map(warns), [true, true, false, false]);
+  const changes = [{ size: 1, ...RESTART }, { size: 1 }, { size: 2, ...RESTART }];
+  assert.deepEqual(changes.map(warns), [true, false, false]);
 });
