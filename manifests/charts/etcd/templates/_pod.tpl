@@ -60,7 +60,9 @@
 {{- range $agent.env }}{{ if hasKey $settings .name }}{{ $_ := set . "value" (get $settings .name) }}{{ end }}{{ end -}}
 {{- if ne $security "none" }}{{ $_ := set $agent "env" (append $agent.env (dict "name" "QUORATE_SYNC_PASSWORD" "value" "true")) }}{{ end -}}
 {{- if not $values.persistence.enabled -}}
-{{- $_ := set $agent "env" (append $agent.env (dict "name" "QUORATE_EPHEMERAL" "value" "true")) -}}
+{{- /* A restore must stop etcd without deleting the Pod, which holds the data. */ -}}
+{{- $_ := set $spec "shareProcessNamespace" true -}}
+{{- range list "QUORATE_EPHEMERAL" "QUORATE_STOP_ETCD" }}{{ $_ := set $agent "env" (append $agent.env (dict "name" . "value" "true")) }}{{ end -}}
 {{- $_ := set $spec "volumes" (append $spec.volumes (dict "name" "data" "emptyDir" dict)) -}}
 {{- end -}}
 {{- with $values.agent.resources }}{{ $_ := set $agent "resources" . }}{{ end -}}
