@@ -271,6 +271,11 @@ disasterRecovery:
     # A directory of the PVC to use as its root.
     subPath: ""
 
+# Bitnami’s restore into a new release.
+startFromSnapshot:
+  # The default of `disasterRecovery.pvc.existingClaim`.
+  existingClaim: ""
+
 # Scheduled defragmentation of one member at a time.
 defrag:
   # Whether to defragment.

@@ -141,19 +141,13 @@ export const BACKUP_VALUES: Rows = {
     },
     SWITCHED,
   ),
-  startFromSnapshot: section(
-    'Bitnami’s restore into a new release.',
-    {
-      enabled: refused(
-        'If the release already has its data, set it to false. Otherwise, put the PVC in `backup.local.claimName` and the file in `restore.path`, and set `restore.name`.',
-      ),
-      existingClaim: ignored(
-        'It belongs to `startFromSnapshot.enabled`. For `disasterRecovery`, use `disasterRecovery.pvc.existingClaim`.',
-      ),
-      snapshotFilename: ignored('It belongs to `startFromSnapshot.enabled`.'),
-    },
-    SWITCHED,
-  ),
+  startFromSnapshot: section('Bitnami’s restore into a new release.', {
+    enabled: refused(
+      'If the release already has its data, set it to false. Otherwise, put the PVC in `backup.local.claimName` and the file in `restore.path`, and set `restore.name`.',
+    ),
+    existingClaim: value('', 'The default of `disasterRecovery.pvc.existingClaim`.'),
+    snapshotFilename: ignored('Use `restore.path`.'),
+  }),
   defrag: section(
     'Scheduled defragmentation of one member at a time.',
     {

@@ -857,19 +857,19 @@ rows:
   startFromSnapshot:
     kind: "section"
     description: "Bitnami’s restore into a new release."
-    switch: "enabled"
     rows:
       enabled:
         kind: "refused"
         description: "If the release already has its data, set it to false. Otherwise, put the PVC in `backup.local.claimName` and the file in `restore.path`, and set `restore.name`."
         usual: []
       existingClaim:
-        kind: "ignored"
-        description: "It belongs to `startFromSnapshot.enabled`. For `disasterRecovery`, use `disasterRecovery.pvc.existingClaim`."
-        usual: []
+        kind: "honored"
+        description: "The default of `disasterRecovery.pvc.existingClaim`."
+        type: "text"
+        default: ""
       snapshotFilename:
         kind: "ignored"
-        description: "It belongs to `startFromSnapshot.enabled`."
+        description: "Use `restore.path`."
         usual: []
   defrag:
     kind: "section"

@@ -66,7 +66,7 @@
 {{- include "etcd.refuse" (list . "disasterRecovery.enabled cannot be combined with backup.schedule or a store in backup. Set it to false; its PVC is kept.") -}}
 {{- else if $recovery.enabled -}}
 {{- $path := printf "/%s/%s" $recovery.pvc.subPath (trimPrefix "/snapshots" $recovery.cronjob.snapshotsDir) | clean | trimPrefix "/" -}}
-{{- $claim := $recovery.pvc.existingClaim | default (printf "%s-snapshotter" (include "etcd.fullname" .)) -}}
+{{- $claim := $recovery.pvc.existingClaim | default .Values.startFromSnapshot.existingClaim | default (printf "%s-snapshotter" (include "etcd.fullname" .)) -}}
 {{- $stores = list (merge (dict "claimName" $claim) (empty $path | ternary dict (dict "path" $path))) -}}
 {{- $_ := set $backup "local" (first $stores) -}}
 {{- $_ := set $backup "schedule" $recovery.cronjob.schedule -}}

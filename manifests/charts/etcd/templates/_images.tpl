@@ -50,7 +50,7 @@ or only a tag, and rely on Bitnami's default for the other half.
 {{- include "etcd.refuse" (list . "image.tag or image.digest does not show the etcd version. Set version to the version in that image.") -}}
 {{- end -}}
 {{- if not (and (regexMatch "^3(\\.(0|[1-9][0-9]{0,2})){2}$" $version) (semverCompare .Parts.supportedVersions $version)) -}}
-{{- include "etcd.refuse" (list . "version or image.tag selects etcd %s, but this chart needs %s. For a new release, remove the value. Move an older cluster with a snapshot (docs/how-to/migrating.md)." $version .Parts.supportedVersions) -}}
+{{- include "etcd.refuse" (list . "version or image.tag selects etcd %s, but this chart needs %s. For a new release, remove the value. Move a running 3.4 with a live migration, and an older etcd with a snapshot (docs/how-to/migrating.md)." $version .Parts.supportedVersions) -}}
 {{- $version = .Parts.defaultVersion -}}
 {{- end -}}
 
