@@ -28,7 +28,7 @@ const RETENTION = { choices: ['Retain', 'Delete'] };
 
 export const CLUSTER_VALUES: Rows = {
   replicaCount: value(3, 'The number of members. 0 stops the cluster and keeps its data.', {
-    choices: [0, 1, 3, 5, 7, 9],
+    choices: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9],
   }),
   version: value(
     '',

@@ -10,9 +10,13 @@ rows:
     choices:
       - 0
       - 1
+      - 2
       - 3
+      - 4
       - 5
+      - 6
       - 7
+      - 8
       - 9
   version:
     kind: "honored"
