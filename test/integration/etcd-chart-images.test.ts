@@ -92,7 +92,12 @@ it('gives a Bitnami image the user, the variables and the directories that its s
     env: [
       { name: 'MY_POD_NAME' },
       { name: 'ETCD_ROOT_PASSWORD', valueFrom: { secretKeyRef: { name: 'shop-etcd' } } },
+      { name: 'ETCD_ROOT_PASSWORD_FILE', value: '/opt/bitnami/etcd/secrets/etcd-root-password' },
     ],
-    volumeMounts: [{ name: 'data', mountPath: '/bitnami/etcd' }, { mountPath: '/tmp' }],
+    volumeMounts: [
+      { mountPath: '/opt/bitnami/etcd/secrets' },
+      { name: 'data', mountPath: '/bitnami/etcd' },
+      { mountPath: '/tmp' },
+    ],
   });
 });

@@ -159,6 +159,10 @@ auth:
     # Has no effect. It belongs to `auth.peer.secureTransport`.
     caFilename: ""
 
+# In a Bitnami image, whether scripts find the root password in `ETCD_ROOT_PASSWORD_FILE` as well as in
+# `ETCD_ROOT_PASSWORD`.
+usePasswordFiles: true
+
 # Mutual TLS for clients and members. Only `extraSANs` can change after the installation.
 tls:
   # Whether to use TLS. By default, the chart generates a CA and certificates that are valid for ten years.

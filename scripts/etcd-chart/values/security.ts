@@ -85,9 +85,9 @@ export const SECURITY_VALUES: Rows = {
     client: bitnamiTls('client'),
     peer: bitnamiTls('peer'),
   }),
-  usePasswordFiles: ignored(
-    'In a Bitnami image, the password is always in the variable `ETCD_ROOT_PASSWORD`.',
+  usePasswordFiles: value(
     true,
+    'In a Bitnami image, whether scripts find the root password in `ETCD_ROOT_PASSWORD_FILE` as well as in `ETCD_ROOT_PASSWORD`.',
   ),
   tls: section(
     'Mutual TLS for clients and members. Only `extraSANs` can change after the installation.',

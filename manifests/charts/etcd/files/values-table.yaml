@@ -502,10 +502,10 @@ rows:
               - ""
             default: ""
   usePasswordFiles:
-    kind: "ignored"
-    description: "In a Bitnami image, the password is always in the variable `ETCD_ROOT_PASSWORD`."
-    usual:
-      - true
+    kind: "honored"
+    description: "In a Bitnami image, whether scripts find the root password in `ETCD_ROOT_PASSWORD_FILE` as well as in `ETCD_ROOT_PASSWORD`."
+    type: "boolean"
+    default: true
   tls:
     kind: "section"
     description: "Mutual TLS for clients and members. Only `extraSANs` can change after the installation."

@@ -24,6 +24,11 @@
 {{- if $values.auth.rbac.create -}}
 {{- $secret := dict "name" (include "etcd.secretName" $root) "key" (include "etcd.secretPasswordKey" $root) "optional" true -}}
 {{- $env = append $env (dict "name" "ETCD_ROOT_PASSWORD" "valueFrom" (dict "secretKeyRef" $secret)) -}}
+{{- if $values.usePasswordFiles -}}
+{{- $env = append $env (dict "name" "ETCD_ROOT_PASSWORD_FILE" "value" (print "/opt/bitnami/etcd/secrets/" $secret.key)) -}}
+{{- $_ := set $etcd "volumeMounts" (append $etcd.volumeMounts (dict "name" "etcd-secrets" "mountPath" "/opt/bitnami/etcd/secrets" "readOnly" true)) -}}
+{{- $_ := set $spec "volumes" (append $spec.volumes (dict "name" "etcd-secrets" "secret" (dict "secretName" $secret.name "optional" true))) -}}
+{{- end -}}
 {{- end -}}
 {{- $mounts := list (dict "name" "data" "mountPath" "/bitnami/etcd") (dict "name" "empty-dir" "mountPath" "/tmp" "subPath" "tmp-dir") -}}
 {{- range $values.extraVolumeMounts }}{{ if eq (toString .mountPath | clean) "/tmp" }}{{ $mounts = list (first $mounts) }}{{ end }}{{ end -}}
