@@ -1,6 +1,7 @@
 /** Derives the settings and the manager of a source from its Kubernetes objects. Pure. */
 
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { connectionKeysOf } from '../../api/connection-secret-keys.ts';
 import type { ChartAnnotation } from '../../resources/chart-annotation.ts';
 import { readChartAnnotation } from '../../resources/chart-annotation.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
@@ -58,12 +59,22 @@ export function recognizeSource(objects: SourceObjects, kubectl: string): Recogn
     hasPeerCa: (ownCa ?? peerCa) !== undefined,
     connection: {
       endpoints: [clientUrlOf(pod, flagOf)],
-      rootPasswordSecret: ownChart?.rootPasswordSecret ?? etcd.rootPassword,
+      rootPasswordSecret: passwordSecretOf(workload?.metadata.name ?? '', ownChart) ?? etcd.rootPassword,
       caSecret: ownCa ?? ca?.name,
       caFile: ca?.key,
       hasPeerAutoTls: flagOf('peer-auto-tls') === 'true',
     },
   };
+}
+
+/** The connection Secret has the exact password of etcd, whereas the user's Secret can add a line break. */
+function passwordSecretOf(
+  name: string,
+  chart: ChartAnnotation | undefined,
+): SourceConnection['rootPasswordSecret'] {
+  return chart?.rootPasswordSecret
+    ? { name: objectNamesOf(name).connectionSecret, key: connectionKeysOf(chart.connectionKeys).password }
+    : undefined;
 }
 
 /** The etcd chart stores the CA of its peer certificates with its key, unless cert-manager issues them. */
