@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { assertRootPassword, EXISTING_SECRET_VALUES, storeRootPassword } from '../support/chart-steps.ts';
 import { e2eTest } from '../support/e2e-test.ts';
-import { NAME, openRelease } from '../support/helm-release.ts';
+import { backupValues, NAME, openRelease } from '../support/helm-release.ts';
+import { openTerminal } from '../support/terminal.ts';
 import type { Testbed } from '../support/testbed.ts';
 
 const PORTS = { client: 4001, peer: 7001, metrics: 9090 };
@@ -17,6 +18,15 @@ const schedule = (): string => `0 0 1 ${((new Date().getUTCMonth() + 6) % 12) + 
 async function create({ space }: Testbed, kind: string, name: string, spec: object): Promise<void> {
   const input = JSON.stringify({ apiVersion: 'v1', kind, metadata: { name }, spec });
   await space.kubectl.must(['create', '-f', '-'], { input });
+}
+
+async function checkPlugin(testbed: Testbed): Promise<void> {
+  const { type } = openTerminal(testbed, testbed.folder);
+  const plugin = `kubectl etcd --namespace ${testbed.space.namespace}`;
+  assert.match(await type(`${plugin} status ${NAME} -o json`), new RegExp(`svc:${SERVICE_PORT}`));
+  await type(`${plugin} why ${NAME}`);
+  const plan = await type(`${plugin} migrate my-etcd --plan --from statefulset/${NAME}`);
+  assert.match(plan, new RegExp(`:${PORTS.client}`));
 }
 
 /** Stores a snapshot as the CronJob of the Bitnami chart does. */
@@ -76,6 +86,10 @@ e2eTest(
     await release.apply({ restore: { name: 'old', path: OLD_SNAPSHOT } });
     assert.match(await etcdctl('get', 'state'), /old snapshot/);
     assert.equal((await etcdctl('member', 'list')).match(/:7001, .*:4001, false/g)?.length, 2);
+
+    // A migration does not support two members.
+    await release.apply({ replicaCount: 3 });
+    await checkPlugin(testbed);
   },
 );
 
@@ -96,9 +110,15 @@ e2eTest('an ephemeral release starts empty with its password', { minutes: 10 }, 
   assert.match(await kubectl.must(['logs', pod, '-c', 'agent']), /All data of cluster \w+ was lost/);
 
   await release.etcdctl('put', 'greeting', 'again');
-  await release.apply({ replicaCount: 2 });
+  await release.apply({ replicaCount: 2, backup: await backupValues(testbed) });
   await release.apply({ logLevel: 'warn' });
   assert.match(await release.etcdctl('get', 'greeting'), /again/, 'two members keep their data in a rollout');
+  await release.backUp('first');
+  await release.etcdctl('put', 'greeting', 'later');
+  const before = view.pod(pod)?.uid;
+  await release.apply({ restore: { name: 'mistake' } });
+  assert.match(await release.etcdctl('get', 'greeting'), /again/);
+  assert.equal(view.pod(pod)?.uid, before, 'a restore keeps the Pods, which hold the earlier data');
   await release.assertRefused({ persistence: { enabled: true } }, /Set persistence.enabled=false/);
 });
 
