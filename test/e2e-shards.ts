@@ -19,7 +19,7 @@ function chartShards(helm: string, suffix: string): readonly TestGroup[] {
     e2eShard(
       `e2e-chart${suffix}`,
       `the etcd chart with Helm ${helm}: its lifecycle, the switch from Bitnami, and the move to the operator`,
-      ['exclusive/chart-lifecycle', 'exclusive/chart-switching'],
+      ['exclusive/chart-lifecycle', 'exclusive/chart-switching', 'exclusive/chart-bitnami-values'],
       env,
     ),
     e2eShard(
