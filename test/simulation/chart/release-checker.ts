@@ -141,7 +141,10 @@ export class ReleaseChecker {
     if (isNew && (minorOf(version) < dataMinor || minorOf(version) > dataMinor + 1)) {
       return ['versionFitsData', `${version} for data of 3.${dataMinor}`];
     }
-    return tlsSecret !== '' && hasExpiredCertificate(release) && revision >= (live?.revision ?? 0)
+    // A rollback can also return to a later revision, and is refused only if data is at risk.
+    const isRollback =
+      revision < (live?.revision ?? 0) || release.history.at(-1)?.status === 'pending-rollback';
+    return tlsSecret !== '' && hasExpiredCertificate(release) && !isRollback
       ? ['certificateIsUsable', 'an expired certificate']
       : undefined;
   }
