@@ -29,8 +29,7 @@ dependency of other charts. See [Run etcd with Helm](../../../docs/install/etcd-
   StatefulSet, because Helm prints the notes of a dependency only with \`--render-subchart-notes\`.
 - Numbers, booleans and text are converted to each other. A null value selects the default, except that it disables a default feature if it
   does so in Bitnami's chart. Only \`false\` disables \`persistence.enabled\`.
-- A Helm template in a value is evaluated, except in \`auth.rbac.rootPassword\`. Other text in double braces, such as the template of an
-  alert, stays as it is.
+- A Helm template in a value is evaluated. Other text in double braces, such as the template of an alert, stays as it is.
 `;
 
 /** Returns a section of the README. */

@@ -136,14 +136,15 @@ it('reports all refusals in one run, each with its replacement', () => {
   }
 });
 
-it('evaluates Helm templates in values, and leaves other templates and the password alone', () => {
+it('evaluates Helm templates in values, and leaves other templates alone', () => {
   const vault = '{{- with secret "db" -}}{{ .Data.user }}{{- end }}';
-  const rootPassword = '{{ .Release.Name }}';
-  const { set, pod, all, find } = render({
+  const { set, pod, all, find, notes } = render({
+    global: { password: 'plum' },
+    sidecars: [{ name: 'shell', image: '{{ include "etcd.image" . }}', args: ['{{ b64enc "a" }}'] }],
     podLabels: { app: '{{ tpl (.Release.Name) . }}' },
     podAnnotations: { vault, name: '{{ include "common.names.fullname" . }}' },
     tolerations: '- key: {{ .Release.Namespace }}\n',
-    auth: { rbac: { rootPassword } },
+    auth: { rbac: { rootPassword: '{{ .Values.global.password }}' } },
     metrics: {
       enabled: true,
       podAnnotations: { 'prometheus.io/port': '{{ .Values.containerPorts.client }}' },
@@ -161,7 +162,9 @@ it('evaluates Helm templates in values, and leaves other templates and the passw
     annotations: { vault, name: 'shop-etcd', 'prometheus.io/port': '2379' },
   });
   assert.deepEqual(pod.tolerations, [{ key: 'team' }]);
-  assert.equal(atob(find('Secret', 'shop-etcd-desired-password').data.password), rootPassword);
+  assert.equal(atob(find('Secret', 'shop-etcd-desired-password').data.password), 'plum');
+  assert.partialDeepStrictEqual(pod.containers[1], { image: pod.containers[0].image, args: [btoa('a')] });
+  assert.match(notes, /^podAnnotations has text in double braces [^\n]*$/);
   assert.deepEqual(all('PrometheusRule')[0].spec.groups[0].rules.at(-1), {
     a: '{{ $labels.pod }}',
     b: '{{ $value }}',
@@ -195,4 +198,7 @@ it('gives a parent chart Bitnami’s defaults and named templates, without repla
     '{{ define "common.names.fullname" }}theirs{{ end }}',
   );
   assert.equal(read()[0], 'theirs');
+
+  write('templates/_names.tpl', '{{ define "etcd.fullname" }}{{ .Values.etcd.missing.name }}{{ end }}');
+  assert.equal(render({}, folder.path).set.metadata.name, 'shop-etcd');
 });

@@ -135,7 +135,9 @@ export const BACKUP_VALUES: Rows = {
           'A PVC of yours. By default, the chart creates `NAME-snapshotter`, and never deletes it.',
         ),
         size: value('2Gi', 'The size of `NAME-snapshotter`.', QUANTITY),
-        storageClassName: value('nfs', 'Its StorageClass, which must support `ReadWriteMany`.', NULLABLE),
+        storageClassName: value('nfs', 'Its StorageClass, which must support `ReadWriteMany`.', {
+          canBeEmpty: true,
+        }),
         subPath: value('', 'A directory of the PVC to use as its root.'),
       }),
     },

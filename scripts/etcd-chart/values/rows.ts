@@ -10,8 +10,8 @@ type Rules = {
   readonly format?: readonly [pattern: string, description: string];
   /** Null and the empty string mean "none", as in the Bitnami chart. Otherwise, they select the default. */
   readonly isNullable?: true;
-  /** Templates in the value are not evaluated. */
-  readonly isVerbatim?: true;
+  /** Only the empty string means "none". */
+  readonly canBeEmpty?: true;
   /** The only keys that an object can have, and those that it must have unless it is empty. */
   readonly keys?: readonly string[];
   readonly requiredKeys?: readonly string[];

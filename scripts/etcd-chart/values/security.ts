@@ -47,7 +47,6 @@ export const SECURITY_VALUES: Rows = {
       rootPassword: value(
         '',
         'The password. By default, a password is generated once and stored in the Secret `NAME`.',
-        { isVerbatim: true },
       ),
       existingSecret: value(
         '',

@@ -15,7 +15,15 @@
 {{- end -}}
 {{- $_ := set . "Parts" (include "etcd.parts" . | fromYaml) -}}
 {{- include "etcd.combineImages" . -}}
-{{- range $field, $value := $values.pdb }}{{ if eq (toString $value) "0" }}{{ $_ := set $values.pdb $field "" }}{{ end }}{{ end -}}
+{{- range $field, $value := $values.pdb -}}
+{{- if eq (toString $value) "0" -}}
+{{- $_ := set $values.pdb $field "" -}}
+{{- include "etcd.note" (list $ "pdb.%s=0 counts as not set. To mean no member, set it to 0%%." $field) -}}
+{{- end -}}
+{{- end -}}
+{{- if and (not $values.persistence.enabled) (eq (int $values.replicaCount) 1) -}}
+{{- include "etcd.note" (list . "persistence.enabled is false, so the only member loses all data whenever its Pod is replaced, for example by an upgrade.") -}}
+{{- end -}}
 {{- if and $values.pdb.minAvailable $values.pdb.maxUnavailable -}}
 {{- include "etcd.refuse" (list . "Set only one of pdb.minAvailable and pdb.maxUnavailable.") -}}
 {{- end -}}

@@ -33,11 +33,12 @@ or only a tag, and rely on Bitnami's default for the other half.
 {{- $tag := $image.tag -}}
 {{- $stated := .Values.version | trimPrefix "v" -}}
 {{- $repository := include "etcd.repository" (dict "root" . "image" $image) -}}
-{{- $isUpstream := eq $repository .Parts.upstreamRepository -}}
-{{- if and (eq $image.repository .Parts.upstreamRepository) $tag (or (contains "-debian-" $tag) (and $isUpstream (not (hasPrefix "v" $tag)))) -}}
+{{- if and (eq $image.repository .Parts.upstreamRepository) (regexMatch "^3(\\.|$)|^latest$|-debian-" $tag) -}}
 {{- $repository = include "etcd.repository" (dict "root" . "image" (dict "registry" $image.registry "repository" "bitnami/etcd")) -}}
+{{- else if and (eq $repository .Parts.upstreamRepository) (hasPrefix "3." $tag) -}}
+{{- $tag = print "v" $tag -}}
 {{- end -}}
-{{- $isBitnami := contains "bitnami" $repository -}}
+{{- $isBitnami := regexMatch "bitnami[^/]*(/[^/]+)?$" $repository -}}
 {{- $isPublic := and (regexMatch "(^|/)bitnami(legacy)?/etcd$" $repository) (not (empty (include "etcd.isOnDockerHub" $repository))) -}}
 {{- if $isPublic }}{{ $repository = regexReplaceAll "bitnami/etcd$" $repository $bitnami.repository }}{{ end -}}
 {{- if and $isBitnami (not (or $tag $stated $image.digest)) }}{{ $tag = $bitnami.lastTag }}{{ end -}}
@@ -47,7 +48,7 @@ or only a tag, and rely on Bitnami's default for the other half.
 {{- if and $tagged $stated (ne $tagged $stated) -}}
 {{- include "etcd.refuse" (list . "version is %s, but image.tag is for etcd %s. Set only one of them." $stated $tagged) -}}
 {{- else if and (or $tag $image.digest) (not (or $tagged $stated)) -}}
-{{- include "etcd.refuse" (list . "image.tag or image.digest does not show the etcd version. Set version to the version in that image.") -}}
+{{- include "etcd.refuse" (list . "image.tag or image.digest does not show the etcd version. Set version to the version in that image. For a digest of Bitnami's image, also set image.repository=%s." $bitnami.repository) -}}
 {{- end -}}
 {{- if not (and (regexMatch "^3(\\.(0|[1-9][0-9]{0,2})){2}$" $version) (semverCompare .Parts.supportedVersions $version)) -}}
 {{- include "etcd.refuse" (list . "version or image.tag selects etcd %s, but this chart needs %s. For a new release, remove the value. Move a running 3.4 with a live migration, and an older etcd with a snapshot (docs/how-to/migrating.md)." $version .Parts.supportedVersions) -}}
@@ -71,6 +72,9 @@ or only a tag, and rely on Bitnami's default for the other half.
 {{- end -}}
 {{- if and (not (or $tag $image.digest)) (ne $repository .Parts.upstreamRepository) -}}
 {{- include "etcd.note" (list . "image.tag is empty, so the members use %s, with the tag of etcd's own releases. If that image does not exist, set image.tag." $name) -}}
+{{- end -}}
+{{- if and $image.digest (eq $repository .Parts.upstreamRepository) -}}
+{{- include "etcd.note" (list . "image.digest is looked up in %s. For a digest of Bitnami's image, set image.repository=%s." $repository $bitnami.repository) -}}
 {{- end -}}
 {{- range $key, $each := dict "image" $name "agent.image" (include "etcd.agentImage" .) -}}
 {{- if not (regexMatch "^([^/\\s]+/)?[a-z0-9][-._/a-z0-9]*(:\\w[-.\\w]{0,127})?(@\\w+:[0-9a-f]+)?$" $each) -}}

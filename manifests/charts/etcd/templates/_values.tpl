@@ -89,10 +89,13 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- $none := get (dict "text" "" "integer" nil "boolean" (hasKey $row "default" | ternary false nil) "map" dict "object" dict "texts" list "list" list "any" list) $row.type -}}
 {{- $_ := set . "result" (hasKey $row "default" | ternary $row.default $none) -}}
 {{- if or (kindIs "invalid" .given) (has (toJson .given) (list "\"\"" "{}" "[]" (eq $row.type "boolean" | ternary "" "false"))) -}}
-{{- if and $row.isNullable .hasSiblings }}{{ $_ := set . "result" $none }}{{ end -}}
+{{- if or (and $row.isNullable .hasSiblings) (and $row.canBeEmpty (kindIs "string" .given)) }}{{ $_ := set . "result" $none }}{{ end -}}
 {{- else if not .isOff -}}
 {{- $call := dict "root" .root "value" .given "row" $row -}}
-{{- if not $row.isVerbatim }}{{ include "etcd.evaluate" $call }}{{ end -}}
+{{- include "etcd.evaluate" $call -}}
+{{- if and $call.isLiteral (ne .path "metrics.prometheusRule.rules") -}}
+{{- include "etcd.note" (list .root "%s has text in double braces that does not look like a Helm template, and stays as it is." .path) -}}
+{{- end -}}
 {{- $expected := include "etcd.convert" $call -}}
 {{- if not $expected }}{{ $expected = include "etcd.checkRules" $call }}{{ end -}}
 {{- if not $expected -}}
@@ -106,12 +109,18 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{/*
 Evaluates the Helm templates in `value`. Prometheus, Vault and others use the same braces for their own templates, so a
 text is evaluated only if it refers to the chart, calls a function that only Helm has, or quotes its braces.
+Otherwise, `isLiteral` is set.
 */}}
 {{- define "etcd.evaluate" -}}
 {{- if not (contains "{{" (toJson .value)) -}}
 {{- else if kindIs "string" .value -}}
-{{- if regexMatch "\\{\\{-?\\s*(print[f]?\\s*)?[\"`]\\s*\\{\\{|\\{\\{-?\\s*[\"`]|\\{\\{[^}]*(\\.(Values|Release|Chart|Capabilities|Files|Template)\\b|\\b(include|template)\\s+\"[^\"]+\"\\s+[.$(]|\\b(rand[A-Z]|uuidv4|lookup\\s|now\\s*\\|\\s*(quote|date|unixEpoch)))" .value -}}
+{{- $quoted := "-?\\s*([\"`]|printf?\\s*[\"`]\\s*\\{\\{)" -}}
+{{- $context := "\\.(Values|Release|Chart|Capabilities|Files|Template)\\b|\\b(include|template)\\s+\"[^\"]+\"\\s+[.$(]" -}}
+{{- $functions := "\\b(rand[A-Z]\\w*|gen[A-Z]\\w*|uuidv4|lookup|tpl|b64(en|de)c|sha256sum|s?quote|toYaml|n?indent|add|mul|upper|lower|date|unixEpoch)(\\s|\\})" -}}
+{{- if regexMatch (printf "\\{\\{(%s|[^}]*(%s|%s))" $quoted $context $functions) .value -}}
 {{- $_ := set . "value" (tpl .value .root) -}}
+{{- else -}}
+{{- $_ := set . "isLiteral" true -}}
 {{- end -}}
 {{- else -}}
 {{- $isMap := kindIs "map" .value -}}
@@ -119,6 +128,7 @@ text is evaluated only if it refers to the chart, calls a function that only Hel
 {{- range $key, $item := .value -}}
 {{- $call := dict "root" $.root "value" $item -}}
 {{- include "etcd.evaluate" $call -}}
+{{- if $call.isLiteral }}{{ $_ := set $ "isLiteral" true }}{{ end -}}
 {{- if $isMap -}}
 {{- $name := dict "root" $.root "value" $key -}}
 {{- include "etcd.evaluate" $name -}}
