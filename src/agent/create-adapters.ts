@@ -31,6 +31,7 @@ import { type BootStatusApi, createBootStatusApi } from '../adapters/etcd/startu
 import { createFileVolumeStore } from '../adapters/volume/filesystem-member-volume.ts';
 import type { VolumeStore } from '../adapters/volume/member-volume-interface.ts';
 import { clientUrlOf, hostOf, peerUrlOf } from '../model/member-names-and-urls.ts';
+import { isOwnUrl } from '../model/migration/source-members.ts';
 import type { Clock } from '../runtime/clock.ts';
 import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
@@ -43,6 +44,7 @@ import type { AgentConfig } from './config.ts';
 import { checkRestoreSpace } from './decide/restore/check-restore-disk-space.ts';
 import { createHttpClusterApi } from './kubernetes/http-kubernetes-client.ts';
 import type { ClusterApi } from './kubernetes/kubernetes-client-interface.ts';
+import { trackPodsWithoutAgent } from './kubernetes/track-pods-without-agent.ts';
 import { type AddressBook, createAddressBook, type KnownName } from './observe/host-name-resolver.ts';
 import { type AgentHttp, createAgentHttp } from './observe/peer-agent-http-client.ts';
 import type { MemberCertificates } from './tls/member-certificates.ts';
@@ -91,13 +93,19 @@ export async function createAgentAdapters(
   });
   const apiHttp = createHttpClient({ connectionsMax: API_CONNECTIONS_MAX });
   const ownUrl = clientUrlOf(config.names, config.ordinal);
-  const { clients, source } = await openEtcd(config, createUrlResolver(resolver, own, ownUrl), certificates);
+  const oldPods = trackPodsWithoutAgent(
+    openApi(config, clock, withCallCounter(apiHttp, metrics)),
+    config.names,
+    clock,
+  );
+  const find = createUrlResolver(resolver, own, ownUrl);
+  const { clients, source } = await openEtcd(config, find, certificates, oldPods.hasUrl);
   const peers = createPeerHttp(peerHttp);
   const metricsUrl = `http://${urlHostOf(ownAddress)}:${config.metricsPort}`;
   const volume = createFileVolumeStore(config.volume, clock, config.volumeBytes);
   return {
     agents: createAgentHttp(http),
-    api: openApi(config, clock, withCallCounter(apiHttp, metrics)),
+    api: oldPods.api,
     resolver,
     addresses,
     members: withReadLatency(createEtcd3MemberApi(clients), ownUrl, clock, metrics),
@@ -141,18 +149,28 @@ async function openResolver(
     : withSearchDomains(resolver, names.namespace, names.clusterDomain);
 }
 
-/** Opens the connections to this cluster's members and, during a live migration, to the members of the source. */
+/**
+ * Opens the connections to this cluster's members, and to members that need root's password instead of a certificate:
+ * the source of a live migration, or the old Pods during a switch to the etcd chart.
+ */
 async function openEtcd(
   config: AgentConfig,
   find: DialUrlResolver,
   certificates: MemberCertificates,
+  isOldPod: (url: string) => boolean,
 ): Promise<{ readonly clients: Etcd3Clients; readonly source: SourceApi }> {
   const { names, tls, sourceCredentials, listenAddress } = config;
   const identity = () => certificates.etcdClientMaterial;
   const own = createEtcd3Clients(tls.dialsTls ? dialingTls(find) : find, identity);
-  const source = createSourceClients(await readSourceCredentials(sourceCredentials), find, identity);
+  const password = async () => (await import('./password/read-root-password.ts')).readRootPassword(config);
+  const credentials = config.syncsPassword
+    ? { password, material: undefined }
+    : await readSourceCredentials(sourceCredentials);
+  const source = createSourceClients(credentials, find, identity);
+  const isSource = (url: string): boolean =>
+    sourceCredentials === undefined ? isOldPod(url) : !isOwnUrl(names, url);
   return {
-    clients: sourceCredentials === undefined ? own : routeClients(names, own, source),
+    clients: routeClients(isSource, own, source),
     source: createEtcd3SourceApi(source, { host: listenAddress, port: names.peerPort }),
   };
 }

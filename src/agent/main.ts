@@ -9,6 +9,7 @@ import { clientUrlOf, SCHEMES } from '../model/member-names-and-urls.ts';
 import { systemClock } from '../runtime/clock.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
+import { createBitnamiFilesUpdater } from './act/update-bitnami-files.ts';
 import { createAgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
 import { type AgentAdapters, createAgentAdapters } from './create-adapters.ts';
@@ -49,6 +50,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
     onWritten: (durationMs) => metrics.recordRequest('write', durationMs),
   });
   const heldData = new RecoveryDataEndpoints();
+  const updateBitnamiFiles = createBitnamiFilesUpdater(config.volume, logger);
   const loop = createLoop(
     config,
     {
@@ -65,6 +67,7 @@ export async function runAgent(config: AgentConfig, signal: AbortSignal): Promis
         const place = dataPathForRecovery(view, decision);
         heldData.offer(place && join(config.volume, place));
         void writes.onDecision(view, decision, signal);
+        void updateBitnamiFiles(view);
         void listeners.refresh();
       },
     },

@@ -164,7 +164,7 @@ export type MemberView = {
   readonly voters: VotersReport;
   /** The state of a migration's source. Present only while the source is being checked. */
   readonly source?: SourceReport;
-  /** The number of connections from outside this cluster to the peer port. Counted only for a migrating learner. */
+  /** The number of connections to a learner's peer port from hosts without an agent. Counted only if such voters exist. */
   readonly sourceConnections?: number;
   /** Whether the leader of a migrating cluster has a record of this member's removal. Asked only if it is not listed. */
   readonly wasRemoved?: boolean;

@@ -15,6 +15,8 @@ export type SiblingPod =
       readonly address: string;
       readonly running: boolean;
       readonly deleting: boolean;
+      /** Set for a Pod of another chart, which a switch to the etcd chart has not replaced yet. */
+      readonly hasNoAgent?: true;
       /** How the previous etcd process terminated. Undefined if none has, or if the kubelet has not reported it yet. */
       readonly etcdEnd?: ContainerTermination;
     };
@@ -57,3 +59,8 @@ export type Sibling = {
   readonly pod: Known<SiblingPod>;
   readonly agent: SiblingAgent;
 };
+
+/** Returns whether the Pod is known to run etcd without an agent. */
+export function lacksAgent({ pod }: Pick<Sibling, 'pod'>): boolean {
+  return pod.known && pod.value.kind === 'present' && pod.value.hasNoAgent === true;
+}

@@ -3,8 +3,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from '../../model/etcd-auth.ts';
-import type { ClusterNames } from '../../model/member-names-and-urls.ts';
-import { isOwnUrl } from '../../model/migration/source-members.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { TLS_FILES } from '../../runtime/tls-material.ts';
@@ -114,9 +112,13 @@ function cached(fetch: () => Promise<string | undefined>): TokenSource {
   };
 }
 
-/** Returns clients that use `own` for the members of this cluster, and `source` for every other URL. */
-export function routeClients(names: ClusterNames, own: Etcd3Clients, source: Etcd3Clients): Etcd3Clients {
-  const clientsFor = (url: string): Etcd3Clients => (isOwnUrl(names, url) ? own : source);
+/** Returns clients that use `source` for the URLs that `isSource` selects, and `own` for every other URL. */
+export function routeClients(
+  isSource: (url: string) => boolean,
+  own: Etcd3Clients,
+  source: Etcd3Clients,
+): Etcd3Clients {
+  const clientsFor = (url: string): Etcd3Clients => (isSource(url) ? source : own);
   return {
     of: (url) => clientsFor(url).of(url),
     reach: (url, signal) => clientsFor(url).reach(url, signal),

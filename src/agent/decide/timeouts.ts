@@ -6,6 +6,8 @@
 export const TIMEOUTS_MS = {
   /** A running member answers every heartbeat. A released source member is removed after this long without a message. */
   silentSourceMember: 3_000,
+  /** The first login to a voter without an agent takes seconds. Starting removed data costs a container restart. */
+  unconfirmedRemoval: 10_000,
   /** If ordinal 0 does not run, a higher ordinal claims the seed after this time multiplied by its ordinal. */
   seedPerOrdinal: 10_000,
   /**

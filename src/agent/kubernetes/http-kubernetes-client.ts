@@ -58,8 +58,8 @@ const anyMapSchema = v.looseObject({
   metadata: v.looseObject({ resourceVersion: v.string() }),
   data: v.optional(v.record(v.string(), v.string()), {}),
 });
-/** The name of the etcd container in all quorate manifests. */
-const ETCD_CONTAINER = 'etcd';
+/** The names of the containers in all quorate manifests. */
+const [ETCD_CONTAINER, AGENT_CONTAINER] = ['etcd', 'agent'];
 const containerSchema = v.object({
   name: v.string(),
   lastState: v.optional(
@@ -75,8 +75,10 @@ const containerSchema = v.object({
     {},
   ),
 });
+const namesSchema = v.optional(v.array(v.object({ name: v.string() })), []);
 const podSchema = v.object({
   metadata: v.object({ uid: v.string(), deletionTimestamp: v.optional(v.string()) }),
+  spec: v.optional(v.object({ containers: namesSchema, initContainers: namesSchema }), {}),
   status: v.optional(
     v.object({
       phase: v.optional(v.string(), ''),
@@ -222,7 +224,8 @@ function parsePod(answer: HttpClientResult, nowMs: number): Known<SiblingPod> {
   if (!parsed.known) {
     return parsed;
   }
-  const { metadata, status } = parsed.value;
+  const { metadata, spec, status } = parsed.value;
+  const names = [...spec.initContainers, ...spec.containers].map(({ name }) => name);
   const etcd = status?.containerStatuses.find(({ name }) => name === ETCD_CONTAINER)?.lastState.terminated;
   const pod: SiblingPod = {
     kind: 'present',
@@ -230,6 +233,7 @@ function parsePod(answer: HttpClientResult, nowMs: number): Known<SiblingPod> {
     address: status?.podIP ?? '',
     running: status?.phase === 'Running',
     deleting: metadata.deletionTimestamp !== undefined,
+    ...(names.length > 0 && !names.includes(AGENT_CONTAINER) && { hasNoAgent: true }),
     ...(etcd === undefined
       ? {}
       : { etcdEnd: { exitCode: etcd.exitCode, reason: etcd.reason, words: etcd.message } }),

@@ -1,4 +1,4 @@
-/** Observes the source of a live migration. */
+/** Observes members that have no agent: the source of a live migration, and the old Pods during a switch of charts. */
 
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import type { EtcdPerformanceApi } from '../../adapters/etcd/read-performance-metrics.ts';
@@ -10,6 +10,7 @@ import type { ClusterNames } from '../../model/member-names-and-urls.ts';
 import type { MigrationRecord } from '../../model/migration/migration-record.ts';
 import { isSourceMember } from '../../model/migration/source-members.ts';
 import type { SourceReport } from '../../model/migration/source-report.ts';
+import { lacksAgent } from '../../model/peer-pod-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { findQuorum } from '../decide/membership/find-quorum-and-leader.ts';
 import { isUnlisted, ownIdsOf, seemsAhead } from '../decide/migration/detect-lost-source-data.ts';
@@ -43,7 +44,7 @@ export class SourceMonitor {
   async observe(view: MemberView, signal: AbortSignal): Promise<SourceFacts> {
     const migration = migrationOf(view);
     return migration === undefined
-      ? {}
+      ? await this.#countConnections(view, view.siblings.some(lacksAgent))
       : {
           ...(await this.#compareHistory(view, signal)),
           ...(await this.#measureSilence(view, migration, signal)),
@@ -108,12 +109,16 @@ export class SourceMonitor {
       this.#silentSinceMs = lacksAnswer(source) ? (this.#silentSinceMs ?? nowMs) : undefined;
       return nowMs - (this.#silentSinceMs ?? Number.NEGATIVE_INFINITY) < SILENT_MS_MAX ? {} : { source };
     }
-    if (view.etcd.kind !== 'running' || hasVote || !needsSourceContact(view)) {
+    return this.#countConnections(view, needsSourceContact(view));
+  }
+
+  async #countConnections(view: MemberView, isNeeded: boolean): Promise<SourceFacts> {
+    if (!isNeeded || view.etcd.kind !== 'running' || !view.etcd.status.isLearner) {
       return {};
     }
     // The other agents connect to the peer port too, so their addresses must be known.
     const siblings = view.siblings.flatMap(({ pod }) =>
-      pod.known && pod.value.kind === 'present' ? [pod.value.address] : [],
+      pod.known && pod.value.kind === 'present' && !lacksAgent({ pod }) ? [pod.value.address] : [],
     );
     const isComplete = view.siblings.every(({ pod }) => pod.known);
     return isComplete ? { sourceConnections: await this.#deps.source.countPeerConnections(siblings) } : {};

@@ -20,7 +20,7 @@ import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.t
 import type { ChangesApi } from '../../adapters/etcd/watch-changes-api.ts';
 import { type ClusterNames, clientUrlOf, ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import type { SourceMember } from '../../model/migration/migration-record.ts';
-import { withSourceMembers } from '../../model/migration/source-members.ts';
+import { isOwnUrl, withSourceMembers } from '../../model/migration/source-members.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import { SOURCE_PATH, TLS_PATH } from '../../resources/container-paths.ts';
 import { PORTS } from '../../resources/ports.ts';
@@ -56,7 +56,9 @@ export async function openCluster(config: ClusterAddress): Promise<ClusterAccess
   const toSource =
     source &&
     createSourceClients(await readSourceCredentials(SOURCE_PATH), find, () => material, SNAPSHOT_WINDOW);
-  const apis = backupApisOf(toSource === undefined ? own : routeClients(names, own, toSource));
+  const apis = backupApisOf(
+    toSource === undefined ? own : routeClients((url) => !isOwnUrl(names, url), own, toSource),
+  );
   const ownUrls = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => clientUrlOf(names, ordinal));
   return {
     ...apis,

@@ -4,12 +4,14 @@
  * the marker records the removal, because no quorum may be reachable in time at the next start.
  */
 import type { Decision } from '../../../model/agent-decision.ts';
-import type { MemberView } from '../../../model/agent-observed-state.ts';
+import { type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
+import { lacksAgent } from '../../../model/peer-pod-state.ts';
 import type { Marker } from '../../../model/volume-identity-marker.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { markerOf } from '../startup/volume-data-ownership.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 import { stayOut, wait } from '../wait-decisions.ts';
 
 /** Returns the decision for own data whose member was removed, or undefined if there is no evidence of a removal. */
@@ -22,12 +24,26 @@ export function decideRemovedData(
   if (view.voters.kind !== 'linearizable') {
     return isMarked && !isStillListedLocally(view, wal.memberId)
       ? waitForVoters(view, wal.memberId)
-      : undefined;
+      : waitForProofOfRemoval(view, wal.memberId);
   }
   if (!view.voters.members.some((member) => member.id === wal.memberId)) {
     return handleRemovedData(view, wal, isMarked ? undefined : marker);
   }
   return isMarked && marker !== undefined ? clearRemovalMark(marker, wal.memberId) : undefined;
+}
+
+/** The Pods of another chart can remove their members when they stop, and leave no mark in the marker. */
+function waitForProofOfRemoval(view: MemberView, memberId: EtcdId): Decision | undefined {
+  const isUnlisted = view.voters.kind === 'local-list' && !isStillListedLocally(view, memberId);
+  return isUnlisted &&
+    view.siblings.some(lacksAgent) &&
+    waitedMs(view, 'gated') < TIMEOUTS_MS.unconfirmedRemoval
+    ? wait(
+        'gated',
+        'RemovedData',
+        `A voter no longer lists member ${memberId}. Waiting briefly for a quorum to confirm the removal.`,
+      )
+    : undefined;
 }
 
 /** Returns whether the marker records that this member was removed. */

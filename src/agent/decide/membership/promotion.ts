@@ -8,8 +8,14 @@ import {
   ordinalOfMember,
   ordinalOfPeerUrl,
 } from '../../../model/member-names-and-urls.ts';
+import { lacksAgent } from '../../../model/peer-pod-state.ts';
 import { isMarkedAsRemoved, markRemoval } from '../data/removed-member-data.ts';
-import { needsSourceContact, waitForCutover, waitUntilSourceConnects } from '../migration/join-source.ts';
+import {
+  hasInboundStreams,
+  needsSourceContact,
+  waitForCutover,
+  waitUntilSourceConnects,
+} from '../migration/join-source.ts';
 import { decideAbort } from '../migration/leave-source.ts';
 import { markerOf, recordOf } from '../startup/volume-data-ownership.ts';
 import { PROMOTION_LAG_MAX, TIMEOUTS_MS } from '../timeouts.ts';
@@ -120,10 +126,11 @@ function checkListedMember(view: MemberView, quorum: Quorum, status: EtcdStatus)
  */
 function waitUntilReachable(view: MemberView, quorum: Quorum): Decision | undefined {
   const voters = new Set(votersOf(quorum.members).map((voter) => ordinalOfMember(view.self.names, voter)));
-  const reached = view.siblings.some(
-    (sibling) =>
-      voters.has(sibling.ordinal) && sibling.agent.kind === 'answers' && sibling.agent.canReachMe === true,
-  );
+  const reached = view.siblings
+    .filter(({ ordinal }) => voters.has(ordinal))
+    .some(({ pod, agent }) =>
+      lacksAgent({ pod }) ? hasInboundStreams(view) : agent.kind === 'answers' && agent.canReachMe === true,
+    );
   return reached
     ? undefined
     : wait(

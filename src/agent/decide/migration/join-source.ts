@@ -112,7 +112,7 @@ export function needsSourceContact(view: MemberView): boolean {
 
 /** Waits until the source has connected to this learner. The learner's own connections do not prove that it can. */
 export function waitUntilSourceConnects(view: MemberView): Decision | undefined {
-  return (view.sourceConnections ?? 0) >= STREAMS_PER_PEER
+  return hasInboundStreams(view)
     ? undefined
     : wait(
         'promoting',
@@ -123,6 +123,11 @@ export function waitUntilSourceConnects(view: MemberView): Decision | undefined 
 
 /** Each etcd member keeps two raft streams open to each peer. A single connection can be a failing TLS handshake. */
 const STREAMS_PER_PEER = 2;
+
+/** Returns whether a member without an agent has connected to this learner. */
+export function hasInboundStreams(view: MemberView): boolean {
+  return (view.sourceConnections ?? 0) >= STREAMS_PER_PEER;
+}
 
 /** Returns a wait if this learner's vote could cost the source its majority before the user has confirmed. */
 export function waitForCutover(view: MemberView, { members }: Quorum): Decision | undefined {
