@@ -6,8 +6,8 @@ import { AuthCache } from '../cluster/auth/auth-cache.ts';
 import { syncAuth } from '../cluster/auth/sync-auth.ts';
 import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
 import { isMember, leaderIdOf } from '../cluster/members/member-health.ts';
+import { portsOf } from '../resources/chart-annotation.ts';
 import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
-import { PORTS } from '../resources/ports.ts';
 import {
   AUTH_SYNCED_ANNOTATION,
   authSyncedValue,
@@ -64,9 +64,10 @@ export async function disableAuthentication(
   if (connection === undefined || password === undefined) {
     return undefined;
   }
+  const { client } = portsOf(context.config);
   const clientUrls = observed.pods
     .toSorted((a, b) => Number(b.ready) - Number(a.ready))
-    .flatMap(({ podIP }) => (podIP === undefined ? [] : `http://${urlHostOf(podIP)}:${PORTS.client}`));
+    .flatMap(({ podIP }) => (podIP === undefined ? [] : `http://${urlHostOf(podIP)}:${client}`));
   using api = open(password);
   const outcome = await syncAuth(
     {

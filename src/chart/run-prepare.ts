@@ -10,13 +10,14 @@ import type { Environment } from '../jobs/job-runtime/create-job-status-writer.t
 import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { checkChange, isUnformed, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
+import { checkEtcdImage } from './check-etcd-image.ts';
 import { ChartError } from './config.ts';
 import type { ChartContext, Step } from './job-context.ts';
 import { FIELD_MANAGER, mustSucceed, openChartContext, repeatUntilDone } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
-import { checkOldStatefulSet, handOverPods, surveyOldCluster } from './switch-from-bitnami.ts';
+import { INHERITED_FIELDS, switchFromOldChart } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
 import { writeSecrets } from './write-secrets.ts';
 import { findSigningKeyProblem } from './write-signing-key.ts';
@@ -112,8 +113,8 @@ async function accept(
 }
 
 /**
- * The PVC template is immutable, so a rollback across a change of it must re-create the StatefulSet. The Pods keep
- * running. Returns whether the StatefulSet was deleted.
+ * The PVC template is immutable, so a rollback across a change of it must re-create the StatefulSet. So must the first
+ * upgrade after a switch. The Pods keep running. Returns whether the StatefulSet was deleted.
  */
 async function deleteSetWithOtherClaims(
   { api, config: { name, namespace, claimDigest } }: ChartContext,
@@ -163,41 +164,20 @@ async function findObjection(
     return switchFromOldChart(context, observed, liveSet, signal);
   }
   const isReverting = isRollback(context, observed);
-  const claimDigest = (isReverting ? annotation?.claimDigest : undefined) ?? config.claimDigest;
+  const mayChangeClaims = isReverting || annotation?.claimDigest === INHERITED_FIELDS;
+  const claimDigest = (mayChangeClaims ? annotation?.claimDigest : undefined) ?? config.claimDigest;
   const objection = checkChange({ ...config, claimDigest }, observed);
   const isAppliedAgain = isReverting || annotation?.setupJob === config.setupJob;
   const restarts = !isUnformed(observed) && annotation?.templateDigest !== config.templateDigest;
-  const problem =
-    objection?.kind === 'refuse' || isAppliedAgain || config.skipsHealthChecks
-      ? undefined
-      : ((await findCertificateToRefuse(context, restarts, signal)) ??
-        (restarts ? await findSigningKeyProblem(context, signal) : undefined));
-  return problem === undefined ? objection : { kind: 'refuse', message: `${problem} ${TO_SKIP_CHECKS}` };
-}
-
-async function switchFromOldChart(
-  context: ChartContext,
-  observed: ObservedRelease,
-  liveSet: LiveObject,
-  signal: AbortSignal,
-): Promise<Objection> {
-  const { config, http } = context;
-  const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
-  if (unfit !== undefined) {
-    return { kind: 'refuse', message: unfit };
-  }
-  const old = await surveyOldCluster(config, observed, createPeerHttp(http), signal);
-  if ('message' in old) {
-    return old;
-  }
-  const surveyed = { ...observed, pods: old.pods };
-  const objection = checkChange(config, surveyed);
-  if (objection !== undefined) {
+  if (objection?.kind === 'refuse' || isAppliedAgain || config.skipsHealthChecks) {
     return objection;
   }
-  await writeSecrets(context, observed, 'create', signal);
-  await handOverPods(context, surveyed, old.clusterId, signal);
-  return { kind: 'wait', message: `Waiting for the old StatefulSet ${config.name} to release its Pods.` };
+  const problem =
+    (await findCertificateToRefuse(context, restarts, signal)) ??
+    (restarts ? await findSigningKeyProblem(context, signal) : undefined);
+  return problem === undefined
+    ? ((await checkEtcdImage(context, createPeerHttp(context.http), signal)) ?? objection)
+    : { kind: 'refuse', message: `${problem} ${TO_SKIP_CHECKS}` };
 }
 
 function changeToMakeFirst(

@@ -1,54 +1,44 @@
 /**
- * Hands the running Pods of a Bitnami release over to this chart. The selector and the PVC template of a StatefulSet
- * are immutable, so the old StatefulSet is deleted without its Pods. The new one adopts them and replaces them in turn.
+ * Hands the running Pods of a Bitnami release over to this chart, whose StatefulSet then replaces them in turn. If the
+ * templates could copy the immutable fields of the old StatefulSet, Helm updates that StatefulSet, and a rollback can
+ * revert the update. Otherwise, the old StatefulSet is deleted without its Pods, and the new one adopts them.
  */
 
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import * as v from 'valibot';
-import type { PeerHttp } from '../adapters/etcd/peer-http.ts';
+import { isAuthDisabled } from '../adapters/etcd/classify-error.ts';
+import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
+import { createEtcd3Clients } from '../adapters/etcd/etcd3-clients.ts';
+import { createPeerHttp, type PeerHttp } from '../adapters/etcd/peer-http.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
 import { formatFormationRecord } from '../model/cluster-formation-record.ts';
+import { ROOT } from '../model/etcd-auth.ts';
 import { formatEtcdVersion, parseEtcdVersion } from '../model/etcd-version.ts';
 import type { EtcdId } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
-import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
+import { portsOf } from '../resources/chart-annotation.ts';
 import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
-import { DATA_VOLUME } from '../resources/object-names.ts';
-import { PORTS } from '../resources/ports.ts';
-import { parseJwtFlag, readForeignEtcdContainer } from '../resources/read/foreign-etcd-container.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
-import { readStatefulSet } from '../resources/read/parse-kubernetes-objects.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
-import type { Objection } from './check-change.ts';
+import { checkChange, type Objection } from './check-change.ts';
+import { checkEtcdImage } from './check-etcd-image.ts';
+import { checkOldAuthentication, checkOldStatefulSet, checkOldVersions } from './check-old-release.ts';
 import type { ChartConfig } from './config.ts';
-import { ChartError, hasTls, memberHostIn } from './config.ts';
+import { ChartError, memberHostIn } from './config.ts';
 import type { ChartContext } from './job-context.ts';
 import { mustSucceed } from './job-context.ts';
 import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import { MAX_LEARNERS } from './plan-first-record.ts';
 import { oldestVersionRun, recordedStateEntry } from './recorded-state.ts';
+import { readDesiredPassword, writeSecrets } from './write-secrets.ts';
+import { findSigningKeyProblem } from './write-signing-key.ts';
 
-const setSchema = v.object({
-  spec: v.object({
-    volumeClaimTemplates: v.optional(v.array(v.object({ metadata: v.object({ name: v.string() }) })), []),
-    template: v.object({
-      spec: v.object({
-        containers: v.array(
-          v.object({
-            name: v.string(),
-            env: v.optional(v.array(v.object({ name: v.string() })), []),
-            lifecycle: v.optional(v.object({ preStop: v.optional(v.unknown()) }), {}),
-          }),
-        ),
-      }),
-    }),
-  }),
-});
+/** The `claimDigest` of a revision that has the immutable fields of the old StatefulSet. The next upgrade replaces them. */
+export const INHERITED_FIELDS = 'inherited';
 
 type OldCluster = {
   readonly clusterId: EtcdId;
@@ -56,61 +46,74 @@ type OldCluster = {
   readonly pods: readonly ObservedPod[];
 };
 
-const USE_MIGRATION = 'Use a live migration to an EtcdCluster, or restore a snapshot into a new release.';
-
-/** Returns why the StatefulSet of another chart cannot be switched, or undefined if it can. Pure. */
-export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): string | undefined {
-  const { name, size, security } = config;
-  const { spec } = v.parse(setSchema, set);
-  const etcd = spec.template.spec.containers.find((container) => container.name === ETCD_CONTAINER);
-  if (
-    etcd === undefined ||
-    !spec.volumeClaimTemplates.some(({ metadata }) => metadata.name === DATA_VOLUME)
-  ) {
-    return `The StatefulSet ${name} has no container "etcd" or no PVC template "data". ${USE_MIGRATION}`;
+/** Changes nothing until all checks have passed. Returns undefined if Helm can now update the old StatefulSet. */
+export async function switchFromOldChart(
+  context: ChartContext,
+  observed: ObservedRelease,
+  liveSet: LiveObject,
+  signal: AbortSignal,
+): Promise<Objection | undefined> {
+  const { api, config } = context;
+  const { name, namespace } = config;
+  const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
+  if (unfit !== undefined) {
+    return { kind: 'refuse', message: unfit };
   }
-  if ((set.metadata.ownerReferences ?? []).length > 0) {
-    return `The StatefulSet ${name} belongs to an operator. Set fullnameOverride to another name.`;
+  const peers = createPeerHttp(context.http);
+  const old = await surveyOldCluster(config, observed, peers, signal);
+  if ('message' in old) {
+    return old;
   }
-  const has = (pattern: RegExp): boolean => etcd.env.some((variable) => pattern.test(variable.name));
-  if (has(/^ETCD_(PEER_)?(CERT_FILE|AUTO_TLS)$/) || hasTls({ security })) {
-    return `A release cannot switch to this chart if it uses TLS before or after the switch. ${USE_MIGRATION}`;
+  // What an earlier switch has recorded is outdated if the release has returned to the old chart since then.
+  const surveyed = { ...observed, pods: old.pods, recorded: undefined };
+  const objection =
+    refusalOf(checkOldVersions(config, old.pods)) ??
+    checkChange(config, surveyed) ??
+    (await checkPassword(context, liveSet, old, signal)) ??
+    (await checkEtcdImage(context, peers, signal));
+  if (objection !== undefined) {
+    return objection;
   }
-  const hasPassword = has(/^ETCD_ROOT_PASSWORD(_FILE)?$/);
-  if (hasPassword !== (security === 'password')) {
-    return `Authentication must not change during the switch. Set auth.rbac.create=${hasPassword}.`;
-  }
-  if (hasPassword && etcd.lifecycle.preStop !== undefined) {
-    return 'The old Pods remove their members when they stop, and the agents cannot authenticate to the old members to join again. First upgrade the old chart with removeMemberOnContainerTermination=false.';
-  }
-  const replicas = readStatefulSet(set)?.replicas;
-  return replicas === size
-    ? checkOldTokens(config, set)
-    : `The size must not change during the switch. Set replicaCount=${replicas}.`;
-}
-
-/** Old and new members serve together during the switch, so they must accept each other's JWTs. */
-function checkOldTokens(
-  { name, security, signingKey, declinesJwt }: ChartConfig,
-  set: LiveObject,
-): string | undefined {
-  const old = readForeignEtcdContainer(Object(set['spec']).template.spec);
-  const { keyPath, signMethod } = parseJwtFlag(old.flagOf('auth-token')) ?? {};
-  const entry = old.secretAt(keyPath);
-  const isSame =
-    signingKey?.name === entry?.name &&
-    signingKey?.key === entry?.key &&
-    signingKey?.signMethod === signMethod;
-  if (entry === undefined || security === 'none' || declinesJwt === true || isSame) {
+  await writeSecrets(context, observed, 'create', signal);
+  await recordOldCluster(context, surveyed, old.clusterId, signal);
+  await labelOldPods(context, old.pods, signal);
+  if (config.claimDigest === INHERITED_FIELDS) {
     return undefined;
   }
-  const values = [
-    `type=jwt`,
-    `signMethod=${signMethod}`,
-    `privateKey.filename=${entry.key}`,
-    `privateKey.existingSecret=${entry.name === `${name}-jwt-token` ? '""' : entry.name}`,
-  ].map((each) => `auth.token.${each}`);
-  return `The new members would reject the tokens of the old members. To keep the signing key, set ${values.join(', ')}. To make clients authenticate again, set auth.token.type=simple.`;
+  // The StatefulSet is deleted last, so that an interrupted run is recognized and repeated.
+  const options = { uid: liveSet.metadata.uid, propagation: 'Orphan' } as const;
+  mustSucceed(
+    `delete StatefulSet ${name}`,
+    await api.remove(STATEFUL_SET, { namespace, name }, options, signal),
+  );
+  return { kind: 'wait', message: `Waiting for the old StatefulSet ${name} to release its Pods.` };
+}
+
+function refusalOf(message: string | undefined): Objection | undefined {
+  return message === undefined ? undefined : { kind: 'refuse', message };
+}
+
+/** A new member needs the password to join the old members. The Secret of the old chart does not always have it. */
+async function checkPassword(
+  context: ChartContext,
+  set: LiveObject,
+  { pods }: OldCluster,
+  signal: AbortSignal,
+): Promise<Objection | undefined> {
+  const { config } = context;
+  const { client } = portsOf(config);
+  const { password = randomUUID() } = await readDesiredPassword(context, signal);
+  const clients = createEtcd3Clients();
+  const answer = await createEtcd3AuthApi(clients)
+    .checkPassword(`http://${urlHostOf(pods[0]?.podIP ?? '')}:${client}`, ROOT, password, signal)
+    .finally(clients.close);
+  if (answer.kind === 'unknown' && !isAuthDisabled(answer.why)) {
+    const message = `${pods[0]?.name} does not respond on port ${client} (${answer.why}). Check the value containerPorts.client.`;
+    return { kind: 'wait', message };
+  }
+  return refusalOf(
+    checkOldAuthentication(config, set, answer.kind === 'unknown' ? 'disabled' : answer.value),
+  );
 }
 
 /** Queries the peer port of every old member, which needs no password. */
@@ -120,12 +123,13 @@ export async function surveyOldCluster(
   peers: PeerHttp,
   signal: AbortSignal,
 ): Promise<OldCluster | Objection> {
+  const { peer } = portsOf(config);
   const peerUrls = ordinalsOf(config.size).map(
-    (ordinal) => `http://${memberHostIn(config, podNameOf(config.name, ordinal))}:${PORTS.peer}`,
+    (ordinal) => `http://${memberHostIn(config, podNameOf(config.name, ordinal))}:${peer}`,
   );
   const answers = await Promise.all(
     pods.map(async (pod) => {
-      const url = `http://${urlHostOf(pod.podIP ?? '')}:${PORTS.peer}`;
+      const url = `http://${urlHostOf(pod.podIP ?? '')}:${peer}`;
       if (!pod.ready || pod.deleting || pod.podIP === undefined) {
         return [];
       }
@@ -140,7 +144,7 @@ export async function surveyOldCluster(
   ).then((lists) => lists.flat());
   const [first] = answers;
   if (first === undefined || answers.length !== config.size || pods.length !== config.size) {
-    const message = `The switch needs all ${config.size} members to be ready and to respond on port ${PORTS.peer}, but only ${answers.length} do.`;
+    const message = `The switch needs all ${config.size} members to be ready and to respond on port ${peer}, but only ${answers.length} do. Check the Pods, and the value containerPorts.peer.`;
     return { kind: 'wait', message };
   }
   const other = answers.find(
@@ -157,39 +161,45 @@ export async function surveyOldCluster(
   return { clusterId: first.clusterId, pods: answers.map(({ pod }) => pod) };
 }
 
-/** Each step can be repeated. The StatefulSet is deleted last, so that an interrupted run is recognized. */
-export async function handOverPods(
+/** Keeps the record of an earlier switch, because the markers on the volumes have its generation. */
+async function recordOldCluster(
   context: ChartContext,
   observed: ObservedRelease,
   clusterId: EtcdId,
   signal: AbortSignal,
 ): Promise<void> {
-  const { api, config } = context;
+  const { config } = context;
   const { name, namespace } = config;
-  const { record, statefulSet, pods } = observed;
-  if (record.kind === 'absent') {
-    const formed = {
-      phase: 'Formed',
-      clusterUid: randomUUID(),
-      generation: 1,
-      maxLearners: MAX_LEARNERS,
-      clusterId,
-    } as const;
-    const version = oldestVersionRun(observed);
-    const state = version && recordedStateEntry({ ...config, version: formatEtcdVersion(version) });
-    const data = { ...observed.data, ...state, record: formatFormationRecord(formed) };
-    if (!(await writeRecordData(context, observed, data, signal))) {
-      throw new Error('another client has created the formation ConfigMap');
-    }
-  } else if (
-    record.kind !== 'present' ||
-    clusterIdOf(observed) !== clusterId ||
-    record.record.generation !== 1
-  ) {
+  const isAbsent = observed.record.kind === 'absent';
+  if (!isAbsent && (clusterIdOf(observed) !== clusterId || observed.restores.active !== undefined)) {
     throw new ChartError(
       `The ConfigMap ${name}-formation does not describe the running cluster ${clusterId}. If it is left over from an earlier release, run \`kubectl --namespace ${namespace} delete configmap ${name}-formation\`.`,
     );
   }
+  const formed = {
+    phase: 'Formed',
+    clusterUid: randomUUID(),
+    generation: 1,
+    maxLearners: MAX_LEARNERS,
+    clusterId,
+  } as const;
+  const version = oldestVersionRun(observed);
+  const data = {
+    ...observed.data,
+    ...(version && recordedStateEntry({ ...config, version: formatEtcdVersion(version) })),
+    ...(isAbsent && { record: formatFormationRecord(formed) }),
+  };
+  if (!isDeepStrictEqual(data, observed.data) && !(await writeRecordData(context, observed, data, signal))) {
+    throw new Error('another client has changed the formation ConfigMap');
+  }
+}
+
+/** The new Services and the new NetworkPolicy select the members by this label. */
+async function labelOldPods(
+  { api, config: { name, namespace } }: ChartContext,
+  pods: readonly ObservedPod[],
+  signal: AbortSignal,
+): Promise<void> {
   for (const { name: pod, uid, version } of pods) {
     const labels = {
       [CLUSTER_LABEL]: name,
@@ -200,9 +210,4 @@ export async function handOverPods(
       await api.apply(POD, { metadata: { name: pod, namespace, uid, labels } }, signal),
     );
   }
-  const options = { uid: statefulSet?.uid, propagation: 'Orphan' } as const;
-  mustSucceed(
-    `delete StatefulSet ${name}`,
-    await api.remove(STATEFUL_SET, { namespace, name }, options, signal),
-  );
 }

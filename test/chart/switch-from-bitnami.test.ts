@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
-import { checkOldStatefulSet, surveyOldCluster } from '../../src/chart/switch-from-bitnami.ts';
+import { checkEtcdImage } from '../../src/chart/check-etcd-image.ts';
+import {
+  checkOldAuthentication,
+  checkOldStatefulSet,
+  checkOldVersions,
+} from '../../src/chart/check-old-release.ts';
+import { surveyOldCluster } from '../../src/chart/switch-from-bitnami.ts';
+import { parseEtcdVersion } from '../../src/model/etcd-version.ts';
 import { anObservedCluster } from '../support/observed-cluster-fixture.ts';
 import { CHART_CONFIG } from './chart-config-fixture.ts';
 
@@ -14,6 +21,12 @@ function oldSet(variables: readonly string[], container = {}, claim = 'data') {
   };
   return { metadata: { name: 'demo', uid: 'uid', resourceVersion: '1' }, spec };
 }
+
+function withoutClaims(replicas: number) {
+  const pod = { containers: [{ name: 'etcd' }], volumes: [{ name: 'data', emptyDir: {} }] };
+  return { ...oldSet([]), spec: { replicas, template: { spec: pod } } };
+}
+
 const PRE_STOP = { lifecycle: { preStop: {} } };
 const WITH_JWT = oldSet([], {
   env: [
@@ -26,14 +39,18 @@ const signingKey = { name: 'signing', key: 'key', signMethod: 'RS256', isProvide
 
 for (const [title, change, set, expected] of [
   ['a release without authentication', {}, oldSet([], PRE_STOP), /^$/],
-  ['a password file', { security: 'password' }, oldSet(['ETCD_ROOT_PASSWORD_FILE']), /^$/],
-  ['a password that the values drop', {}, oldSet(['ETCD_ROOT_PASSWORD']), /auth.rbac.create=true/],
+  ['a password and a preStop hook', { security: 'password' }, oldSet(['ETCD_ROOT_PASSWORD'], PRE_STOP), /^$/],
   [
-    'a password and a preStop hook',
-    { security: 'password' },
-    oldSet(['ETCD_ROOT_PASSWORD'], PRE_STOP),
-    /removeMemberOnContainerTermination/,
+    'values that skip the check of the images',
+    { skipsHealthChecks: true },
+    oldSet([]),
+    /skipHealthChecks=false/,
   ],
+  ['three members without PVCs', { isEphemeral: true }, withoutClaims(3), /^$/],
+  ['one member without a PVC', { isEphemeral: true, size: 1 }, withoutClaims(1), /would lose the data/],
+  ['values that add PVCs', {}, withoutClaims(3), /persistence.enabled=false/],
+  ['values that drop the PVCs', { isEphemeral: true }, oldSet([]), /persistence.enabled=true/],
+  ['values that enable TLS', { security: 'tls-generated' }, oldSet([]), /tls.enabled=false/],
   ['JWTs that the values drop', { security: 'password' }, WITH_JWT, /type=jwt.*existingSecret=signing/],
   ['JWTs with the same key', { security: 'password', signingKey }, WITH_JWT, /^$/],
   [
@@ -43,7 +60,7 @@ for (const [title, change, set, expected] of [
     /signMethod=RS256/,
   ],
   ['JWTs that the values decline', { security: 'password', declinesJwt: true }, WITH_JWT, /^$/],
-  ['peer TLS', {}, oldSet(['ETCD_PEER_AUTO_TLS']), /uses TLS/],
+  ['peer TLS', {}, oldSet(['ETCD_PEER_AUTO_TLS']), /uses TLS.*migrate my-etcd --namespace shop --plan/],
   ['no persistent volume', {}, oldSet([], {}, 'other'), /no PVC template/],
   ['another size', { size: 5 }, oldSet([]), /replicaCount=3/],
 ] as const) {
@@ -51,6 +68,53 @@ for (const [title, change, set, expected] of [
     assert.match(checkOldStatefulSet({ ...CHART_CONFIG, ...change }, set) ?? '', expected);
   });
 }
+
+for (const [title, security, variables, verdict, expected] of [
+  ['no password', 'none', [], 'disabled', /^$/],
+  ['the right password', 'password', ['ETCD_ROOT_PASSWORD_FILE'], 'right', /^$/],
+  ['a password that the old scripts never set', 'password', ['ETCD_ROOT_PASSWORD'], 'disabled', /^$/],
+  ['a password that a user has set', 'password', [], 'right', /^$/],
+  ['a password that etcd rejects', 'password', ['ETCD_ROOT_PASSWORD'], 'wrong', /etcd rejects/],
+  ['a password that the values drop', 'none', ['ETCD_ROOT_PASSWORD'], 'disabled', /create=true/],
+  ['authentication that only etcd knows of', 'none', [], 'wrong', /create=true/],
+  ['a password that the values add', 'password', [], 'disabled', /create=false/],
+] as const) {
+  it(`the switch from Bitnami checks ${title}`, () => {
+    const config = { ...CHART_CONFIG, security };
+    assert.match(checkOldAuthentication(config, oldSet(variables), verdict) ?? '', expected);
+  });
+}
+
+it('the switch keeps the minor version, so that the old image can start again', () => {
+  const check = (running: string, version: string) => {
+    const pods = anObservedCluster().observed.pods.map((pod) => ({
+      ...pod,
+      version: parseEtcdVersion(running),
+    }));
+    return checkOldVersions({ ...CHART_CONFIG, version }, pods) ?? '';
+  };
+  assert.equal(check('3.5.9', '3.5.35'), '');
+  assert.match(check('3.5.35', '3.6.16'), /Set version=3\.5\./);
+  assert.match(check('3.4.15', '3.5.35'), /3\.4, which this chart does not support/);
+});
+
+it('the hook believes the version that the image reports, and not its tag', async (t) => {
+  const check = async (version: string, etcdVersion?: string) => {
+    const context = {
+      config: { ...CHART_CONFIG, version },
+      environment: { QUORATE_TRIAL_ETCD: 'http://trial' },
+    };
+    const contact =
+      etcdVersion === undefined
+        ? ({ kind: 'refuses' } as const)
+        : ({ kind: 'answers', etcdVersion } as const);
+    return (await checkEtcdImage(context, { contact: async () => contact }, t.signal))?.kind;
+  };
+  assert.equal(await check('3.6.4', '3.6.16'), undefined);
+  assert.equal(await check('3.6.16'), 'wait');
+  assert.equal(await check('3.5.35', '3.6.16'), 'refuse');
+  assert.equal(await check('3.5.35', '3.5.10'), 'refuse');
+});
 
 it('the old members must be one cluster under the expected names', async (t) => {
   const survey = async (domain: string, clusterIdOf: (url: string) => string) => {

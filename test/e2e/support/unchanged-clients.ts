@@ -26,7 +26,7 @@ export type Clients = {
 /** The watcher and the lease holder are etcdctl, so they use the official Go client. */
 export async function startClients(
   testbed: Testbed,
-  source: ForeignEtcd,
+  source: Pick<ForeignEtcd, 'image' | 'rootAccess' | 'etcdctl'>,
   endpoints: readonly string[],
 ): Promise<Clients> {
   const { space, facts } = testbed;

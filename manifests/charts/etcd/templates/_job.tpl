@@ -78,7 +78,15 @@
 {{- $rules = append $rules (dict "action" "FailJob" "onExitCodes" (dict "containerName" $member.name "operator" "NotIn" "values" (list 0))) -}}
 {{- end -}}
 {{- end -}}
-{{- $_ := set $spec "initContainers" $checks -}}
+{{- /* A container cannot pass its output on without a shell, so the hook asks a temporary etcd for its version. */ -}}
+{{- $url := "http://127.0.0.1:2380" -}}
+{{- $command := list "etcd" "--data-dir=/trial/data" "--log-level=error" "--listen-client-urls=http://127.0.0.1:2379" "--advertise-client-urls=http://127.0.0.1:2379" (printf "--listen-peer-urls=%s" $url) (printf "--initial-advertise-peer-urls=%s" $url) (printf "--initial-cluster=default=%s" $url) "--heartbeat-interval=10" "--election-timeout=100" -}}
+{{- $trial := dict "name" "etcd-trial" "restartPolicy" "Always" "command" $command "volumeMounts" (list (dict "name" "trial" "mountPath" "/trial")) -}}
+{{- range $checks }}{{ if eq .name "etcd" }}{{ $trial = merge $trial . }}{{ end }}{{ end -}}
+{{- $container := first $spec.containers -}}
+{{- $_ := set $container "env" (append $container.env (dict "name" "QUORATE_TRIAL_ETCD" "value" $url)) -}}
+{{- $_ := set $spec "volumes" (append $spec.volumes (dict "name" "trial" "emptyDir" dict)) -}}
+{{- $_ := set $spec "initContainers" (append $checks $trial) -}}
 {{- $_ := set $job.podFailurePolicy "rules" $rules -}}
 {{- /* The nodes of the members have the current images, even if the registry is down. */ -}}
 {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "etcd.selector" $root | fromYaml)) -}}

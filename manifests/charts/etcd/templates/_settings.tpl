@@ -161,7 +161,7 @@ true
 {{- $password := include "etcd.hasAuth" . | empty | ternary nil (dict "name" (include "etcd.secretName" .) "key" (include "etcd.secretPasswordKey" .)) -}}
 {{- $desired := empty $password | ternary nil (include "etcd.desiredPassword" . | fromJson) -}}
 {{- $restore := empty .Values.restore.name | ternary nil .Values.restore -}}
-{{- dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "etcd.pod" . | sha256sum | trunc 16) "claimDigest" (include "etcd.claim" . | sha256sum | trunc 16) "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "etcd.flags" . | fromJson)) | toJson -}}
+{{- dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "etcd.pod" . | sha256sum | trunc 16) "claimDigest" (include "etcd.inheritedFields" . | empty | ternary (include "etcd.claim" . | sha256sum | trunc 16) "inherited") "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "etcd.flags" . | fromJson)) | toJson -}}
 {{- end -}}
 
 {{/* See src/chart/config.ts. Takes `root`, and optionally `revision`. */}}

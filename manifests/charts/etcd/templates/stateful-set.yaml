@@ -15,12 +15,19 @@ spec:
   replicas: {{ int .Values.replicaCount }}
   serviceName: {{ include "etcd.fullname" . }}-headless
   podManagementPolicy: Parallel
+  template: {{- include "etcd.pod" . | nindent 4 }}
+  {{- with include "etcd.inheritedFields" . | default "{}" | fromJson }}
+  # Without a partition, Kubernetes would re-create a deleted Pod from the old template, which no Service selects.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  selector: {{ toJson .selector }}
+  volumeClaimTemplates: [{{ toJson .claim }}]
+  {{- else }}
   updateStrategy: {type: RollingUpdate}
   selector:
     matchLabels: {{- include "etcd.selector" . | nindent 6 }}
-  template: {{- include "etcd.pod" . | nindent 4 }}
   volumeClaimTemplates:
     - {{- include "etcd.claim" . | nindent 6 }}
+  {{- end }}
 {{- if .Values.pdb.create }}
 ---
 apiVersion: policy/v1

@@ -1,0 +1,23 @@
+{{/*
+The immutable fields of a StatefulSet of the Bitnami chart, as JSON, or nothing. The revision that switches keeps them,
+so that Helm can update that StatefulSet in both directions: a rollback runs no hook of this chart.
+
+An unattended rollback must fail instead if Bitnami's scripts could do harm. They cannot always rejoin with an empty
+volume, and with disaster recovery, they replace the data with a snapshot if they start without a quorum.
+*/}}
+{{- define "etcd.inheritedFields" -}}
+{{- $name := include "etcd.fullname" . -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $claims := .spec.volumeClaimTemplates | default list -}}
+{{- $selector := .spec.selector.matchLabels | default dict -}}
+{{- $isOld := not (or .metadata.deletionTimestamp (hasKey (.metadata.annotations | default dict) "etcd.etcd.io/chart")) -}}
+{{- $isUsable := and (eq .spec.podManagementPolicy "Parallel") (eq .spec.serviceName (printf "%s-headless" $name)) (eq (len $claims) 1) (not .spec.selector.matchExpressions) -}}
+{{- $labels := (include "etcd.pod" $ | fromYaml).metadata.labels -}}
+{{- range $key, $value := $selector }}{{ if ne (get $labels $key) $value }}{{ $isUsable = false }}{{ end }}{{ end -}}
+{{- range .spec.template.spec.containers }}{{ if has (dict "name" "ETCD_DISASTER_RECOVERY" "value" "yes") (.env | default list) }}{{ $isUsable = false }}{{ end }}{{ end -}}
+{{- if and $isOld $isUsable -}}
+{{- $claim := first $claims -}}
+{{- dict "selector" .spec.selector "claim" (dict "metadata" (pick $claim.metadata "name" "labels" "annotations") "spec" $claim.spec) | toJson -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}

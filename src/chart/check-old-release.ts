@@ -1,0 +1,129 @@
+/** Decides whether a release of the Bitnami chart can switch to this chart, and could also return. Pure. */
+
+import * as v from 'valibot';
+import type { PasswordVerdict } from '../adapters/etcd/auth-api.ts';
+import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../model/etcd-version.ts';
+import { ETCD_CONTAINER } from '../resources/etcd-container.ts';
+import { DATA_VOLUME } from '../resources/object-names.ts';
+import { parseJwtFlag, readForeignEtcdContainer } from '../resources/read/foreign-etcd-container.ts';
+import type { ObservedPod } from '../resources/read/observed-cluster.ts';
+import { readStatefulSet } from '../resources/read/parse-kubernetes-objects.ts';
+import { type ChartConfig, hasTls } from './config.ts';
+
+const setSchema = v.object({
+  spec: v.object({
+    volumeClaimTemplates: v.optional(v.array(v.object({ metadata: v.object({ name: v.string() }) })), []),
+    template: v.object({
+      spec: v.object({
+        volumes: v.optional(v.array(v.object({ name: v.string(), emptyDir: v.optional(v.unknown()) })), []),
+      }),
+    }),
+  }),
+});
+
+/** The smallest cluster that keeps its quorum while the only copy of a member's data is deleted. */
+const EPHEMERAL_SIZE_MIN = 3;
+const TLS_VARIABLES = ['ETCD_CERT_FILE', 'ETCD_AUTO_TLS', 'ETCD_PEER_CERT_FILE', 'ETCD_PEER_AUTO_TLS'];
+
+/** Returns why the StatefulSet of another chart cannot be switched, or undefined if it can. */
+export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): string | undefined {
+  const { name, size } = config;
+  const etcd = etcdOf(set);
+  if ((set.metadata.ownerReferences ?? []).length > 0) {
+    return `The StatefulSet ${name} belongs to an operator. Set fullnameOverride to another name.`;
+  }
+  if (etcd.name !== ETCD_CONTAINER) {
+    return `The StatefulSet ${name} has no container "etcd". ${useMigration(config)}`;
+  }
+  if (TLS_VARIABLES.some(etcd.hasVariable)) {
+    return `A release that uses TLS cannot switch to this chart. ${useMigration(config)}`;
+  }
+  if (hasTls(config)) {
+    return 'TLS cannot be enabled during the switch. Set tls.enabled=false, or restore a snapshot into a new release.';
+  }
+  if (config.skipsHealthChecks) {
+    return 'The switch must check the new images before it replaces a member. Set skipHealthChecks=false.';
+  }
+  const replicas = readStatefulSet(set)?.replicas;
+  return replicas === size
+    ? (checkOldVolumes(config, set) ?? checkOldTokens(config, set))
+    : `The size must not change during the switch. Set replicaCount=${replicas}.`;
+}
+
+function etcdOf(set: LiveObject): ReturnType<typeof readForeignEtcdContainer> {
+  return readForeignEtcdContainer(Object(set['spec']).template.spec);
+}
+
+function useMigration({ name, namespace }: ChartConfig): string {
+  return `Migrate it to an EtcdCluster, starting with \`kubectl etcd migrate my-etcd --namespace ${namespace} --plan --from statefulset/${name}\`, or restore a snapshot into a new release.`;
+}
+
+function checkOldVolumes(config: ChartConfig, set: LiveObject): string | undefined {
+  const { volumeClaimTemplates, template } = v.parse(setSchema, set).spec;
+  const hasClaims = volumeClaimTemplates.some(({ metadata }) => metadata.name === DATA_VOLUME);
+  const hasEmptyDir = template.spec.volumes.some(({ name, emptyDir }) => name === DATA_VOLUME && emptyDir);
+  if (!hasClaims && !hasEmptyDir) {
+    return `The StatefulSet ${config.name} has no PVC template or emptyDir volume "data". ${useMigration(config)}`;
+  }
+  if (hasClaims === (config.isEphemeral ?? false)) {
+    return `The kind of volume must not change during the switch. Set persistence.enabled=${hasClaims}.`;
+  }
+  return hasClaims || config.size >= EPHEMERAL_SIZE_MIN
+    ? undefined
+    : `The switch would lose the data, because the release has no PVCs and fewer than ${EPHEMERAL_SIZE_MIN} members. Restore a snapshot into a new release, or uninstall this release first to start empty.`;
+}
+
+/** Old and new members serve together during the switch, so they must accept each other's JWTs. */
+function checkOldTokens(
+  { name, security, signingKey, declinesJwt }: ChartConfig,
+  set: LiveObject,
+): string | undefined {
+  const old = etcdOf(set);
+  const { keyPath, signMethod } = parseJwtFlag(old.flagOf('auth-token')) ?? {};
+  const entry = old.secretAt(keyPath);
+  const isSame =
+    signingKey?.name === entry?.name &&
+    signingKey?.key === entry?.key &&
+    signingKey?.signMethod === signMethod;
+  if (entry === undefined || security === 'none' || declinesJwt === true || isSame) {
+    return undefined;
+  }
+  const values = [
+    `type=jwt`,
+    `signMethod=${signMethod}`,
+    `privateKey.filename=${entry.key}`,
+    `privateKey.existingSecret=${entry.name === `${name}-jwt-token` ? '""' : entry.name}`,
+  ].map((each) => `auth.token.${each}`);
+  return `The new members would reject the tokens of the old members. To keep the signing key, set ${values.join(', ')}. To make clients authenticate again, set auth.token.type=simple.`;
+}
+
+/** etcd converts the data for a new minor version, and the old image could then no longer start. */
+export function checkOldVersions(config: ChartConfig, pods: readonly ObservedPod[]): string | undefined {
+  const desired = parseEtcdVersion(config.version)?.minor;
+  const other = pods.find(({ version }) => version?.minor !== desired);
+  if (other === undefined) {
+    return undefined;
+  }
+  const minor = `3.${other.version?.minor}`;
+  const tested = TESTED_ETCD_VERSIONS.find((each) => each.startsWith(`${minor}.`));
+  return tested === undefined
+    ? `${other.name} runs etcd ${minor}, which this chart does not support. ${useMigration(config)}`
+    : `The minor version must not change during the switch, but ${other.name} runs etcd ${minor}. Set version=${tested}, and remove image.tag and image.digest. You can upgrade etcd afterward.`;
+}
+
+/** `verdict` is the response of an old member to the root password in the new values, or to any password if they have none. */
+export function checkOldAuthentication(
+  { security }: ChartConfig,
+  set: LiveObject,
+  verdict: PasswordVerdict | 'disabled',
+): string | undefined {
+  const hasVariable = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'].some(etcdOf(set).hasVariable);
+  const hasPassword = hasVariable || verdict !== 'disabled';
+  if (hasPassword !== (security === 'password')) {
+    return `Authentication must not change during the switch. Set auth.rbac.create=${hasPassword}.`;
+  }
+  return verdict === 'right' || verdict === 'disabled'
+    ? undefined
+    : 'etcd rejects the root password that the values or their Secret provide. Set auth.rbac.rootPassword, or the Secret in auth.rbac.existingSecret, to the password that root has now. You can change the password after the switch.';
+}
