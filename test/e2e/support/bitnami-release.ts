@@ -12,6 +12,7 @@ import { ETCD_CHART } from '../../../scripts/generate-etcd-chart.ts';
 import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { HELM, HELM_3 } from '../../../scripts/tools/go-tools.ts';
 import { ordinalsOf } from '../../../src/model/member-names-and-urls.ts';
+import { pause } from '../../../src/runtime/abort-signals.ts';
 import { NAME } from './helm-release.ts';
 import { createKubectl } from './kubectl.ts';
 import { openPage } from './manual-page.ts';
@@ -28,9 +29,9 @@ const COMMAND_MS_MAX = 5 * 60_000;
 const SCRIPTS = '/opt/bitnami/scripts/etcd';
 /** The loader cannot set the variables or the command of an image. */
 const ENTRYPOINT = ['/usr/bin/env', 'BITNAMI_APP_NAME=etcd', `${SCRIPTS}/entrypoint.sh`, `${SCRIPTS}/run.sh`];
-/** By default, an old Pod is first probed after a minute, and a new Pod takes 30 s to stop in a rollback. */
+/** Halves two defaults. The scripts mistake an earlier probe for a running etcd. */
 const QUICK = {
-  readinessProbe: { initialDelaySeconds: 10, periodSeconds: 3 },
+  readinessProbe: { initialDelaySeconds: 30, periodSeconds: 3 },
   terminationGracePeriodSeconds: 15,
 };
 
@@ -63,6 +64,7 @@ export async function installBitnami(testbed: Testbed, old: OldRelease, name = N
   const [, image = ''] = /image: "?([^\s"]+)/.exec(await helm.must(['template', ...install], options)) ?? [];
   await loadBitnamiImage(testbed, old.chart, image);
   await helm.must(['install', ...install, '--wait'], options);
+  await untilSetUp(testbed, name, old.values.replicaCount);
   note(`installed chart ${old.chart} with Helm ${old.helm}`);
 
   const chart = join(import.meta.dirname, '..', '..', '..', ETCD_CHART);
@@ -78,7 +80,7 @@ export async function installBitnami(testbed: Testbed, old: OldRelease, name = N
   const [, repository, tag] = /^(.*):([^:]*)$/.exec(facts.image) ?? [];
   const writeValues = (values: object): void => {
     const version = old.chart === '12.0.18' ? '3.6.16' : '3.5.35';
-    writeFileSync(valuesFile, JSON.stringify({ version, agent: { image: { repository, tag } }, ...values }));
+    writeFileSync(valuesFile, JSON.stringify({ version, readinessProbe: { initialDelaySeconds: 0 }, agent: { image: { repository, tag } }, ...values }));
   };
   return {
     ...{ image, HELM_PATH, ...podStepsOf(testbed, old.values.replicaCount) },
@@ -97,6 +99,15 @@ export async function installBitnami(testbed: Testbed, old: OldRelease, name = N
     },
     rollBack: () => helm.run(['rollback', release, '1'], { timeoutMs: COMMAND_MS_MAX }),
   };
+}
+
+/** A Pod can be ready while the scripts still run a temporary etcd, and have yet to enable authentication. */
+async function untilSetUp({ space: { kubectl }, signal }: Testbed, name: string, size: number): Promise<void> {
+  for (const ordinal of ordinalsOf(size)) {
+    while (!(await kubectl.must(['logs', `${name}-${ordinal}`])).includes('ready to serve client requests')) {
+      await pause(1_000, signal);
+    }
+  }
 }
 
 function writeWrapper(path: string, command: string): string {

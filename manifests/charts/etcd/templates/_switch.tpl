@@ -11,7 +11,7 @@ volume, and with disaster recovery, they replace the data with a snapshot if the
 {{- $claims := .spec.volumeClaimTemplates | default list -}}
 {{- $selector := .spec.selector.matchLabels | default dict -}}
 {{- $isOld := not (or .metadata.deletionTimestamp (hasKey (.metadata.annotations | default dict) "etcd.etcd.io/chart")) -}}
-{{- $isUsable := and (eq .spec.podManagementPolicy "Parallel") (eq .spec.serviceName (printf "%s-headless" $name)) (eq (len $claims) 1) (not .spec.selector.matchExpressions) -}}
+{{- $isUsable := and (eq .spec.podManagementPolicy "Parallel") (eq .spec.serviceName (printf "%s-headless" $name)) (eq (len $claims) 1) (not $.Values.extraVolumeClaimTemplates) (not .spec.selector.matchExpressions) -}}
 {{- $labels := (include "etcd.pod" $ | fromYaml).metadata.labels -}}
 {{- range $key, $value := $selector }}{{ if ne (get $labels $key) $value }}{{ $isUsable = false }}{{ end }}{{ end -}}
 {{- range .spec.template.spec.containers }}{{ if has (dict "name" "ETCD_DISASTER_RECOVERY" "value" "yes") (.env | default list) }}{{ $isUsable = false }}{{ end }}{{ end -}}
