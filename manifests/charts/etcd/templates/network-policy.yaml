@@ -3,9 +3,13 @@
 {{- $name := include "etcd.fullname" . }}
 {{- $policy := .Values.networkPolicy }}
 {{- $ports := .Values.containerPorts }}
+{{- /* A failed rollback to the Bitnami chart overwrites the policy with its name. The copy keeps the agents connected. */}}
+{{- range $suffix := list "" "-members" }}
+{{- with $ }}
+---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {{- include "etcd.metadata" (dict "root" .) | nindent 2 }}
+metadata: {{- include "etcd.metadata" (dict "root" . "suffix" $suffix) | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "etcd.selector" . | nindent 6 }}
@@ -46,4 +50,6 @@ spec:
     {{- with $policy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
