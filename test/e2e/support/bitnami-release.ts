@@ -80,7 +80,15 @@ export async function installBitnami(testbed: Testbed, old: OldRelease, name = N
   const [, repository, tag] = /^(.*):([^:]*)$/.exec(facts.image) ?? [];
   const writeValues = (values: object): void => {
     const version = old.chart === '12.0.18' ? '3.6.16' : '3.5.35';
-    writeFileSync(valuesFile, JSON.stringify({ version, readinessProbe: { initialDelaySeconds: 0 }, agent: { image: { repository, tag } }, ...values }));
+    writeFileSync(
+      valuesFile,
+      JSON.stringify({
+        version,
+        readinessProbe: { initialDelaySeconds: 0 },
+        agent: { image: { repository, tag } },
+        ...values,
+      }),
+    );
   };
   return {
     ...{ image, HELM_PATH, ...podStepsOf(testbed, old.values.replicaCount) },
@@ -102,7 +110,11 @@ export async function installBitnami(testbed: Testbed, old: OldRelease, name = N
 }
 
 /** A Pod can be ready while the scripts still run a temporary etcd, and have yet to enable authentication. */
-async function untilSetUp({ space: { kubectl }, signal }: Testbed, name: string, size: number): Promise<void> {
+async function untilSetUp(
+  { space: { kubectl }, signal }: Testbed,
+  name: string,
+  size: number,
+): Promise<void> {
   for (const ordinal of ordinalsOf(size)) {
     while (!(await kubectl.must(['logs', `${name}-${ordinal}`])).includes('ready to serve client requests')) {
       await pause(1_000, signal);
