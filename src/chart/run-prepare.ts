@@ -11,6 +11,7 @@ import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { checkChange, isUnformed, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
 import { checkEtcdImage } from './check-etcd-image.ts';
+import { describeDataLoss, wasDeletedOnRequest } from './check-storage.ts';
 import { ChartError } from './config.ts';
 import type { ChartContext, Step } from './job-context.ts';
 import { FIELD_MANAGER, mustSucceed, openChartContext, repeatUntilDone } from './job-context.ts';
@@ -55,6 +56,13 @@ export function createPrepareStep(context: ChartContext): Step {
       return liveSet === undefined
         ? { kind: 'done' }
         : { kind: 'again', why: 'Waiting for the StatefulSet to release its Pods.' };
+    }
+    if (wasDeletedOnRequest(observed)) {
+      logger.info(
+        'The data was deleted with the earlier release, as its values requested. This cluster is new.',
+      );
+      await writeRecordData(context, observed, {}, signal);
+      return { kind: 'again' };
     }
     const objection = await findObjection(context, observed, signal);
     const first = changeToMakeFirst(context, observed, objection);
@@ -101,6 +109,10 @@ async function accept(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { logger } = context;
+  const loss = describeDataLoss(context.config, observed);
+  if (loss !== undefined) {
+    logger.warn(loss);
+  }
   const missing = await writeSecrets(context, observed, 'create', signal);
   if (missing !== undefined) {
     logger.info(`The setup Job will wait for a Secret. ${missing}`);
