@@ -9,6 +9,7 @@ import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { passwordIn } from '../../cluster/auth/passwords.ts';
 import { readChartAnnotation } from '../../resources/chart-annotation.ts';
 import { SECRET, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
+import { rootPasswordOf } from '../../resources/published-password.ts';
 import type { PasswordLoopDeps } from './run-password-sync.ts';
 
 /** The callers share one login, so none of their signals applies. */
@@ -32,7 +33,7 @@ export async function readRootPassword({
     if (typeof password === 'object') {
       throw new Error(password.message);
     }
-    return password;
+    return password && rootPasswordOf(password, undefined);
   } finally {
     await transport.close();
   }

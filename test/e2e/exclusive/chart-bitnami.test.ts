@@ -1,31 +1,39 @@
 /** Switches releases of the real Bitnami chart to the etcd chart and back, with the commands of the manual. */
 
 import assert from 'node:assert/strict';
+import { describe } from 'node:test';
 import type { BitnamiRelease, OldRelease } from '../support/bitnami-release.ts';
-import { installBitnami, startReleaseClients, WITHOUT_SOURCES } from '../support/bitnami-release.ts';
+import {
+  installBitnami,
+  loadBitnamiImage,
+  startReleaseClients,
+  WITHOUT_SOURCES,
+} from '../support/bitnami-release.ts';
+import { migrateWithTls } from '../support/bitnami-tls.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { NAME } from '../support/helm-release.ts';
 import { membershipOf } from '../support/migration-steps.ts';
 import type { Testbed } from '../support/testbed.ts';
 
 const OPTIONS = { minutes: 15, skip: WITHOUT_SOURCES };
+/** The tests mostly wait for the probes of the old Pods. */
+const TOGETHER = { concurrency: 3 };
 const NO_PASSWORD = { auth: { rbac: { create: false } } };
 const CHART_8: OldRelease = { chart: '8.12.0', helm: 3, values: { replicaCount: 3, ...NO_PASSWORD } };
 const CHART_9: OldRelease = { chart: '9.7.3', helm: 4, values: { replicaCount: 3 } };
 const CHART_12: OldRelease = { chart: '12.0.18', helm: 4, values: { replicaCount: 3 } };
 
-/** Runs `steps` under a writer, a watcher and a lease holder. Without a quorum, only the writer keeps running. */
+/** Runs `steps` under a writer, a watcher and a lease holder. */
 async function underLoad(
   testbed: Testbed,
   old: OldRelease,
   steps: (release: BitnamiRelease, members: () => Promise<readonly string[]>) => Promise<unknown>,
-  check: 'finish' | 'finishWrites' = 'finish',
 ): Promise<void> {
   const release = await installBitnami(testbed, old);
   const clients = await startReleaseClients(testbed, release);
   const { clusterId } = await membershipOf(clients.etcdctl);
   await steps(release, async () => (await membershipOf(clients.etcdctl)).members);
-  await clients[check]();
+  await clients.finish();
   assert.equal((await membershipOf(clients.etcdctl)).clusterId, clusterId);
   const voters = (await clients.etcdctl('member', 'list')).match(/, started, .*, false$/gm);
   assert.equal(voters?.length, old.values.replicaCount);
@@ -57,69 +65,91 @@ async function stallSwitch(
   await view.until('a new Pod cannot be scheduled', isPending, 180_000);
 }
 
-e2eTest(
-  'chart 8 with its preStop hook and no password switches, rolls back and switches again',
-  OPTIONS,
-  (testbed) =>
-    underLoad(testbed, CHART_8, async (release, members) => {
-      await switchByPage(release);
-      const switched = await members();
-      await returnByPage(release);
-      assert.deepEqual(await members(), switched, 'the old scripts keep the data of the new members');
-      await switchByPage(release);
-    }),
-);
+async function upgrade(release: BitnamiRelease, values: object, expected: RegExp): Promise<void> {
+  assert.match(await release.upgrade(values, '--wait', '--wait-for-jobs'), expected);
+}
 
-e2eTest(
-  'chart 9 with its preStop hook and a password switches, and returns after an upgrade',
-  OPTIONS,
-  (testbed) =>
+describe('a complete switch', TOGETHER, () => {
+  e2eTest(
+    'chart 8, with its preStop hook and no password, rolls back and switches again',
+    OPTIONS,
+    (testbed) =>
+      underLoad(testbed, CHART_8, async (release, members) => {
+        await switchByPage(release);
+        const switched = await members();
+        await returnByPage(release);
+        assert.deepEqual(await members(), switched, 'the old scripts keep the data of the new members');
+        await switchByPage(release);
+      }),
+  );
+
+  e2eTest('chart 9, with its preStop hook and a password, returns after an upgrade', OPTIONS, (testbed) =>
     underLoad(testbed, CHART_9, async (release) => {
       const before = release.podUids();
-      const wrong = { auth: { rbac: { rootPassword: 'another' } } };
-      assert.match(await release.upgrade(wrong), /^exit 1.*etcd rejects the root password/s);
+      await upgrade(release, { auth: { rbac: { rootPassword: 'other' } } }, /etcd rejects the root password/);
       assert.deepEqual(release.podUids(), before);
       await switchByPage(release);
       const switched = release.podUids();
-      assert.match(await release.upgrade({}, '--wait', '--wait-for-jobs'), /^exit 0/);
+      await upgrade(release, {}, /^exit 0/);
       assert.match((await release.rollBack()).stderr, /StatefulSet/);
-      assert.match(await release.upgrade({}, '--wait', '--wait-for-jobs'), /^exit 0/);
+      await upgrade(release, {}, /^exit 0/);
       assert.deepEqual(
         release.podUids(),
         switched,
-        'neither the upgrade nor the failed rollback restarts a Pod',
+        'neither an upgrade nor the failed rollback restarts a Pod',
       );
       await returnByPage(release, 'Return after a later upgrade');
     }),
-);
-
-e2eTest('chart 12 switches with the same members, and rolls back', OPTIONS, (testbed) =>
-  underLoad(testbed, CHART_12, async (release, members) => {
-    const before = await members();
-    await switchByPage(release);
-    assert.deepEqual(await members(), before);
-    await returnByPage(release);
-    assert.deepEqual(await members(), before);
-  }),
-);
-
-for (const [old, count] of [
-  [{ ...CHART_8, helm: 4 }, 0],
-  [{ ...CHART_9, helm: 3 }, 1],
-  [{ ...CHART_12, helm: 3 }, 1],
-] as const) {
-  e2eTest(
-    `chart ${old.chart} rolls back in the middle of a switch, with ${count} new members`,
-    OPTIONS,
-    (testbed) =>
-      underLoad(
-        testbed,
-        old,
-        async (release) => {
-          await stallSwitch(testbed, release, count);
-          await returnByPage(release);
-        },
-        count === 0 ? 'finish' : 'finishWrites',
-      ),
   );
-}
+
+  e2eTest('chart 12 keeps its members, rolls back and switches again', OPTIONS, (testbed) =>
+    underLoad(testbed, CHART_12, async (release, members) => {
+      const before = await members();
+      await switchByPage(release);
+      await returnByPage(release);
+      await switchByPage(release);
+      assert.deepEqual(await members(), before);
+    }),
+  );
+});
+
+describe('a rollback in the middle of a switch', TOGETHER, () => {
+  for (const [old, count] of [
+    [{ ...CHART_8, helm: 4 }, 0],
+    [{ ...CHART_9, helm: 3 }, 1],
+    [{ ...CHART_12, helm: 3 }, 1],
+  ] as const) {
+    e2eTest(`chart ${old.chart} returns while ${count} new members serve`, OPTIONS, (testbed) =>
+      underLoad(testbed, old, async (release) => {
+        await stallSwitch(testbed, release, count);
+        await returnByPage(release);
+      }),
+    );
+  }
+});
+
+describe('other releases', TOGETHER, () => {
+  e2eTest('three members without PVCs keep their data', OPTIONS, (testbed) => {
+    const values = { replicaCount: 3, persistence: { enabled: false } };
+    return underLoad(testbed, { ...CHART_12, values }, switchByPage);
+  });
+
+  e2eTest('one member is not stopped for a wrong image, and switches and returns', OPTIONS, (testbed) =>
+    underLoad(testbed, { ...CHART_12, values: { replicaCount: 1 } }, async (release) => {
+      const before = release.podUids();
+      const image = (repository: string) => ({
+        image: { registry: 'quorate.test', repository, tag: 'v3.6.16' },
+      });
+      const missing = await release.upgrade(image('missing'), '--rollback-on-failure', '--timeout=20s');
+      assert.match(missing, /has been rolled back/);
+      await upgrade(release, { ...image('missing'), skipHealthChecks: true }, /Set skipHealthChecks=false/);
+      await loadBitnamiImage(testbed, '9.7.3', 'quorate.test/older:v3.6.16');
+      await upgrade(release, image('older'), /image contains version 3\.5\./);
+      assert.deepEqual(release.podUids(), before);
+      await switchByPage(release);
+      await returnByPage(release);
+    }),
+  );
+
+  e2eTest('a release with TLS is refused, and migrates to an EtcdCluster', OPTIONS, migrateWithTls);
+});

@@ -43,10 +43,9 @@ export type OldRelease = {
 
 export type BitnamiRelease = Awaited<ReturnType<typeof installBitnami>>;
 
-export async function installBitnami(testbed: Testbed, old: OldRelease, name = NAME) {
+export async function installBitnami(testbed: Testbed, old: OldRelease) {
   const { space, folder, facts, signal, note } = testbed;
   const { namespace, kubectl } = space;
-  const release = name === NAME ? RELEASE : name;
   await kubectl.must(['create', 'rolebinding', USER, '--clusterrole=admin', `--user=${USER}`]);
   // The Pods of chart 8 do not meet the level `restricted`.
   await kubectl.must([
@@ -59,12 +58,12 @@ export async function installBitnami(testbed: Testbed, old: OldRelease, name = N
   const program = await ensureGoTool(old.helm === 3 ? HELM_3 : HELM);
   const HELM_PATH = writeWrapper(join(folder, 'helm-as-user'), `${program} --kube-as-user=${USER}`);
   const helm = createKubectl(HELM_PATH, namespace, signal);
-  const install = [release, join(SOURCES ?? '', old.chart, 'chart'), '--values=-'];
+  const install = [RELEASE, join(SOURCES ?? '', old.chart, 'chart'), '--values=-'];
   const options = { input: JSON.stringify({ ...QUICK, ...old.values }), timeoutMs: COMMAND_MS_MAX };
   const [, image = ''] = /image: "?([^\s"]+)/.exec(await helm.must(['template', ...install], options)) ?? [];
   await loadBitnamiImage(testbed, old.chart, image);
   await helm.must(['install', ...install, '--wait'], options);
-  await untilSetUp(testbed, name, old.values.replicaCount);
+  await untilSetUp(testbed, old.values.replicaCount);
   note(`installed chart ${old.chart} with Helm ${old.helm}`);
 
   const chart = join(import.meta.dirname, '..', '..', '..', ETCD_CHART);
@@ -95,28 +94,24 @@ export async function installBitnami(testbed: Testbed, old: OldRelease, name = N
     /** Runs a section of the page. `values` are added to those that the page names. */
     run: async (heading: string, values: object = {}) => {
       writeValues(values);
-      await page.run(heading, { HELM: HELM_PATH, RELEASE: release, NAME: name, CHART: chart, REVISION: '1' });
+      await page.run(heading, { HELM: HELM_PATH, RELEASE, NAME, CHART: chart, REVISION: '1' });
       note(`${heading}: done`);
     },
     /** Upgrades to this chart, and by default does not wait. Returns Helm's exit code and output. */
     upgrade: async (values: object, ...flags: string[]) => {
       writeValues(values);
-      const upgrade = ['upgrade', release, chart, '--reset-then-reuse-values', `--values=${valuesFile}`];
+      const upgrade = ['upgrade', RELEASE, chart, '--reset-then-reuse-values', `--values=${valuesFile}`];
       const { code, stdout, stderr } = await helm.run([...upgrade, ...flags], { timeoutMs: COMMAND_MS_MAX });
       return `exit ${code}\n${stdout}${stderr}`;
     },
-    rollBack: () => helm.run(['rollback', release, '1'], { timeoutMs: COMMAND_MS_MAX }),
+    rollBack: () => helm.run(['rollback', RELEASE, '1'], { timeoutMs: COMMAND_MS_MAX }),
   };
 }
 
 /** A Pod can be ready while the scripts still run a temporary etcd, and have yet to enable authentication. */
-async function untilSetUp(
-  { space: { kubectl }, signal }: Testbed,
-  name: string,
-  size: number,
-): Promise<void> {
+async function untilSetUp({ space: { kubectl }, signal }: Testbed, size: number): Promise<void> {
   for (const ordinal of ordinalsOf(size)) {
-    while (!(await kubectl.must(['logs', `${name}-${ordinal}`])).includes('ready to serve client requests')) {
+    while (!(await kubectl.must(['logs', `${NAME}-${ordinal}`])).includes('ready to serve client requests')) {
       await pause(1_000, signal);
     }
   }
@@ -170,7 +165,7 @@ export async function startReleaseClients(testbed: Testbed, { image }: BitnamiRe
   const etcdctl = ['exec', `${NAME}-0`, '-c', 'etcd', '--', 'etcdctl', '--command-timeout=30s'];
   const user = password === '' ? [] : [`--user=root:${password}`];
   const source = {
-    image,
+    ...{ image, hasBash: true as const },
     rootAccess: { variables, volumes: [], volumeMounts: [] },
     etcdctl: (...args: string[]) => kubectl.must([...etcdctl, ...user, ...args]),
   };

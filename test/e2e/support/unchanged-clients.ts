@@ -23,10 +23,28 @@ export type Clients = {
   readonly finishWrites: () => Promise<unknown>;
 };
 
-/** The watcher and the lease holder are etcdctl, so they use the official Go client. */
+/**
+ * The Go client ends a watch or a keep-alive if its login fails during a reconnect, which a change of the leader causes.
+ * Applications then continue after the last revision that they have seen, as these scripts do.
+ */
+const RESUMING = {
+  lease: 'while true; do etcdctl lease keep-alive "$0"; sleep 0.5; done',
+  watch: `next=$0
+while true; do
+  while read -r field _ value; do
+    case $field in
+      '"Key"') key=\${value:1:-1} ;;
+      '"ModRevision"') echo "$key"; next=$((value + 1)) ;;
+    esac
+  done < <(etcdctl watch --prefix /w/ --rev="$next" --write-out=fields)
+  sleep 0.5
+done`,
+};
+
+/** The watcher and the lease holder are etcdctl, so they use the official Go client. With `hasBash`, they resume. */
 export async function startClients(
   testbed: Testbed,
-  source: Pick<ForeignEtcd, 'image' | 'rootAccess' | 'etcdctl'>,
+  source: Pick<ForeignEtcd, 'image' | 'rootAccess' | 'etcdctl'> & { readonly hasBash?: true },
   endpoints: readonly string[],
 ): Promise<Clients> {
   const { space, facts } = testbed;
@@ -46,12 +64,13 @@ export async function startClients(
   const { header } = JSON.parse(
     await source.etcdctl('put', '/leased', 'x', `--lease=${lease}`, '--write-out=json'),
   );
+  const commands = commandsOf(lease, String(header.revision), source.hasBash);
   const pod = barePod(POD, {
     containers: [
-      container('lease', source.image, ['etcdctl', 'lease', 'keep-alive', lease]),
+      container('lease', source.image, commands.lease),
       // It waits for input, and so keeps running if the other clients end.
       { ...container('shell', source.image, ['etcdctl', 'watch', '--interactive']), stdin: true },
-      container('watch', source.image, ['etcdctl', 'watch', '--prefix', '/w/', `--rev=${header.revision}`]),
+      container('watch', source.image, commands.watch),
       {
         ...container('write', facts.image, ['/usr/local/bin/node', `/work/${PROGRAM}`]),
         readinessProbe: {
@@ -73,23 +92,22 @@ export async function startClients(
     input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [program, pod] }),
   });
   await space.view.until('the clients run', () => space.view.pod(POD)?.ready);
-  const etcdctl = (...args: string[]) =>
-    space.kubectl.must([
-      'exec',
-      POD,
-      '-c',
-      'shell',
-      '--',
-      'etcdctl',
-      '--command-timeout=30s',
-      '--dial-timeout=30s',
-      ...args,
-    ]);
+  const exec = ['exec', POD, '-c', 'shell', '--', 'etcdctl', '--command-timeout=30s', '--dial-timeout=30s'];
+  const etcdctl = (...args: string[]) => space.kubectl.must([...exec, ...args]);
   return {
     etcdctl,
     finish: () => verify(testbed, etcdctl),
     finishWrites: () => verifyWrites(testbed, etcdctl),
   };
+}
+
+function commandsOf(lease: string, revision: string, hasBash = false) {
+  return hasBash
+    ? { lease: ['bash', '-c', RESUMING.lease, lease], watch: ['bash', '-c', RESUMING.watch, revision] }
+    : {
+        lease: ['etcdctl', 'lease', 'keep-alive', lease],
+        watch: ['etcdctl', 'watch', '--prefix', '/w/', `--rev=${revision}`],
+      };
 }
 
 function keysIn(text: string): string[] {
