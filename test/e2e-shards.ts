@@ -109,6 +109,12 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     ],
     PLAIN,
   ),
+  shard('e2e-bitnami', 'the switch from the real Bitnami charts, and the way back; needs their sources', {
+    suite: 'e2e',
+    files: ['exclusive/chart-bitnami'],
+    env: PLAIN,
+    needsVariable: 'QUORATE_E2E_BITNAMI',
+  }),
   e2eShard(
     'e2e-applications',
     'the application recipes; needs micromamba, and a route to Service addresses',

@@ -12,6 +12,8 @@ export type TestStep = {
   /** Runs only the tests whose title contains one of these texts. Each text must match a test. */
   readonly titles?: readonly string[];
   readonly env?: Variables;
+  /** A variable that the machine must set, because it locates inputs that are not part of the repository. */
+  readonly needsVariable?: string;
 };
 
 /** A check that is not a node:test suite. `needsAuditLog` marks a check of what the e2e steps recorded. */
@@ -59,6 +61,9 @@ export function missingRequirement(step: Step, environment: NodeJS.ProcessEnv): 
     return step.needsAuditLog && !environment['QUORATE_E2E_AUDIT_LOG']
       ? 'it needs an API server audit log, and QUORATE_E2E_AUDIT_LOG is not set (see test/e2e/README.md)'
       : undefined;
+  }
+  if (step.needsVariable !== undefined && !environment[step.needsVariable]) {
+    return `${step.needsVariable} is not set (see test/e2e/README.md)`;
   }
   return step.suite === 'e2e' && !environment['KUBECONFIG']
     ? 'it needs a Kubernetes cluster, and KUBECONFIG is not set (see test/e2e/README.md)'

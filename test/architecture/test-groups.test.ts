@@ -74,7 +74,7 @@ describe('test/test-groups.ts', () => {
       'release',
       'minio',
     ];
-    const notOnKind = ['on-call', 'on-call-operator', 'e2e-applications', 'rbac'];
+    const notOnKind = ['on-call', 'on-call-operator', 'e2e-applications', 'e2e-bitnami', 'rbac'];
     assert.deepEqual([...nightly, ...notOnKind].toSorted(), SHARDS.map(({ name }) => name).toSorted());
   });
 });

@@ -28,7 +28,7 @@ export type Clients = {
  * Applications then continue after the last revision that they have seen, as these scripts do.
  */
 const RESUMING = {
-  lease: 'while true; do etcdctl lease keep-alive "$0"; sleep 0.5; done',
+  lease: 'while true; do etcdctl --dial-timeout=10s lease keep-alive "$0"; sleep 0.5; done',
   watch: `next=$0
 while true; do
   while read -r field _ value; do
@@ -36,7 +36,7 @@ while true; do
       '"Key"') key=\${value:1:-1} ;;
       '"ModRevision"') echo "$key"; next=$((value + 1)) ;;
     esac
-  done < <(etcdctl watch --prefix /w/ --rev="$next" --write-out=fields)
+  done < <(etcdctl --dial-timeout=10s watch --prefix /w/ --rev="$next" --write-out=fields)
   sleep 0.5
 done`,
 };
@@ -69,7 +69,7 @@ export async function startClients(
     containers: [
       container('lease', source.image, commands.lease),
       // It waits for input, and so keeps running if the other clients end.
-      { ...container('shell', source.image, ['etcdctl', 'watch', '--interactive']), stdin: true },
+      { ...container('shell', source.image, commands.shell), stdin: true },
       container('watch', source.image, commands.watch),
       {
         ...container('write', facts.image, ['/usr/local/bin/node', `/work/${PROGRAM}`]),
@@ -103,8 +103,9 @@ export async function startClients(
 
 function commandsOf(lease: string, revision: string, hasBash = false) {
   return hasBash
-    ? { lease: ['bash', '-c', RESUMING.lease, lease], watch: ['bash', '-c', RESUMING.watch, revision] }
+    ? { shell: ['bash'], lease: ['bash', '-c', RESUMING.lease, lease], watch: ['bash', '-c', RESUMING.watch, revision] }
     : {
+        shell: ['etcdctl', 'watch', '--interactive'],
         lease: ['etcdctl', 'lease', 'keep-alive', lease],
         watch: ['etcdctl', 'watch', '--prefix', '/w/', `--rev=${revision}`],
       };
