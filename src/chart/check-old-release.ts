@@ -24,7 +24,7 @@ const setSchema = v.object({
 
 /** The smallest cluster that keeps its quorum while the only copy of a member's data is deleted. */
 const EPHEMERAL_SIZE_MIN = 3;
-const TLS_VARIABLES = ['ETCD_CERT_FILE', 'ETCD_AUTO_TLS', 'ETCD_PEER_CERT_FILE', 'ETCD_PEER_AUTO_TLS'];
+const TLS_FLAGS = ['cert-file', 'auto-tls', 'peer-cert-file', 'peer-auto-tls'];
 
 /** Returns why the StatefulSet of another chart cannot be switched, or undefined if it can. */
 export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): string | undefined {
@@ -36,7 +36,7 @@ export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): strin
   if (etcd.name !== ETCD_CONTAINER) {
     return `The StatefulSet ${name} has no container "etcd". ${useMigration(config)}`;
   }
-  if (TLS_VARIABLES.some(etcd.hasVariable)) {
+  if (TLS_FLAGS.some((flag) => !['', 'false'].includes(etcd.flagOf(flag) ?? ''))) {
     return `A release that uses TLS cannot switch to this chart. ${useMigration(config)}`;
   }
   if (hasTls(config)) {

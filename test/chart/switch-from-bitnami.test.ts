@@ -13,7 +13,9 @@ import { anObservedCluster } from '../support/observed-cluster-fixture.ts';
 import { CHART_CONFIG } from './chart-config-fixture.ts';
 
 function oldSet(variables: readonly string[], container = {}, claim = 'data') {
-  const containers = [{ name: 'etcd', env: variables.map((name) => ({ name })), ...container }];
+  const containers = [
+    { name: 'etcd', env: variables.map((name) => ({ name, value: 'true' })), ...container },
+  ];
   const spec = {
     replicas: 3,
     volumeClaimTemplates: [{ metadata: { name: claim } }],

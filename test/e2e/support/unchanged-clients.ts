@@ -103,7 +103,11 @@ export async function startClients(
 
 function commandsOf(lease: string, revision: string, hasBash = false) {
   return hasBash
-    ? { shell: ['bash'], lease: ['bash', '-c', RESUMING.lease, lease], watch: ['bash', '-c', RESUMING.watch, revision] }
+    ? {
+        shell: ['bash'],
+        lease: ['bash', '-c', RESUMING.lease, lease],
+        watch: ['bash', '-c', RESUMING.watch, revision],
+      }
     : {
         shell: ['etcdctl', 'watch', '--interactive'],
         lease: ['etcdctl', 'lease', 'keep-alive', lease],
