@@ -1,3 +1,10 @@
+{{/* The StatefulSet of another chart that this revision takes over, as JSON, or nothing. */}}
+{{- define "etcd.oldStatefulSet" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "etcd.fullname" .) -}}
+{{- if not (or .metadata.deletionTimestamp (dig "annotations" "etcd.etcd.io/chart" "" .metadata)) }}{{ pick . "spec" | toJson }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{/*
 The immutable fields of a StatefulSet of the Bitnami chart, as JSON, or nothing. The revision that switches keeps them,
 so that Helm can update that StatefulSet in both directions: a rollback runs no hook of this chart.
@@ -7,15 +14,14 @@ volume, and with disaster recovery, they replace the data with a snapshot if the
 */}}
 {{- define "etcd.inheritedFields" -}}
 {{- $name := include "etcd.fullname" . -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- with include "etcd.oldStatefulSet" . | default "{}" | fromJson -}}
 {{- $claims := .spec.volumeClaimTemplates | default list -}}
 {{- $selector := .spec.selector.matchLabels | default dict -}}
-{{- $isOld := not (or .metadata.deletionTimestamp (hasKey (.metadata.annotations | default dict) "etcd.etcd.io/chart")) -}}
 {{- $isUsable := and (eq .spec.podManagementPolicy "Parallel") (eq .spec.serviceName (printf "%s-headless" $name)) (eq (len $claims) 1) (not $.Values.extraVolumeClaimTemplates) (not .spec.selector.matchExpressions) -}}
 {{- $labels := (include "etcd.pod" $ | fromYaml).metadata.labels -}}
 {{- range $key, $value := $selector }}{{ if ne (get $labels $key) $value }}{{ $isUsable = false }}{{ end }}{{ end -}}
 {{- range .spec.template.spec.containers }}{{ if has (dict "name" "ETCD_DISASTER_RECOVERY" "value" "yes") (.env | default list) }}{{ $isUsable = false }}{{ end }}{{ end -}}
-{{- if and $isOld $isUsable -}}
+{{- if $isUsable -}}
 {{- $claim := first $claims -}}
 {{- dict "selector" .spec.selector "claim" (dict "metadata" (pick $claim.metadata "name" "labels" "annotations") "spec" $claim.spec) | toJson -}}
 {{- end -}}
