@@ -162,7 +162,16 @@ export async function startReleaseClients(testbed: Testbed, { image }: BitnamiRe
   const path = '-o=jsonpath={.data.etcd-root-password}';
   const password = atob(await kubectl.must(['get', 'secret', NAME, '--ignore-not-found', path]));
   const variables = password === '' ? {} : { ETCDCTL_USER: `root:${password}` };
-  const etcdctl = ['exec', `${NAME}-0`, '-c', 'etcd', '--', 'etcdctl', '--command-timeout=30s'];
+  const etcdctl = [
+    'exec',
+    `${NAME}-0`,
+    '-c',
+    'etcd',
+    '--',
+    'etcdctl',
+    '--command-timeout=30s',
+    '--dial-timeout=30s',
+  ];
   const user = password === '' ? [] : [`--user=root:${password}`];
   const source = {
     ...{ image, hasBash: true as const },

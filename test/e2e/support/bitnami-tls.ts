@@ -26,7 +26,8 @@ export async function migrateWithTls(testbed: Testbed): Promise<void> {
   const exec = ['exec', `${NAME}-0`, '--', 'etcdctl', `--endpoints=https://${NAME}:2379`, ...flags];
   const source = {
     ...{ image: release.image, hasBash: true as const },
-    etcdctl: (...args: string[]) => space.kubectl.must([...exec, '--command-timeout=30s', ...args]),
+    etcdctl: (...args: string[]) =>
+      space.kubectl.must([...exec, '--command-timeout=30s', '--dial-timeout=30s', ...args]),
     rootAccess: {
       variables: Object.fromEntries(Object.entries(FILES).map(([name, path]) => [`ETCDCTL_${name}`, path])),
       volumes: [{ name: 'certs', secret: { secretName: LEAF_SECRET } }],
