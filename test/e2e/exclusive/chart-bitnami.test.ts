@@ -16,8 +16,6 @@ import { membershipOf } from '../support/migration-steps.ts';
 import type { Testbed } from '../support/testbed.ts';
 
 const OPTIONS = { minutes: 15, skip: WITHOUT_SOURCES };
-/** The tests mostly wait for the probes of the old Pods. */
-const TOGETHER = { concurrency: 3 };
 const NO_PASSWORD = { auth: { rbac: { create: false } } };
 const CHART_8: OldRelease = { chart: '8.12.0', helm: 3, values: { replicaCount: 3, ...NO_PASSWORD } };
 const CHART_9: OldRelease = { chart: '9.7.3', helm: 4, values: { replicaCount: 3 } };
@@ -69,7 +67,7 @@ async function upgrade(release: BitnamiRelease, values: object, expected: RegExp
   assert.match(await release.upgrade(values, '--wait', '--wait-for-jobs'), expected);
 }
 
-describe('a complete switch', TOGETHER, () => {
+function testCompleteSwitches(): void {
   e2eTest(
     'chart 8, with its preStop hook and no password, rolls back and switches again',
     OPTIONS,
@@ -111,24 +109,24 @@ describe('a complete switch', TOGETHER, () => {
       assert.deepEqual(await members(), before);
     }),
   );
-});
+}
 
-describe('a rollback in the middle of a switch', TOGETHER, () => {
+function testRollbacksInTheMiddle(): void {
   for (const [old, count] of [
     [{ ...CHART_8, helm: 4 }, 0],
     [{ ...CHART_9, helm: 3 }, 1],
     [{ ...CHART_12, helm: 3 }, 1],
   ] as const) {
-    e2eTest(`chart ${old.chart} returns while ${count} new members serve`, OPTIONS, (testbed) =>
+    e2eTest(`chart ${old.chart} returns in the middle of a switch`, OPTIONS, (testbed) =>
       underLoad(testbed, old, async (release) => {
         await stallSwitch(testbed, release, count);
         await returnByPage(release);
       }),
     );
   }
-});
+}
 
-describe('other releases', TOGETHER, () => {
+function testOtherReleases(): void {
   e2eTest('three members without PVCs keep their data', OPTIONS, (testbed) => {
     const values = { replicaCount: 3, persistence: { enabled: false } };
     return underLoad(testbed, { ...CHART_12, values }, switchByPage);
@@ -152,4 +150,11 @@ describe('other releases', TOGETHER, () => {
   );
 
   e2eTest('a release with TLS is refused, and migrates to an EtcdCluster', OPTIONS, migrateWithTls);
+}
+
+// The tests mostly wait for the probes of the old Pods, so they run together.
+describe('a release of the Bitnami chart', { concurrency: 4 }, () => {
+  testCompleteSwitches();
+  testRollbacksInTheMiddle();
+  testOtherReleases();
 });
