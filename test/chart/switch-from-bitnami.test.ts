@@ -113,6 +113,8 @@ it('the hook believes the version that the image reports, and not its tag', asyn
     return (await checkEtcdImage(context, { contact: async () => contact }, t.signal))?.kind;
   };
   assert.equal(await check('3.6.4', '3.6.16'), undefined);
+  assert.equal(await check('3.5.9', '3.5.10'), undefined);
+  assert.equal(await check('3.5.9', '3.5.35'), undefined);
   assert.equal(await check('3.6.16'), 'wait');
   assert.equal(await check('3.5.35', '3.6.16'), 'refuse');
   assert.equal(await check('3.5.35', '3.5.10'), 'refuse');

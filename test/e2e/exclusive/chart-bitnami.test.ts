@@ -127,6 +127,23 @@ function testRollbacksInTheMiddle(): void {
 }
 
 function testOtherReleases(): void {
+  e2eTest(
+    'chart 9 keeps its image of etcd 3.5, and replaces a volume that is lost meanwhile',
+    OPTIONS,
+    (testbed) =>
+      underLoad(testbed, CHART_9, async (release, members) => {
+        const { kubectl } = testbed.space;
+        const before = await members();
+        const tag = release.image.split(':')[1];
+        await loadBitnamiImage(testbed, '9.7.3', `quorate.test/bitnami/etcd:${tag}`);
+        // Kubernetes deletes the PVC when the switch replaces the Pod.
+        await kubectl.must(['delete', 'pvc', `data-${NAME}-2`, '--wait=false']);
+        await release.run('Switch', { version: '', image: { registry: 'quorate.test', tag } });
+        await release.assertPodsOf('quorate');
+        assert.notEqual((await members())[2], before[2]);
+      }),
+  );
+
   e2eTest('three members without PVCs keep their data', OPTIONS, (testbed) => {
     const values = { replicaCount: 3, persistence: { enabled: false } };
     return underLoad(testbed, { ...CHART_12, values }, switchByPage);
