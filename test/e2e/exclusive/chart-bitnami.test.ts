@@ -170,7 +170,7 @@ function testOtherReleases(): void {
 }
 
 // The tests mostly wait for the probes of the old Pods, so they run together.
-describe('a release of the Bitnami chart', { concurrency: 4 }, () => {
+describe('a release of the Bitnami chart', { concurrency: 3 }, () => {
   testCompleteSwitches();
   testRollbacksInTheMiddle();
   testOtherReleases();

@@ -31,7 +31,7 @@ const SCRIPTS = '/opt/bitnami/scripts/etcd';
 const ENTRYPOINT = ['/usr/bin/env', 'BITNAMI_APP_NAME=etcd', `${SCRIPTS}/entrypoint.sh`, `${SCRIPTS}/run.sh`];
 /** Halves two defaults. The scripts mistake an earlier probe for a running etcd. */
 const QUICK = {
-  readinessProbe: { initialDelaySeconds: 30, periodSeconds: 3 },
+  readinessProbe: { initialDelaySeconds: 30 },
   terminationGracePeriodSeconds: 15,
 };
 
