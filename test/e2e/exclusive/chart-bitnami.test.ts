@@ -149,8 +149,12 @@ function testOtherReleases(): void {
     return underLoad(testbed, { ...CHART_12, values }, switchByPage);
   });
 
-  e2eTest('one member is not stopped for a wrong image, and switches and returns', OPTIONS, (testbed) =>
-    underLoad(testbed, { ...CHART_12, values: { replicaCount: 1 } }, async (release) => {
+  e2eTest(
+    'one member is not stopped for a wrong image, and switches and returns',
+    OPTIONS,
+    async (testbed) => {
+      const release = await installBitnami(testbed, { ...CHART_12, values: { replicaCount: 1 } });
+      const clients = await startReleaseClients(testbed, release);
       const before = release.podUids();
       const image = (repository: string) => ({
         image: { registry: 'quorate.test', repository, tag: 'v3.6.16' },
@@ -162,8 +166,11 @@ function testOtherReleases(): void {
       await upgrade(release, image('older'), /image contains version 3\.5\./);
       assert.deepEqual(release.podUids(), before);
       await switchByPage(release);
+      await clients.finish();
+      // The lease expires now, because etcd runs long before the old Pod is first probed.
       await returnByPage(release);
-    }),
+      await clients.finishWrites();
+    },
   );
 
   e2eTest('a release with TLS is refused, and migrates to an EtcdCluster', OPTIONS, migrateWithTls);
