@@ -117,7 +117,7 @@ true
 {{- $password := not .Values.auth.rbac.create | ternary nil (dict "name" (include "etcd.secretName" .) "key" (include "etcd.secretPasswordKey" .)) -}}
 {{- $desired := empty $password | ternary nil (include "etcd.desiredPassword" . | fromJson) -}}
 {{- $restore := empty .Values.restore.name | ternary nil .Values.restore -}}
-{{- $annotation := dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "etcd.pod" . | sha256sum | trunc 16) "claimDigest" (include "etcd.claims" . | sha256sum | trunc 16) "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "etcd.flags" . | fromJson)) -}}
+{{- $annotation := dict "security" $security "rootPasswordSecret" $password "desiredPassword" $desired "connectionKeys" .Values.connectionSecret.keys "restore" $restore "templateDigest" (include "etcd.pod" . | sha256sum | trunc 16) "claimDigest" (include "etcd.inheritedFields" . | empty | ternary (include "etcd.claims" . | sha256sum | trunc 16) "inherited") "flags" (merge (dict "listen-client-urls" $url "advertise-client-urls" $url) (include "etcd.flags" . | fromJson)) -}}
 {{- $ports := merge (dict "service" .Values.service.ports.client) .Values.containerPorts -}}
 {{- if ne (toJson $ports) (dict "client" 2379 "peer" 2380 "metrics" 2381 "service" 2379 | toJson) }}{{ $_ := set $annotation "ports" $ports }}{{ end -}}
 {{- if not .Values.persistence.enabled }}{{ $_ := set $annotation "isEphemeral" true }}{{ end -}}

@@ -18,12 +18,19 @@ spec:
   replicas: {{ int .Values.replicaCount }}
   serviceName: {{ include "etcd.fullname" . }}-headless
   podManagementPolicy: Parallel
+  {{- $inherited := include "etcd.inheritedFields" . | default "{}" | fromJson }}
+  {{- if $inherited }}
+  # Without a partition, Kubernetes would re-create a deleted Pod from the old template, which no Service selects.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  selector: {{ toJson $inherited.selector }}
+  {{- else }}
   updateStrategy: {type: RollingUpdate}
   selector:
     matchLabels: {{- include "etcd.selector" . | nindent 6 }}
+  {{- end }}
   template: {{- include "etcd.pod" . | nindent 4 }}
   {{- if .Values.persistence.enabled }}
-  volumeClaimTemplates: {{- prepend .Values.extraVolumeClaimTemplates (include "etcd.claim" . | fromYaml) | toYaml | nindent 4 }}
+  volumeClaimTemplates: {{- prepend .Values.extraVolumeClaimTemplates ($inherited.claim | default (include "etcd.claim" . | fromYaml)) | toYaml | nindent 4 }}
   {{- if .Values.persistentVolumeClaimRetentionPolicy.enabled }}
   persistentVolumeClaimRetentionPolicy: {{ omit .Values.persistentVolumeClaimRetentionPolicy "enabled" | toJson }}
   {{- end }}
