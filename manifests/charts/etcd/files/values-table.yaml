@@ -341,7 +341,6 @@ rows:
             description: "The password. By default, a password is generated once and stored in the Secret `NAME`."
             type: "text"
             default: ""
-            isVerbatim: true
           existingSecret:
             kind: "honored"
             description: "A Secret of yours that has the password. It takes precedence over `rootPassword`."
@@ -852,7 +851,7 @@ rows:
             description: "Its StorageClass, which must support `ReadWriteMany`."
             type: "text"
             default: "nfs"
-            isNullable: true
+            canBeEmpty: true
           subPath:
             kind: "honored"
             description: "A directory of the PVC to use as its root."

@@ -1,5 +1,5 @@
 {{/* Applies the values for the etcd container. Takes `root`, and the Pod's `spec`, which it modifies. */}}
-{{- define "etcd.adaptContainer" -}}
+{{- define "quorate.adaptContainer" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $spec := .spec -}}
@@ -12,7 +12,7 @@
 {{- $_ := set $etcd.securityContext $field $value -}}
 {{- end -}}
 {{- end -}}
-{{- include "etcd.adaptProbes" (dict "root" $root "etcd" $etcd) -}}
+{{- include "quorate.adaptProbes" (dict "root" $root "etcd" $etcd) -}}
 
 {{- $env := list -}}
 {{- if $values.image.isBitnami -}}
@@ -20,9 +20,9 @@
 {{- range $name, $path := dict "MY_POD_NAME" "metadata.name" "MY_POD_IP" "status.podIP" -}}
 {{- $env = append $env (dict "name" $name "valueFrom" (dict "fieldRef" (dict "fieldPath" $path))) -}}
 {{- end -}}
-{{- $env = append $env (dict "name" "MY_STS_NAME" "value" (include "etcd.fullname" $root)) -}}
+{{- $env = append $env (dict "name" "MY_STS_NAME" "value" (include "quorate.fullname" $root)) -}}
 {{- if $values.auth.rbac.create -}}
-{{- $secret := dict "name" (include "etcd.secretName" $root) "key" (include "etcd.secretPasswordKey" $root) "optional" true -}}
+{{- $secret := dict "name" (include "quorate.secretName" $root) "key" (include "quorate.secretPasswordKey" $root) "optional" true -}}
 {{- $env = append $env (dict "name" "ETCD_ROOT_PASSWORD" "valueFrom" (dict "secretKeyRef" $secret)) -}}
 {{- if $values.usePasswordFiles -}}
 {{- $env = append $env (dict "name" "ETCD_ROOT_PASSWORD_FILE" "value" (print "/opt/bitnami/etcd/secrets/" $secret.key)) -}}
@@ -36,27 +36,27 @@
 {{- end -}}
 {{- with $values.maxProcs }}{{ $env = append $env (dict "name" "GOMAXPROCS" "value" .) }}{{ end -}}
 {{- range $values.extraEnvVars -}}
-{{- $name := include "etcd.text" .name -}}
+{{- $name := include "quorate.text" .name -}}
 {{- if not $name -}}
-{{- include "etcd.refuse" (list $root "Each item of extraEnvVars must have a name.") -}}
+{{- include "quorate.refuse" (list $root "Each item of extraEnvVars must have a name.") -}}
 {{- else if not (hasPrefix "ETCD_" $name) -}}
 {{- /* Server-side apply rejects a name that is listed twice. */ -}}
 {{- range $env }}{{ if eq .name $name }}{{ $env = without $env . }}{{ end }}{{ end -}}
-{{- $env = append $env (dict "name" $name (empty .valueFrom | ternary "value" "valueFrom") (.valueFrom | default (include "etcd.text" .value))) -}}
+{{- $env = append $env (dict "name" $name (empty .valueFrom | ternary "value" "valueFrom") (.valueFrom | default (include "quorate.text" .value))) -}}
 {{- end -}}
 {{- end -}}
 {{- with $env }}{{ $_ := set $etcd "env" . }}{{ end -}}
 
 {{- range $values.extraVolumeMounts -}}
 {{- if regexMatch "^(/bitnami|/(bitnami|var/lib)/etcd(/data(/.*)?)?)$" (toString .mountPath | clean) -}}
-{{- include "etcd.refuse" (list $root "extraVolumeMounts puts the data of etcd on another volume (%v). Use persistence. A running release needs a live migration to an EtcdCluster." .mountPath) -}}
+{{- include "quorate.refuse" (list $root "extraVolumeMounts puts the data of etcd on another volume (%v). Use persistence. A running release needs a live migration to an EtcdCluster." .mountPath) -}}
 {{- end -}}
 {{- end -}}
 {{- $_ := set $etcd "volumeMounts" (concat $etcd.volumeMounts $values.extraVolumeMounts) -}}
 {{- end -}}
 
 {{/* Takes `root`, and the container `etcd`, which it modifies. */}}
-{{- define "etcd.adaptProbes" -}}
+{{- define "quorate.adaptProbes" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $etcd := .etcd -}}
@@ -67,11 +67,11 @@
 {{- range $name := list "livenessProbe" "readinessProbe" -}}
 {{- $custom := get $values (print "custom" (title $name)) -}}
 {{- $handler := $custom.httpGet | default $custom.tcpSocket | default $custom.grpc -}}
-{{- if and (kindIs "map" $handler) (has (include "etcd.text" $handler.port) $ports) -}}
+{{- if and (kindIs "map" $handler) (has (include "quorate.text" $handler.port) $ports) -}}
 {{- $_ := set $etcd $name $custom -}}
 {{- else if or $custom (get $values $name).enabled -}}
 {{- if $custom -}}
-{{- include "etcd.note" (list $root "Only the timing of custom%s is used, because the probe runs a command or does not use a port of etcd." (title $name)) -}}
+{{- include "quorate.note" (list $root "Only the timing of custom%s is used, because the probe runs a command or does not use a port of etcd." (title $name)) -}}
 {{- end -}}
 {{- range $field, $value := pick ($custom | default (get $values $name)) "initialDelaySeconds" "periodSeconds" "timeoutSeconds" "successThreshold" "failureThreshold" -}}
 {{- if not (kindIs "invalid" $value) }}{{ $_ := set (get $etcd $name) $field $value }}{{ end -}}

@@ -1,20 +1,20 @@
 {{/* The spec of a Job. Takes `root`, `task`, which is prepare, setup, backup or defrag, and optionally `revision`. */}}
-{{- define "etcd.job" -}}
+{{- define "quorate.job" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
-{{- $name := include "etcd.fullname" $root -}}
+{{- $name := include "quorate.fullname" $root -}}
 {{- $parts := deepCopy (pick $root.Parts "jobs" "tlsVolumes" "storeSecrets" "paths") -}}
 {{- $restores := and (eq .task "setup") (not (empty $values.restore.name)) -}}
 {{- $job := get $parts.jobs ($restores | ternary "restore" (eq .task "prepare" | ternary "prepare" "plain")) -}}
 {{- $spec := $job.template.spec -}}
 {{- $container := first $spec.containers -}}
 {{- with $values.jobs.resources }}{{ $_ := set $container "resources" . }}{{ end -}}
-{{- include "etcd.applyCommonValues" (dict "root" $root "spec" $spec) -}}
+{{- include "quorate.applyCommonValues" (dict "root" $root "spec" $spec) -}}
 {{- $own := get (dict "prepare" $values.preUpgradeJob "backup" $values.disasterRecovery.cronjob "defrag" $values.defrag.cronjob) .task | default (dict "podLabels" dict "podAnnotations" dict) -}}
 {{- range $field, $value := pick $own "nodeSelector" "tolerations" }}{{ with $value }}{{ $_ := set $spec $field . }}{{ end }}{{ end -}}
 {{- with $own.activeDeadlineSeconds }}{{ $_ := set $job "activeDeadlineSeconds" . }}{{ end -}}
-{{- if eq .task "prepare" }}{{ include "etcd.adaptHook" (dict "root" $root "job" $job) }}{{ end -}}
-{{- $usesStore := and (or $restores (eq .task "backup")) (include "etcd.store" $root) -}}
+{{- if eq .task "prepare" }}{{ include "quorate.adaptHook" (dict "root" $root "job" $job) }}{{ end -}}
+{{- $usesStore := and (or $restores (eq .task "backup")) (include "quorate.store" $root) -}}
 
 {{- /* The labels differ from those of the operator's Jobs, because an operator would clean up such Pods. */ -}}
 {{- $labels := dict "app.kubernetes.io/name" (printf "etcd-%s" .task) "app.kubernetes.io/instance" $root.Release.Name "etcd.etcd.io/chart-job" $name (printf "%s-client" $name) "true" -}}
@@ -22,7 +22,7 @@
 {{- $account := printf "%s-%s" $name .task -}}
 {{- $_ := set $spec "serviceAccountName" ($usesStore | empty | ternary $account ($values.backup.serviceAccountName | default $account)) -}}
 {{- $_ := set $container "command" (append (initial $container.command) (printf "chart-%s" .task)) -}}
-{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "etcd.config" (dict "root" $root "revision" .revision))) -}}
+{{- $env := append $container.env (dict "name" "QUORATE_CHART" "value" (include "quorate.config" (dict "root" $root "revision" .revision))) -}}
 
 {{- $mounted := list -}}
 {{- if eq .task "prepare" -}}
@@ -30,7 +30,7 @@
 {{- if $values.auth.rbac.rootPassword -}}
 {{- $env = append $env (dict "name" "QUORATE_ROOT_PASSWORD" "valueFrom" (dict "secretKeyRef" (dict "name" $account "key" "password"))) -}}
 {{- end -}}
-{{- else if ne (include "etcd.security" $root) "none" -}}
+{{- else if ne (include "quorate.security" $root) "none" -}}
 {{- $mounted = $parts.tlsVolumes -}}
 {{- /* The setup Job may have to create these Secrets first. */ -}}
 {{- if eq .task "setup" }}{{ range $mounted }}{{ range .volume.projected.sources }}{{ $_ := set .secret "optional" true }}{{ end }}{{ end }}{{ end -}}
@@ -58,21 +58,21 @@
 {{- $_ := set (unset . "ephemeral") "emptyDir" dict -}}
 {{- else if .ephemeral -}}
 {{- $work := .ephemeral.volumeClaimTemplate.spec -}}
-{{- range $field, $value := pick (include "etcd.claim" $root | fromYaml).spec "resources" "storageClassName" }}{{ $_ := set $work $field $value }}{{ end -}}
+{{- range $field, $value := pick (include "quorate.claim" $root | fromYaml).spec "resources" "storageClassName" }}{{ $_ := set $work $field $value }}{{ end -}}
 {{- end -}}
 {{- end -}}
 {{- toYaml $job -}}
 {{- end -}}
 
 {{/* Makes the hook start each image of the members before it runs. Takes `root`, and the `job`, which it modifies. */}}
-{{- define "etcd.adaptHook" -}}
+{{- define "quorate.adaptHook" -}}
 {{- $root := .root -}}
 {{- $job := .job -}}
 {{- $spec := $job.template.spec -}}
 {{- /* Helm creates a PriorityClass of the same release after the hook. */ -}}
 {{- if $root.Release.IsInstall }}{{ $_ := unset $spec "priorityClassName" }}{{ end -}}
 {{- if not $root.Values.skipHealthChecks -}}
-{{- $members := (include "etcd.pod" $root | fromYaml).spec -}}
+{{- $members := (include "quorate.pod" $root | fromYaml).spec -}}
 {{- $commands := dict "etcd" (list "etcd" "--version") "volume-permissions" (list "true") -}}
 {{- $checks := list -}}
 {{- $rules := $job.podFailurePolicy.rules -}}
@@ -94,23 +94,23 @@
 {{- $_ := set $spec "initContainers" (append $checks $trial) -}}
 {{- $_ := set $job.podFailurePolicy "rules" $rules -}}
 {{- /* The nodes of the members have the current images, even if the registry is down. */ -}}
-{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "etcd.selector" $root | fromYaml)) -}}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "quorate.selector" $root | fromYaml)) -}}
 {{- $_ := set $spec "affinity" (dict "podAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 100 "podAffinityTerm" $term)))) -}}
 {{- end -}}
 {{- end -}}
 
 {{/* A ServiceAccount with its Role. Takes `root`, `task`, and optionally `annotations` and `otherAccount`. */}}
-{{- define "etcd.account" -}}
-{{- $name := printf "%s-%s" (include "etcd.fullname" .root) .task -}}
-{{- $metadata := include "etcd.metadata" (dict "root" .root "suffix" (printf "-%s" .task) "annotations" .annotations) -}}
+{{- define "quorate.account" -}}
+{{- $name := printf "%s-%s" (include "quorate.fullname" .root) .task -}}
+{{- $metadata := include "quorate.metadata" (dict "root" .root "suffix" (printf "-%s" .task) "annotations" .annotations) -}}
 {{- $all := .root.Parts.rules -}}
 {{- $rules := get $all .task -}}
-{{- $secrets := list (include "etcd.desiredPassword" .root | fromJson).name -}}
+{{- $secrets := list (include "quorate.desiredPassword" .root | fromJson).name -}}
 {{- if has .task (list "backup" "defrag") -}}
 {{- $secrets = list -}}
 {{- else if ne .task "agent" -}}
 {{- $secrets = concat $secrets (list .root.Values.tls.existingSecret .root.Values.auth.token.privateKey.existingSecret) -}}
-{{- else if ne (include "etcd.security" .root) "none" -}}
+{{- else if ne (include "quorate.security" .root) "none" -}}
 {{- $rules = concat $rules $all.password -}}
 {{- end -}}
 {{- with compact $secrets -}}
@@ -118,12 +118,12 @@
 {{- end -}}
 {{- $account := dict "root" .root "name" $name "annotations" .annotations "create" true -}}
 {{- if eq .task "agent" -}}
-{{- $account = merge (dict "root" .root "name" (include "etcd.serviceAccountName" .root)) .root.Values.serviceAccount -}}
+{{- $account = merge (dict "root" .root "name" (include "quorate.serviceAccountName" .root)) .root.Values.serviceAccount -}}
 {{- end -}}
 {{- if or $account.create (eq $account.name $name) -}}
 apiVersion: v1
 kind: ServiceAccount
-metadata: {{- include "etcd.metadata" $account | nindent 2 }}
+metadata: {{- include "quorate.metadata" $account | nindent 2 }}
 automountServiceAccountToken: false
 {{- end }}
 ---
@@ -143,12 +143,12 @@ subjects:
 {{- end -}}
 
 {{/* A Job is immutable, so each revision has its own setup Job. `helm template` always renders revision 1. */}}
-{{- define "etcd.setupJob" -}}
-{{- $inputs := printf "%d %s" .Release.Revision (include "etcd.job" (dict "root" . "task" "setup")) -}}
-{{- printf "%s-setup-%s" (include "etcd.fullname" .) (sha256sum $inputs | trunc 6) -}}
+{{- define "quorate.setupJob" -}}
+{{- $inputs := printf "%d %s" .Release.Revision (include "quorate.job" (dict "root" . "task" "setup")) -}}
+{{- printf "%s-setup-%s" (include "quorate.fullname" .) (sha256sum $inputs | trunc 6) -}}
 {{- end -}}
 
 {{/* The fields of the annotation that identify this revision, as JSON. */}}
-{{- define "etcd.revision" -}}
-{{- dict "setupJob" (include "etcd.setupJob" .) "revision" .Release.Revision | toJson -}}
+{{- define "quorate.revision" -}}
+{{- dict "setupJob" (include "quorate.setupJob" .) "revision" .Release.Revision | toJson -}}
 {{- end -}}

@@ -1,21 +1,21 @@
 {{/* The image pull Secrets, as JSON. */}}
-{{- define "etcd.pullSecrets" -}}
+{{- define "quorate.pullSecrets" -}}
 {{- $secrets := list -}}
 {{- range concat .Values.global.imagePullSecrets .Values.image.pullSecrets .Values.volumePermissions.image.pullSecrets -}}
-{{- with include "etcd.text" (kindIs "map" . | ternary . (dict "name" .)).name }}{{ $secrets = append $secrets (dict "name" .) }}{{ end -}}
+{{- with include "quorate.text" (kindIs "map" . | ternary . (dict "name" .)).name }}{{ $secrets = append $secrets (dict "name" .) }}{{ end -}}
 {{- end -}}
 {{- uniq $secrets | toJson -}}
 {{- end -}}
 
 {{/* Applies the values that all Pods share. Takes `root`, and the Pod's `spec`, which it modifies. */}}
-{{- define "etcd.applyCommonValues" -}}
+{{- define "quorate.applyCommonValues" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $spec := .spec -}}
 {{- range $field := list "nodeSelector" "tolerations" "priorityClassName" "schedulerName" "runtimeClassName" -}}
 {{- with get $values $field }}{{ $_ := set $spec $field . }}{{ end -}}
 {{- end -}}
-{{- with include "etcd.pullSecrets" $root | fromJsonArray }}{{ $_ := set $spec "imagePullSecrets" . }}{{ end -}}
+{{- with include "quorate.pullSecrets" $root | fromJsonArray }}{{ $_ := set $spec "imagePullSecrets" . }}{{ end -}}
 {{- /* All containers of a Pod use the same files, so they must run as the same user. */ -}}
 {{- $adapt := $values.global.compatibility.openshift.adaptSecurityContext | default "auto" -}}
 {{- $isOpenShift := or (eq $adapt "force") (and (eq $adapt "auto") ($root.Capabilities.APIVersions.Has "security.openshift.io/v1")) -}}
@@ -32,31 +32,31 @@
 {{- $_ := set $spec "securityContext" $context -}}
 {{- range concat ($spec.initContainers | default list) $spec.containers -}}
 {{- $isEtcd := eq .name "etcd" -}}
-{{- $_ := set . "image" ($isEtcd | ternary $values.image.name (include "etcd.agentImage" $root)) -}}
+{{- $_ := set . "image" ($isEtcd | ternary $values.image.name (include "quorate.agentImage" $root)) -}}
 {{- $_ := set . "imagePullPolicy" ($isEtcd | ternary $values.image.pullPolicy $values.agent.image.pullPolicy) -}}
 {{- end -}}
 {{- end -}}
 
 {{/* The template of the member Pods. It must not depend on replicaCount, or scaling would restart all members. */}}
-{{- define "etcd.pod" -}}
+{{- define "quorate.pod" -}}
 {{- $values := .Values -}}
-{{- $security := include "etcd.security" . -}}
+{{- $security := include "quorate.security" . -}}
 {{- $pod := get .Parts.pods (hasPrefix "tls-" $security | ternary "tls" $security) | deepCopy -}}
 {{- $spec := $pod.spec -}}
 {{- $agent := first $spec.initContainers -}}
 {{- $etcd := first $spec.containers -}}
-{{- include "etcd.applyCommonValues" (dict "root" . "spec" $spec) -}}
+{{- include "quorate.applyCommonValues" (dict "root" . "spec" $spec) -}}
 
-{{- $own := merge (dict "app.kubernetes.io/version" $values.version "app.kubernetes.io/managed-by" .Release.Service) (include "etcd.selector" . | fromYaml) -}}
-{{- $_ := set $pod.metadata "labels" (merge $own $values.podLabels (include "etcd.labels" . | fromYaml)) -}}
+{{- $own := merge (dict "app.kubernetes.io/version" $values.version "app.kubernetes.io/managed-by" .Release.Service) (include "quorate.selector" . | fromYaml) -}}
+{{- $_ := set $pod.metadata "labels" (merge $own $values.podLabels (include "quorate.labels" . | fromYaml)) -}}
 {{- $scrape := merge dict $values.metrics.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" (toString $values.containerPorts.metrics)) -}}
 {{- $_ := merge $pod.metadata.annotations $values.podAnnotations ($values.metrics.enabled | ternary $scrape dict) -}}
-{{- $_ := set $spec "serviceAccountName" (include "etcd.serviceAccountName" .) -}}
+{{- $_ := set $spec "serviceAccountName" (include "quorate.serviceAccountName" .) -}}
 {{- range $field := list "automountServiceAccountToken" "hostAliases" "shareProcessNamespace" }}{{ with get $values $field }}{{ $_ := set $spec $field . }}{{ end }}{{ end -}}
 
 {{- $grace := atoi $values.terminationGracePeriodSeconds | default $spec.terminationGracePeriodSeconds | int -}}
 {{- $_ := set $spec "terminationGracePeriodSeconds" $grace -}}
-{{- $settings := dict "QUORATE_ETCD_VERSION" $values.version "QUORATE_ETCD_OPTIONS" (include "etcd.options" . | replace "$" "\\u0024") "QUORATE_GRACE_SECONDS" (toString $grace) -}}
+{{- $settings := dict "QUORATE_ETCD_VERSION" $values.version "QUORATE_ETCD_OPTIONS" (include "quorate.options" . | replace "$" "\\u0024") "QUORATE_GRACE_SECONDS" (toString $grace) -}}
 {{- range $agent.env }}{{ if hasKey $settings .name }}{{ $_ := set . "value" (get $settings .name) }}{{ end }}{{ end -}}
 {{- if ne $security "none" }}{{ $_ := set $agent "env" (append $agent.env (dict "name" "QUORATE_SYNC_PASSWORD" "value" "true")) }}{{ end -}}
 {{- if not $values.persistence.enabled -}}
@@ -66,7 +66,7 @@
 {{- $_ := set $spec "volumes" (append $spec.volumes (dict "name" "data" "emptyDir" dict)) -}}
 {{- end -}}
 {{- with $values.agent.resources }}{{ $_ := set $agent "resources" . }}{{ end -}}
-{{- include "etcd.applyScheduling" (dict "root" . "spec" $spec) -}}
+{{- include "quorate.applyScheduling" (dict "root" . "spec" $spec) -}}
 
 {{- /* The user's Secret is mounted directly, so that a renewed certificate needs no upgrade. */ -}}
 {{- range $spec.volumes -}}
@@ -77,7 +77,7 @@
 {{- end -}}
 {{- end -}}
 
-{{- with include "etcd.signingKey" . | default "{}" | fromJson -}}
+{{- with include "quorate.signingKey" . | default "{}" | fromJson -}}
 {{- $jwt := deepCopy $.Parts.jwt -}}
 {{- $secret := (first (first $jwt.volumes).projected.sources).secret -}}
 {{- $_ := set $secret "name" .name -}}
@@ -86,15 +86,15 @@
 {{- $_ := set $etcd "volumeMounts" (concat $etcd.volumeMounts $jwt.mounts) -}}
 {{- end -}}
 
-{{- include "etcd.adaptContainer" (dict "root" . "spec" $spec) -}}
-{{- include "etcd.addContainers" (dict "root" . "spec" $spec) -}}
+{{- include "quorate.adaptContainer" (dict "root" . "spec" $spec) -}}
+{{- include "quorate.addContainers" (dict "root" . "spec" $spec) -}}
 {{- toYaml $pod -}}
 {{- end -}}
 
 {{/* Takes `root`, and the `spec` of a member, which it modifies. */}}
-{{- define "etcd.applyScheduling" -}}
+{{- define "quorate.applyScheduling" -}}
 {{- $values := .root.Values -}}
-{{- $members := dict "matchLabels" (include "etcd.selector" .root | fromYaml) -}}
+{{- $members := dict "matchLabels" (include "quorate.selector" .root | fromYaml) -}}
 {{- range .spec.topologySpreadConstraints }}{{ $_ := set . "labelSelector" $members }}{{ end -}}
 {{- with $values.topologySpreadConstraints }}{{ $_ := set $.spec "topologySpreadConstraints" . }}{{ end -}}
 {{- $preferred := first .spec.affinity.podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution -}}
@@ -114,13 +114,13 @@
 {{- end -}}
 
 {{/* Adds the user's containers and volumes. Takes `root`, and the `spec` of a member, which it modifies. */}}
-{{- define "etcd.addContainers" -}}
+{{- define "quorate.addContainers" -}}
 {{- $root := .root -}}
 {{- $values := $root.Values -}}
 {{- $spec := .spec -}}
 {{- $first := $values.initContainers -}}
 {{- if and $values.volumePermissions.enabled $values.persistence.enabled -}}
-{{- $first = append $first (include "etcd.volumePermissions" . | fromYaml) -}}
+{{- $first = append $first (include "quorate.volumePermissions" . | fromYaml) -}}
 {{- end -}}
 {{- $_ := set $spec "initContainers" (concat $first $spec.initContainers) -}}
 {{- $_ := set $spec "containers" (concat $spec.containers $values.sidecars) -}}
@@ -138,26 +138,26 @@
 {{- $volumes = append $volumes $name -}}
 {{- $_ := set $spec "volumes" (append $spec.volumes (dict "name" $name "emptyDir" dict)) -}}
 {{- else -}}
-{{- include "etcd.refuse" (list $root "extraVolumeMounts, sidecars or initContainers mounts the volume %s, which the Pods do not have. Add it to extraVolumes." $name) -}}
+{{- include "quorate.refuse" (list $root "extraVolumeMounts, sidecars or initContainers mounts the volume %s, which the Pods do not have. Add it to extraVolumes." $name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 {{- range $key, $names := dict "extraVolumes" $volumes "sidecars or initContainers" $containers -}}
-{{- if ne (len $names) (uniq $names | len) }}{{ include "etcd.refuse" (list $root "%s repeats one of the names %s. Use another name." $key (uniq $names | join ", ")) }}{{ end -}}
+{{- if ne (len $names) (uniq $names | len) }}{{ include "quorate.refuse" (list $root "%s repeats one of the names %s. Use another name." $key (uniq $names | join ", ")) }}{{ end -}}
 {{- end -}}
 {{- end -}}
 
 {{/* The init container that changes the owner of the volume. Takes `root` and `spec`. */}}
-{{- define "etcd.volumePermissions" -}}
+{{- define "quorate.volumePermissions" -}}
 {{- $values := .root.Values -}}
 {{- $agent := first .spec.initContainers -}}
 {{- $data := first $agent.volumeMounts -}}
 {{- $owner := list (int $values.containerSecurityContext.runAsUser) (int $values.podSecurityContext.fsGroup) -}}
 {{- $image := $values.volumePermissions.image -}}
-{{- $repository := include "etcd.repository" (dict "root" .root "image" $image) -}}
+{{- $repository := include "quorate.repository" (dict "root" .root "image" $image) -}}
 {{- $container := dict "volumeMounts" (list $data) "resources" ($values.volumePermissions.resources | default $agent.resources) "securityContext" (dict "runAsUser" 0 "runAsNonRoot" false) -}}
-{{- if and $image.repository (or $image.tag $image.digest) (not (and (include "etcd.isOnDockerHub" $repository) (regexMatch "(^|/)bitnami/" $repository))) -}}
-{{- $_ := merge $container (dict "name" "volume-permissions" "image" (include "etcd.image" (dict "root" .root "image" $image)) "imagePullPolicy" $image.pullPolicy "command" (list "chown" "-R" (join ":" $owner) $data.mountPath)) -}}
+{{- if and $image.repository (or $image.tag $image.digest) (not (and (include "quorate.isOnDockerHub" $repository) (regexMatch "(^|/)bitnami/" $repository))) -}}
+{{- $_ := merge $container (dict "name" "volume-permissions" "image" (include "quorate.image" (dict "root" .root "image" $image)) "imagePullPolicy" $image.pullPolicy "command" (list "chown" "-R" (join ":" $owner) $data.mountPath)) -}}
 {{- else -}}
 {{- $script := printf "for (const file of ['.', ...fs.readdirSync('.', {recursive: true})]) fs.lchownSync(file, %s)" (join ", " $owner) -}}
 {{- $_ := merge $container (pick $agent "image" "imagePullPolicy") (dict "name" "volume-owner" "workingDir" $data.mountPath "command" (list (first $agent.command) "--eval" $script)) -}}
@@ -166,18 +166,18 @@
 {{- end -}}
 
 {{/* The PVC templates as YAML documents, or nothing. They are immutable, and the hook compares the digest of this text. */}}
-{{- define "etcd.claims" -}}
+{{- define "quorate.claims" -}}
 {{- if .Values.persistence.enabled -}}
-{{- include "etcd.claim" . }}{{ range .Values.extraVolumeClaimTemplates }}{{ print "\n---\n" (toYaml .) }}{{ end -}}
+{{- include "quorate.claim" . }}{{ range .Values.extraVolumeClaimTemplates }}{{ print "\n---\n" (toYaml .) }}{{ end -}}
 {{- end -}}
 {{- end -}}
 
 {{/* The template of the PVCs. It is immutable, so it must not depend on the version of the chart. */}}
-{{- define "etcd.claim" -}}
+{{- define "quorate.claim" -}}
 {{- $values := .Values.persistence -}}
 {{- $global := .Values.global -}}
 {{- $claim := deepCopy .Parts.claim -}}
-{{- $_ := set $claim.metadata "labels" (merge (include "etcd.selector" . | fromYaml) $values.labels) -}}
+{{- $_ := set $claim.metadata "labels" (merge (include "quorate.selector" . | fromYaml) $values.labels) -}}
 {{- $_ := merge $claim.metadata.annotations $values.annotations -}}
 {{- $_ := set $claim.spec "accessModes" ($values.accessMode | empty | ternary $values.accessModes (list $values.accessMode)) -}}
 {{- $_ := set $claim.spec.resources.requests "storage" $values.size -}}

@@ -1,6 +1,6 @@
 {{/* The StatefulSet of another chart that this revision takes over, as JSON, or nothing. */}}
-{{- define "etcd.oldStatefulSet" -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "etcd.fullname" .) -}}
+{{- define "quorate.oldStatefulSet" -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.fullname" .) -}}
 {{- if not (or .metadata.deletionTimestamp (dig "annotations" "etcd.etcd.io/chart" "" .metadata)) }}{{ pick . "spec" | toJson }}{{ end -}}
 {{- end -}}
 {{- end -}}
@@ -12,13 +12,13 @@ so that Helm can update that StatefulSet in both directions: a rollback runs no 
 An unattended rollback must fail instead if Bitnami's scripts could do harm. They cannot always rejoin with an empty
 volume, and with disaster recovery, they replace the data with a snapshot if they start without a quorum.
 */}}
-{{- define "etcd.inheritedFields" -}}
-{{- $name := include "etcd.fullname" . -}}
-{{- with include "etcd.oldStatefulSet" . | default "{}" | fromJson -}}
+{{- define "quorate.inheritedFields" -}}
+{{- $name := include "quorate.fullname" . -}}
+{{- with include "quorate.oldStatefulSet" . | default "{}" | fromJson -}}
 {{- $claims := .spec.volumeClaimTemplates | default list -}}
 {{- $selector := .spec.selector.matchLabels | default dict -}}
 {{- $isUsable := and (eq .spec.podManagementPolicy "Parallel") (eq .spec.serviceName (printf "%s-headless" $name)) (eq (len $claims) 1) (not $.Values.extraVolumeClaimTemplates) (not .spec.selector.matchExpressions) -}}
-{{- $labels := (include "etcd.pod" $ | fromYaml).metadata.labels -}}
+{{- $labels := (include "quorate.pod" $ | fromYaml).metadata.labels -}}
 {{- range $key, $value := $selector }}{{ if ne (get $labels $key) $value }}{{ $isUsable = false }}{{ end }}{{ end -}}
 {{- range .spec.template.spec.containers }}{{ if has (dict "name" "ETCD_DISASTER_RECOVERY" "value" "yes") (.env | default list) }}{{ $isUsable = false }}{{ end }}{{ end -}}
 {{- if $isUsable -}}

@@ -2,15 +2,15 @@
 Every template file starts with this. It replaces .Values with a copy in which each row of files/values-table.yaml has
 a value of its type, and then fails with all refusals. A parent chart still sees the original values.
 */}}
-{{- define "etcd.init" -}}
+{{- define "quorate.init" -}}
 {{- if not (hasKey . "Notes") -}}
 {{- $_ := set . "Notes" list -}}
 {{- $values := dict -}}
-{{- include "etcd.readSection" (dict "root" . "row" (.Files.Get "files/values-table.yaml" | fromYaml) "given" .Values "result" $values "prefix" "") -}}
+{{- include "quorate.readSection" (dict "root" . "row" (.Files.Get "files/values-table.yaml" | fromYaml) "given" .Values "result" $values "prefix" "") -}}
 {{- $_ := set . "Values" $values -}}
 {{- with $values.namespaceOverride }}{{ $_ := set $ "Release" (merge (dict "Namespace" .) $.Release) }}{{ end -}}
-{{- include "etcd.combineValues" . -}}
-{{- $_ := include "etcd.config" (dict "root" .) -}}
+{{- include "quorate.combineValues" . -}}
+{{- $_ := include "quorate.config" (dict "root" .) -}}
 {{- with .Refusals -}}
 {{- fail (printf "The etcd chart cannot honor these values:\n- %s" (uniq . | join "\n- ")) -}}
 {{- end -}}
@@ -18,10 +18,10 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- end -}}
 
 {{/* Both take a list of the root, a format and its arguments. */}}
-{{- define "etcd.refuse" }}{{ include "etcd.report" (prepend . "Refusals") }}{{ end -}}
-{{- define "etcd.note" }}{{ include "etcd.report" (prepend . "Notes") }}{{ end -}}
+{{- define "quorate.refuse" }}{{ include "quorate.report" (prepend . "Refusals") }}{{ end -}}
+{{- define "quorate.note" }}{{ include "quorate.report" (prepend . "Notes") }}{{ end -}}
 
-{{- define "etcd.report" -}}
+{{- define "quorate.report" -}}
 {{- $root := index . 1 -}}
 {{- $text := index . 2 -}}
 {{- if eq (len .) 4 }}{{ $text = printf $text (index . 3) }}{{ end -}}
@@ -31,16 +31,16 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- end -}}
 
 {{/* Formats a scalar. Helm would format a large integer with an exponent. */}}
-{{- define "etcd.text" -}}
+{{- define "quorate.text" -}}
 {{- if kindIs "invalid" . }}{{ else if and (kindIs "float64" .) (eq (floor .) .) }}{{ printf "%.0f" . }}{{ else }}{{ . }}{{ end -}}
 {{- end -}}
 
 {{/* Reads `given` into `result`. Takes `root`, `row`, `prefix`, and `isOff` if a section above is disabled. */}}
-{{- define "etcd.readSection" -}}
+{{- define "quorate.readSection" -}}
 {{- $root := .root -}}
 {{- $given := .given | default dict -}}
 {{- if not (kindIs "map" $given) -}}
-{{- if not .isOff }}{{ include "etcd.refuse" (list $root "%s must be a map with the keys %s." (trimSuffix "." .prefix) (keys .row.rows | sortAlpha | join ", ")) }}{{ end -}}
+{{- if not .isOff }}{{ include "quorate.refuse" (list $root "%s must be a map with the keys %s." (trimSuffix "." .prefix) (keys .row.rows | sortAlpha | join ", ")) }}{{ end -}}
 {{- $given = dict -}}
 {{- end -}}
 {{- $isOff := .isOff -}}
@@ -48,9 +48,9 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- $row := get $.row.rows $name -}}
 {{- $call := dict "root" $root "row" $row "given" (index $given $name) "path" (print $.prefix $name) "isOff" $isOff "hasSiblings" (not (empty $given)) -}}
 {{- if eq $row.kind "section" -}}
-{{- include "etcd.readSection" (merge $call (dict "result" dict "prefix" (print $call.path "."))) -}}
+{{- include "quorate.readSection" (merge $call (dict "result" dict "prefix" (print $call.path "."))) -}}
 {{- else -}}
-{{- include (eq $row.kind "honored" | ternary "etcd.readValue" "etcd.checkUnsupported") $call -}}
+{{- include (eq $row.kind "honored" | ternary "quorate.readValue" "quorate.checkUnsupported") $call -}}
 {{- end -}}
 {{- if hasKey $call "result" }}{{ $_ := set $.result $name $call.result }}{{ end -}}
 {{- if eq $name ($.row.switch | default "") }}{{ $isOff = or $isOff (not $call.result) }}{{ end -}}
@@ -60,31 +60,31 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- else if eq ($.row.otherKeys | default "") "keep" -}}
 {{- $_ := set $.result $name $value -}}
 {{- else if $.row.otherKeys -}}
-{{- include "etcd.refuse" (list $root "%s%s is unknown. The keys of this section are %s." $.prefix $name (keys $.row.rows | sortAlpha | join ", ")) -}}
+{{- include "quorate.refuse" (list $root "%s%s is unknown. The keys of this section are %s." $.prefix $name (keys $.row.rows | sortAlpha | join ", ")) -}}
 {{- else if contains "." $name -}}
-{{- include "etcd.note" (list $root "%s%q has no effect, because a dot in a key does not create a nested value." $.prefix $name) -}}
+{{- include "quorate.note" (list $root "%s%q has no effect, because a dot in a key does not create a nested value." $.prefix $name) -}}
 {{- else -}}
-{{- include "etcd.note" (list $root "%s%s is unknown to this chart. Check its spelling, unless a parent chart reads it." $.prefix $name) -}}
+{{- include "quorate.note" (list $root "%s%s is unknown to this chart. Check its spelling, unless a parent chart reads it." $.prefix $name) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
 {{/* Sets `result` to whether the value is set. */}}
-{{- define "etcd.checkUnsupported" -}}
+{{- define "quorate.checkUnsupported" -}}
 {{- $given := .given -}}
 {{- $_ := set . "result" (not (or (empty $given) (eq (toJson $given) "\"false\""))) -}}
 {{- $isUsual := not .result -}}
 {{- range .row.usual }}{{ $isUsual = or $isUsual (eq (toJson . | trimAll "\"") (toJson $given | trimAll "\"")) }}{{ end -}}
 {{- if or $isUsual .isOff -}}
 {{- else if eq .row.kind "refused" -}}
-{{- include "etcd.refuse" (list .root "%s is not supported. %s" .path .row.description) -}}
+{{- include "quorate.refuse" (list .root "%s is not supported. %s" .path .row.description) -}}
 {{- else -}}
-{{- include "etcd.note" (list .root "%s has no effect. %s" .path .row.description) -}}
+{{- include "quorate.note" (list .root "%s has no effect. %s" .path .row.description) -}}
 {{- end -}}
 {{- end -}}
 
 {{/* Sets `result` to the given value, or to the default if the value is missing or invalid. */}}
-{{- define "etcd.readValue" -}}
+{{- define "quorate.readValue" -}}
 {{- $row := .row -}}
 {{- $none := get (dict "text" "" "integer" nil "boolean" (hasKey $row "default" | ternary false nil) "map" dict "object" dict "texts" list "list" list "any" list) $row.type -}}
 {{- $_ := set . "result" (hasKey $row "default" | ternary $row.default $none) -}}
@@ -92,16 +92,16 @@ a value of its type, and then fails with all refusals. A parent chart still sees
 {{- if or (and $row.isNullable .hasSiblings) (and $row.canBeEmpty (kindIs "string" .given)) }}{{ $_ := set . "result" $none }}{{ end -}}
 {{- else if not .isOff -}}
 {{- $call := dict "root" .root "value" .given "row" $row -}}
-{{- include "etcd.evaluate" $call -}}
+{{- include "quorate.evaluate" $call -}}
 {{- if and $call.isLiteral (ne .path "metrics.prometheusRule.rules") -}}
-{{- include "etcd.note" (list .root "%s has text in double braces that does not look like a Helm template, and stays as it is." .path) -}}
+{{- include "quorate.note" (list .root "%s has text in double braces that does not look like a Helm template, and stays as it is." .path) -}}
 {{- end -}}
-{{- $expected := include "etcd.convert" $call -}}
-{{- if not $expected }}{{ $expected = include "etcd.checkRules" $call }}{{ end -}}
+{{- $expected := include "quorate.convert" $call -}}
+{{- if not $expected }}{{ $expected = include "quorate.checkRules" $call }}{{ end -}}
 {{- if not $expected -}}
 {{- $_ := set . "result" $call.value -}}
 {{- else if ne (toJson $call.value) "\"\"" -}}
-{{- include "etcd.refuse" (list .root "%s must be %s." .path $expected) -}}
+{{- include "quorate.refuse" (list .root "%s must be %s." .path $expected) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
@@ -111,7 +111,7 @@ Evaluates the Helm templates in `value`. Prometheus, Vault and others use the sa
 text is evaluated only if it refers to the chart, calls a function that only Helm has, or quotes its braces.
 Otherwise, `isLiteral` is set.
 */}}
-{{- define "etcd.evaluate" -}}
+{{- define "quorate.evaluate" -}}
 {{- if not (contains "{{" (toJson .value)) -}}
 {{- else if kindIs "string" .value -}}
 {{- $quoted := "-?\\s*([\"`]|printf?\\s*[\"`]\\s*\\{\\{)" -}}
@@ -127,11 +127,11 @@ Otherwise, `isLiteral` is set.
 {{- $result := $isMap | ternary dict list -}}
 {{- range $key, $item := .value -}}
 {{- $call := dict "root" $.root "value" $item -}}
-{{- include "etcd.evaluate" $call -}}
+{{- include "quorate.evaluate" $call -}}
 {{- if $call.isLiteral }}{{ $_ := set $ "isLiteral" true }}{{ end -}}
 {{- if $isMap -}}
 {{- $name := dict "root" $.root "value" $key -}}
-{{- include "etcd.evaluate" $name -}}
+{{- include "quorate.evaluate" $name -}}
 {{- $_ := set $result $name.value $call.value -}}
 {{- else -}}
 {{- $result = append $result $call.value -}}
@@ -142,11 +142,11 @@ Otherwise, `isLiteral` is set.
 {{- end -}}
 
 {{/* Converts `value` to the type of `row`. Prints what was expected if that is impossible. */}}
-{{- define "etcd.convert" -}}
+{{- define "quorate.convert" -}}
 {{- $type := .row.type -}}
 {{- $value := .value -}}
 {{- if has $type (list "text" "integer" "boolean") -}}
-{{- $text := include "etcd.text" $value -}}
+{{- $text := include "quorate.text" $value -}}
 {{- if has (kindOf $value) (list "map" "slice") -}} a single value
 {{- else if eq $type "text" }}{{ $_ := set . "value" $text -}}
 {{- else if and (eq $type "integer") (regexMatch "^[0-9]{1,15}$" $text) }}{{ $_ := set . "value" (atoi $text) -}}
@@ -161,7 +161,7 @@ Otherwise, `isLiteral` is set.
 {{- $isFlat := true -}}
 {{- range $key, $item := $value -}}
 {{- $isFlat = and $isFlat (not (has (kindOf $item) (list "map" "slice"))) -}}
-{{- if not (kindIs "invalid" $item) }}{{ $_ := set $result $key (eq $type "map" | ternary (include "etcd.text" $item) (deepCopy $item)) }}{{ end -}}
+{{- if not (kindIs "invalid" $item) }}{{ $_ := set $result $key (eq $type "map" | ternary (include "quorate.text" $item) (deepCopy $item)) }}{{ end -}}
 {{- end -}}
 {{- if or $isFlat (eq $type "object") }}{{ $_ := set . "value" $result }}{{ else }}a map of single values{{ end -}}
 {{- else -}} a map
@@ -173,7 +173,7 @@ Otherwise, `isLiteral` is set.
 {{- range $isValid | ternary $value list -}}
 {{- if kindIs "invalid" . -}}
 {{- else if or (kindIs "slice" .) (eq $type (kindIs "map" . | ternary "texts" "list")) }}{{ $isValid = false -}}
-{{- else }}{{ $result = append $result (kindIs "map" . | ternary (deepCopy .) (include "etcd.text" .)) -}}
+{{- else }}{{ $result = append $result (kindIs "map" . | ternary (deepCopy .) (include "quorate.text" .)) -}}
 {{- end -}}
 {{- end -}}
 {{- if $isValid }}{{ $_ := set . "value" $result }}{{ else }}a list{{ get (dict "list" " of maps" "texts" " of single values") $type }}{{ end -}}
@@ -181,7 +181,7 @@ Otherwise, `isLiteral` is set.
 {{- end -}}
 
 {{/* Prints what was expected if `value` breaks a rule of `row`. */}}
-{{- define "etcd.checkRules" -}}
+{{- define "quorate.checkRules" -}}
 {{- $row := .row -}}
 {{- if and $row.choices (not (has (toString .value) (toStrings $row.choices))) -}}
 one of {{ join ", " $row.choices }}

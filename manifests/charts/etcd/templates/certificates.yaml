@@ -1,5 +1,5 @@
-{{- include "etcd.init" . -}}
-{{- if eq (include "etcd.security" .) "tls-cert-manager" }}
+{{- include "quorate.init" . -}}
+{{- if eq (include "quorate.security" .) "tls-cert-manager" }}
 {{- range $leaf, $spec := deepCopy .Parts.certificates }}
 {{- $_ := set $spec "issuerRef" (merge dict $.Values.tls.issuerRef $spec.issuerRef) }}
 {{- if eq $leaf "server" }}
@@ -11,7 +11,7 @@
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
-metadata: {{- include "etcd.metadata" (dict "root" $ "suffix" (printf "-%s" $leaf)) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" $ "suffix" (printf "-%s" $leaf)) | nindent 2 }}
 spec: {{- toYaml $spec | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -1,10 +1,10 @@
-{{- include "etcd.init" . -}}
+{{- include "quorate.init" . -}}
 {{- if .Values.backup.schedule }}
-{{ include "etcd.account" (dict "root" . "task" "backup" "otherAccount" .Values.backup.serviceAccountName) }}
+{{ include "quorate.account" (dict "root" . "task" "backup" "otherAccount" .Values.backup.serviceAccountName) }}
 ---
 apiVersion: batch/v1
 kind: CronJob
-metadata: {{- include "etcd.metadata" (dict "root" . "suffix" "-backup") | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "suffix" "-backup") | nindent 2 }}
 spec:
   schedule: {{ quote .Values.backup.schedule }}
   timeZone: {{ quote .Values.backup.timeZone }}
@@ -13,7 +13,7 @@ spec:
   successfulJobsHistoryLimit: {{ .Values.disasterRecovery.cronjob.historyLimit }}
   failedJobsHistoryLimit: 1
   jobTemplate:
-    spec: {{- include "etcd.job" (dict "root" . "task" "backup") | nindent 6 }}
+    spec: {{- include "quorate.job" (dict "root" . "task" "backup") | nindent 6 }}
 {{- end }}
 {{- with .Values.disasterRecovery }}
 {{- if and .enabled (not .pvc.existingClaim) }}
@@ -21,7 +21,7 @@ spec:
 apiVersion: v1
 kind: PersistentVolumeClaim
 {{- $kept := merge (dict "helm.sh/resource-policy" "keep") $.Parts.claim.metadata.annotations }}
-{{- $metadata := include "etcd.metadata" (dict "root" $ "suffix" "-snapshotter" "annotations" $kept) | fromYaml }}
+{{- $metadata := include "quorate.metadata" (dict "root" $ "suffix" "-snapshotter" "annotations" $kept) | fromYaml }}
 {{- /* The command that deletes the data of a release selects this label, and must spare the backups. */}}
 {{- $_ := unset $metadata.labels "etcd.etcd.io/cluster" }}
 metadata: {{- toYaml $metadata | nindent 2 }}
@@ -34,11 +34,11 @@ spec:
 {{- if .Values.defrag.enabled }}
 {{- $cron := .Values.defrag.cronjob }}
 ---
-{{ include "etcd.account" (dict "root" . "task" "defrag") }}
+{{ include "quorate.account" (dict "root" . "task" "defrag") }}
 ---
 apiVersion: batch/v1
 kind: CronJob
-metadata: {{- include "etcd.metadata" (dict "root" . "suffix" "-defrag" "labels" $cron.labels "annotations" $cron.annotations) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "suffix" "-defrag" "labels" $cron.labels "annotations" $cron.annotations) | nindent 2 }}
 spec:
   schedule: {{ quote $cron.schedule }}
   suspend: {{ or $cron.suspend (eq (int .Values.replicaCount) 0) }}
@@ -49,5 +49,5 @@ spec:
   successfulJobsHistoryLimit: {{ $cron.successfulJobsHistoryLimit }}
   failedJobsHistoryLimit: {{ $cron.failedJobsHistoryLimit }}
   jobTemplate:
-    spec: {{- include "etcd.job" (dict "root" . "task" "defrag") | nindent 6 }}
+    spec: {{- include "quorate.job" (dict "root" . "task" "defrag") | nindent 6 }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- include "etcd.init" . -}}
+{{- include "quorate.init" . -}}
 {{- range .Values.extraDeploy }}
 ---
 {{ kindIs "string" . | ternary . (toYaml .) }}

@@ -1,10 +1,10 @@
-{{- include "etcd.init" . -}}
+{{- include "quorate.init" . -}}
 {{- /*
 The revision that switches from the Bitnami chart still lists the Secrets of that chart. Old Pods mount them, and Helm 3.20
 aborts a rollback halfway if an object exists that the current revision does not list. The hook marks those that must stay.
 */ -}}
-{{- $name := include "etcd.fullname" . -}}
-{{- if include "etcd.oldStatefulSet" . -}}
+{{- $name := include "quorate.fullname" . -}}
+{{- if include "quorate.oldStatefulSet" . -}}
 {{- range $suffix := list "" "-jwt-token" -}}
 {{- with lookup "v1" "Secret" $.Release.Namespace (print $name $suffix) -}}
 {{- $isOfRelease := eq (dig "annotations" "meta.helm.sh/release-name" "" .metadata) $.Release.Name -}}
@@ -13,7 +13,7 @@ aborts a rollback halfway if an object exists that the current revision does not
 ---
 apiVersion: v1
 kind: Secret
-metadata: {{- include "etcd.metadata" (dict "root" $ "suffix" $suffix) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" $ "suffix" $suffix) | nindent 2 }}
 type: {{ .type }}
 data: {{ toJson .data }}
 {{- end -}}

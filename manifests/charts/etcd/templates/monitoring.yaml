@@ -1,14 +1,14 @@
-{{- include "etcd.init" . -}}
-{{- $name := include "etcd.fullname" . -}}
+{{- include "quorate.init" . -}}
+{{- $name := include "quorate.fullname" . -}}
 {{- $monitor := .Values.metrics.podMonitor -}}
 {{- if $monitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
-metadata: {{- include "etcd.metadata" (dict "root" . "namespace" $monitor.namespace "labels" $monitor.additionalLabels) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "namespace" $monitor.namespace "labels" $monitor.additionalLabels) | nindent 2 }}
 spec:
   namespaceSelector: {matchNames: [{{ quote .Release.Namespace }}]}
   selector:
-    matchLabels: {{- include "etcd.selector" . | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
   podMetricsEndpoints:
     {{- /* kube-prometheus-stack applies its control plane rules to every job with "etcd" in its name. */}}
     {{- range $job, $port := dict "quorate-member" .Values.containerPorts.metrics "quorate-agent" 2386 }}
@@ -40,7 +40,7 @@ spec:
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
-metadata: {{- include "etcd.metadata" (dict "root" . "namespace" $rule.namespace "labels" $rule.additionalLabels) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "namespace" $rule.namespace "labels" $rule.additionalLabels) | nindent 2 }}
 spec:
   groups:
     - name: {{ quote $name }}

@@ -1,6 +1,6 @@
-{{- include "etcd.init" . -}}
+{{- include "quorate.init" . -}}
 {{- if .Values.networkPolicy.enabled }}
-{{- $name := include "etcd.fullname" . }}
+{{- $name := include "quorate.fullname" . }}
 {{- $policy := .Values.networkPolicy }}
 {{- $ports := .Values.containerPorts }}
 {{- /* A failed rollback to the Bitnami chart overwrites the policy with its name. The copy keeps the agents connected. */}}
@@ -9,10 +9,10 @@
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {{- include "etcd.metadata" (dict "root" . "suffix" $suffix) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "suffix" $suffix) | nindent 2 }}
 spec:
   podSelector:
-    matchLabels: {{- include "etcd.selector" . | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
   {{- if $policy.allowExternalEgress }}
   policyTypes: [Ingress]
   {{- else }}

@@ -1,18 +1,18 @@
-{{- include "etcd.init" . -}}
+{{- include "quorate.init" . -}}
 {{- /* The hook cannot start if its pull Secret comes with this release. The setup Job then does the work of a first install. */ -}}
 {{- $events := "pre-install,pre-upgrade,pre-rollback" -}}
-{{- range include "etcd.pullSecrets" . | fromJsonArray -}}
-{{- $formation := printf "%s-formation" (include "etcd.fullname" $) -}}
+{{- range include "quorate.pullSecrets" . | fromJsonArray -}}
+{{- $formation := printf "%s-formation" (include "quorate.fullname" $) -}}
 {{- if and $.Release.IsInstall (not (lookup "v1" "Secret" $.Release.Namespace .name)) (not (lookup "v1" "ConfigMap" $.Release.Namespace $formation)) }}{{ $events = "pre-upgrade,pre-rollback" }}{{ end -}}
 {{- end -}}
 {{- $hook := dict "helm.sh/hook" $events "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 {{- $first := merge (dict "helm.sh/hook-weight" "-20") $hook -}}
-{{ include "etcd.account" (dict "root" . "task" "prepare" "annotations" $first) }}
+{{ include "quorate.account" (dict "root" . "task" "prepare" "annotations" $first) }}
 {{- with .Values.auth.rbac.rootPassword }}
 ---
 apiVersion: v1
 kind: Secret
-metadata: {{- include "etcd.metadata" (dict "root" $ "suffix" "-prepare" "annotations" $first) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" $ "suffix" "-prepare" "annotations" $first) | nindent 2 }}
 data:
   password: {{ b64enc . | quote }}
 {{- end }}
@@ -21,12 +21,12 @@ data:
 # Helm runs the same hook for an upgrade and for a rollback. This ConfigMap exists only in a rollback.
 apiVersion: v1
 kind: ConfigMap
-metadata: {{- include "etcd.metadata" (dict "root" . "suffix" "-rollback" "annotations" (merge (dict "helm.sh/hook" "pre-rollback") $first)) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "suffix" "-rollback" "annotations" (merge (dict "helm.sh/hook" "pre-rollback") $first)) | nindent 2 }}
 data:
-  setupJob: {{ include "etcd.setupJob" . | quote }}
+  setupJob: {{ include "quorate.setupJob" . | quote }}
 {{- end }}
 ---
 apiVersion: batch/v1
 kind: Job
-metadata: {{- include "etcd.metadata" (dict "root" . "suffix" "-prepare" "annotations" (merge (dict "helm.sh/hook-weight" "-10" "helm.sh/hook-output-log-policy" "hook-failed") $hook)) | nindent 2 }}
-spec: {{- include "etcd.job" (dict "root" . "task" "prepare" "revision" (include "etcd.revision" .)) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "suffix" "-prepare" "annotations" (merge (dict "helm.sh/hook-weight" "-10" "helm.sh/hook-output-log-policy" "hook-failed") $hook)) | nindent 2 }}
+spec: {{- include "quorate.job" (dict "root" . "task" "prepare" "revision" (include "quorate.revision" .)) | nindent 2 }}

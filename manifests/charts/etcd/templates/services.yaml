@@ -1,4 +1,4 @@
-{{- include "etcd.init" . -}}
+{{- include "quorate.init" . -}}
 {{- $service := .Values.service -}}
 {{- $names := dict -}}
 {{- range $port := list "client" "peer" "metrics" }}{{ $_ := set $names $port (get $service (print $port "PortNameOverride") | default $port) }}{{ end -}}
@@ -7,12 +7,12 @@
 {{- range $headless }}{{ $_ := set $known .name . }}{{ $_ := set . "name" (get $names .name | default .name) }}{{ end -}}
 apiVersion: v1
 kind: Service
-metadata: {{- include "etcd.metadata" (dict "root" . "suffix" "-headless" "annotations" $service.headless.annotations) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "suffix" "-headless" "annotations" $service.headless.annotations) | nindent 2 }}
 spec:
   type: ClusterIP
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {{- include "etcd.selector" . | nindent 4 }}
+  selector: {{- include "quorate.selector" . | nindent 4 }}
   ports: {{- toYaml $headless | nindent 4 }}
 {{- if $service.enabled }}
 {{- $isExternal := ne $service.type "ClusterIP" }}
@@ -30,10 +30,10 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: {{- include "etcd.metadata" (dict "root" . "annotations" $service.annotations) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "annotations" $service.annotations) | nindent 2 }}
 spec:
   type: {{ $service.type }}
-  selector: {{- include "etcd.selector" . | nindent 4 }}
+  selector: {{- include "quorate.selector" . | nindent 4 }}
   ports: {{- concat $ports $service.extraPorts | toYaml | nindent 4 }}
   {{- $fields := list "clusterIP" "externalIPs" "sessionAffinity" "sessionAffinityConfig" }}
   {{- if $isExternal }}{{ $fields = append $fields "externalTrafficPolicy" }}{{ end }}

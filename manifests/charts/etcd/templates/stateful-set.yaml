@@ -1,24 +1,24 @@
-{{- include "etcd.init" . -}}
-{{ include "etcd.account" (dict "root" . "task" "agent") }}
+{{- include "quorate.init" . -}}
+{{ include "quorate.account" (dict "root" . "task" "agent") }}
 {{- with .Values.auth.rbac.rootPassword }}
 ---
 apiVersion: v1
 kind: Secret
-metadata: {{- include "etcd.metadata" (dict "root" $ "suffix" "-desired-password") | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" $ "suffix" "-desired-password") | nindent 2 }}
 data:
   password: {{ b64enc . | quote }}
 {{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-{{- $annotations := dict "etcd.etcd.io/chart" (merge (include "etcd.annotation" . | fromJson) (include "etcd.revision" . | fromJson) | toJson) }}
+{{- $annotations := dict "etcd.etcd.io/chart" (merge (include "quorate.annotation" . | fromJson) (include "quorate.revision" . | fromJson) | toJson) }}
 {{- with .Notes }}{{ $_ := set $annotations "etcd.etcd.io/values-notes" (join "\n" . | trunc 16000) }}{{ end }}
-metadata: {{- include "etcd.metadata" (dict "root" . "annotations" $annotations) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" . "annotations" $annotations) | nindent 2 }}
 spec:
   replicas: {{ int .Values.replicaCount }}
-  serviceName: {{ include "etcd.fullname" . }}-headless
+  serviceName: {{ include "quorate.fullname" . }}-headless
   podManagementPolicy: Parallel
-  {{- $inherited := include "etcd.inheritedFields" . | default "{}" | fromJson }}
+  {{- $inherited := include "quorate.inheritedFields" . | default "{}" | fromJson }}
   {{- if $inherited }}
   # Without a partition, Kubernetes would re-create a deleted Pod from the old template, which no Service selects.
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
@@ -26,11 +26,11 @@ spec:
   {{- else }}
   updateStrategy: {type: RollingUpdate}
   selector:
-    matchLabels: {{- include "etcd.selector" . | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
   {{- end }}
-  template: {{- include "etcd.pod" . | nindent 4 }}
+  template: {{- include "quorate.pod" . | nindent 4 }}
   {{- if .Values.persistence.enabled }}
-  volumeClaimTemplates: {{- prepend .Values.extraVolumeClaimTemplates ($inherited.claim | default (include "etcd.claim" . | fromYaml)) | toYaml | nindent 4 }}
+  volumeClaimTemplates: {{- prepend .Values.extraVolumeClaimTemplates ($inherited.claim | default (include "quorate.claim" . | fromYaml)) | toYaml | nindent 4 }}
   {{- if .Values.persistentVolumeClaimRetentionPolicy.enabled }}
   persistentVolumeClaimRetentionPolicy: {{ omit .Values.persistentVolumeClaimRetentionPolicy "enabled" | toJson }}
   {{- end }}
@@ -39,7 +39,7 @@ spec:
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: {{- include "etcd.metadata" (dict "root" .) | nindent 2 }}
+metadata: {{- include "quorate.metadata" (dict "root" .) | nindent 2 }}
 spec:
   {{- if .Values.pdb.minAvailable }}
   minAvailable: {{ .Values.pdb.minAvailable }}
@@ -48,5 +48,5 @@ spec:
   {{- end }}
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
-    matchLabels: {{- include "etcd.selector" . | nindent 6 }}
+    matchLabels: {{- include "quorate.selector" . | nindent 6 }}
 {{- end }}
