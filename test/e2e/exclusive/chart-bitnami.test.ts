@@ -1,11 +1,16 @@
 /** Switches releases of the real Bitnami chart to the etcd chart and back, with the commands of the manual. */
 
 import assert from 'node:assert/strict';
-import { describe } from 'node:test';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, it } from 'node:test';
+import { parse } from 'yaml';
+import { render } from '../../integration/render-etcd-chart.ts';
 import type { BitnamiRelease, OldRelease } from '../support/bitnami-release.ts';
 import {
   installBitnami,
   loadBitnamiImage,
+  SOURCES,
   startReleaseClients,
   WITHOUT_SOURCES,
 } from '../support/bitnami-release.ts';
@@ -181,4 +186,13 @@ describe('a release of the Bitnami chart', { concurrency: 3 }, () => {
   testCompleteSwitches();
   testRollbacksInTheMiddle();
   testOtherReleases();
+});
+
+it('classifies every value of the real charts, and accepts their defaults', { skip: WITHOUT_SOURCES }, () => {
+  for (const { chart } of [CHART_8, CHART_9, CHART_12]) {
+    const defaults = parse(readFileSync(join(SOURCES ?? '', chart, 'chart', 'values.yaml'), 'utf8'), {
+      uniqueKeys: false,
+    });
+    assert.doesNotMatch(render(defaults).notes, /is unknown/, chart);
+  }
 });

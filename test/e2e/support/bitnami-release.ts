@@ -19,7 +19,7 @@ import { openPage } from './manual-page.ts';
 import type { Testbed } from './testbed.ts';
 import { startClients } from './unchanged-clients.ts';
 
-const SOURCES = process.env['QUORATE_E2E_BITNAMI'];
+export const SOURCES = process.env['QUORATE_E2E_BITNAMI'];
 /** The option `skip` of the tests that need the sources. */
 export const WITHOUT_SOURCES = SOURCES ? undefined : 'QUORATE_E2E_BITNAMI is not set';
 
