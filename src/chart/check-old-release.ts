@@ -1,5 +1,6 @@
 /** Decides whether a release of the Bitnami chart can switch to this chart, and could also return. Pure. */
 
+import { posix } from 'node:path';
 import * as v from 'valibot';
 import type { PasswordVerdict } from '../adapters/etcd/auth-api.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
@@ -11,11 +12,15 @@ import type { ObservedPod } from '../resources/read/observed-cluster.ts';
 import { readStatefulSet } from '../resources/read/parse-kubernetes-objects.ts';
 import { type ChartConfig, hasTls } from './config.ts';
 
+const mountSchema = v.object({ name: v.string(), mountPath: v.string() });
 const setSchema = v.object({
   spec: v.object({
     volumeClaimTemplates: v.optional(v.array(v.object({ metadata: v.object({ name: v.string() }) })), []),
     template: v.object({
       spec: v.object({
+        containers: v.array(
+          v.object({ name: v.string(), volumeMounts: v.optional(v.array(mountSchema), []) }),
+        ),
         volumes: v.optional(v.array(v.object({ name: v.string(), emptyDir: v.optional(v.unknown()) })), []),
       }),
     }),
@@ -47,7 +52,7 @@ export function checkOldStatefulSet(config: ChartConfig, set: LiveObject): strin
   }
   const replicas = readStatefulSet(set)?.replicas;
   return replicas === size
-    ? (checkOldVolumes(config, set) ?? checkOldTokens(config, set))
+    ? (checkOldVolumes(config, set) ?? checkOldDataDirectory(config, set) ?? checkOldTokens(config, set))
     : `The size must not change during the switch. Set replicaCount=${replicas}.`;
 }
 
@@ -72,6 +77,26 @@ function checkOldVolumes(config: ChartConfig, set: LiveObject): string | undefin
   return hasClaims || config.size >= EPHEMERAL_SIZE_MIN
     ? undefined
     : `The switch would lose the data, because the release has no PVCs and fewer than ${EPHEMERAL_SIZE_MIN} members. Restore a snapshot into a new release, or uninstall this release first to start empty.`;
+}
+
+/** The new members look for all data in the directory `data` of the volume `data`. */
+function checkOldDataDirectory(config: ChartConfig, set: LiveObject): string | undefined {
+  const { flagOf } = etcdOf(set);
+  const { containers } = v.parse(setSchema, set).spec.template.spec;
+  const mounts = containers.find(({ name }) => name === ETCD_CONTAINER)?.volumeMounts ?? [];
+  const expected = posix.resolve(
+    '/',
+    mounts.find(({ name }) => name === DATA_VOLUME)?.mountPath ?? '',
+    'data',
+  );
+  const other = [
+    flagOf('wal-dir'),
+    ...[flagOf('data-dir')].filter((path) => path && posix.resolve('/', path) !== expected),
+    mounts.find(({ mountPath }) => `${mountPath}/`.startsWith(`${expected}/`))?.mountPath,
+  ].find(Boolean);
+  return other
+    ? `The old members keep data in ${other}, where this chart would not find it. ${useMigration(config)}`
+    : undefined;
 }
 
 /** Old and new members serve together during the switch, so they must accept each other's JWTs. */

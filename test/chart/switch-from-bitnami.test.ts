@@ -29,6 +29,14 @@ function withoutClaims(replicas: number) {
   return { ...oldSet([]), spec: { replicas, template: { spec: pod } } };
 }
 
+function withData(value: string, mountPath = '/other') {
+  const volumeMounts = [
+    { name: 'data', mountPath: '/etcd' },
+    { name: 'other', mountPath },
+  ];
+  return oldSet([], { env: [{ name: 'ETCD_DATA_DIR', value }], volumeMounts });
+}
+
 const PRE_STOP = { lifecycle: { preStop: {} } };
 const WITH_JWT = oldSet([], {
   env: [
@@ -64,6 +72,15 @@ for (const [title, change, set, expected] of [
   ['JWTs that the values decline', { security: 'password', declinesJwt: true }, WITH_JWT, /^$/],
   ['peer TLS', {}, oldSet(['ETCD_PEER_AUTO_TLS']), /uses TLS.*migrate my-etcd --namespace shop --plan/],
   ['no persistent volume', {}, oldSet([], {}, 'other'), /no PVC template/],
+  ['the usual data directory', {}, withData('/etcd/data/'), /^$/],
+  ['another data directory', {}, withData('/etcd/db'), /data in \/etcd\/db,/],
+  [
+    'another volume in the data directory',
+    {},
+    withData('/etcd/data', '/etcd/data/member/wal'),
+    /data in .*wal,/,
+  ],
+  ['a separate WAL', {}, oldSet(['ETCD_WAL_DIR']), /would not find it/],
   ['another size', { size: 5 }, oldSet([]), /replicaCount=3/],
 ] as const) {
   it(`the switch from Bitnami checks ${title}`, () => {

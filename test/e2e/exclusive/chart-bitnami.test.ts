@@ -66,6 +66,7 @@ async function stallSwitch(
   assert.match(await release.upgrade({ podLabels, ...obstacle }), /^exit 0/);
   const isPending = () => view.pod(`${NAME}-${2 - count}`)?.labels['switched'] !== undefined;
   await view.until('a new Pod cannot be scheduled', isPending, 180_000);
+  assert.match(await release.upgrade({ podLabels, ...obstacle }), /^exit 0/, 'a retry keeps the way back');
 }
 
 async function upgrade(release: BitnamiRelease, values: object, expected: RegExp): Promise<void> {
@@ -93,7 +94,7 @@ function testCompleteSwitches(): void {
       assert.deepEqual(release.podUids(), before);
       await switchByPage(release);
       const switched = release.podUids();
-      await upgrade(release, {}, /^exit 0/);
+      await release.run('Finish the switch');
       assert.match((await release.rollBack()).stderr, /StatefulSet/);
       await upgrade(release, {}, /^exit 0/);
       assert.deepEqual(

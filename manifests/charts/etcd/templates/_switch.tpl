@@ -1,7 +1,12 @@
-{{/* The StatefulSet of another chart that this revision takes over, as JSON, or nothing. */}}
+{{/*
+The StatefulSet of another chart that this revision takes over, as JSON, or nothing. A retry of an unfinished switch
+takes it over again, because an automatic rollback would still return to the other chart.
+*/}}
 {{- define "quorate.oldStatefulSet" -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.fullname" .) -}}
-{{- if not (or .metadata.deletionTimestamp (dig "annotations" "etcd.etcd.io/chart" "" .metadata)) }}{{ pick . "spec" | toJson }}{{ end -}}
+{{- $annotation := dig "annotations" "etcd.etcd.io/chart" "" .metadata -}}
+{{- $isUnfinished := and (contains `"claimDigest":"inherited"` $annotation) (ne (dig "status" "currentRevision" "" .) (dig "status" "updateRevision" "" .)) -}}
+{{- if and (not .metadata.deletionTimestamp) (or (not $annotation) $isUnfinished) }}{{ pick . "spec" | toJson }}{{ end -}}
 {{- end -}}
 {{- end -}}
 
