@@ -1,16 +1,13 @@
 /** Runs the password sync while this member is the leader. Only the etcd chart enables it. */
 
-import { dirname } from 'node:path';
 import type { AuthApi } from '../../adapters/etcd/auth-api.ts';
-import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
-import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
-import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { ClusterNames } from '../../model/member-names-and-urls.ts';
 import { clientUrlOf, ordinalOfPeerUrl, podNameOf } from '../../model/member-names-and-urls.ts';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Log } from '../../runtime/logger.ts';
+import { openObjectApi } from './open-object-api.ts';
 import { type LedCluster, RootPasswordSync } from './sync-root-password.ts';
 
 export type PasswordLoopDeps = {
@@ -38,11 +35,11 @@ export function runPasswordSync(
   deps: PasswordLoopDeps,
   signal: AbortSignal,
 ): Pick<RootPasswordSync, 'mayServeClients'> {
-  const { names, ordinal, apiUrl, apiTokenFile = '' } = deps.config;
-  const transport = createHttpTransport({ ...podCredentials(dirname(apiTokenFile), {}), server: apiUrl });
+  const { names, ordinal } = deps.config;
+  const { api, transport } = openObjectApi(deps.config);
   const sync = new RootPasswordSync({
     ...{ ...deps, cluster: names.cluster, namespace: names.namespace },
-    api: createHttpObjectApi({ transport, fieldManager: 'quorate-agent' }),
+    api,
     clientUrl: clientUrlOf(names, ordinal),
     nowMs: () => systemClock.nowMs(),
   });
