@@ -183,7 +183,6 @@ function chartRules(): object {
       ...[rule('statefulsets', [NAME], 'get', 'update', 'delete'), rule('pods', pods, 'get', 'patch')],
     ],
     setup: [...common, rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'get', 'delete')],
-    defrag: [rule('configmaps', [NAMES.formation], 'get')],
     backup: [rule('configmaps', [NAMES.formation], 'get')],
   };
 }

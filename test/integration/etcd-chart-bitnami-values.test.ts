@@ -106,11 +106,13 @@ it('takes backups to the PVC of disasterRecovery, which outlives the release', (
   );
 });
 
-it('defragments on a schedule', () => {
-  const { spec } = render({ defrag: { enabled: true, cronjob: { podLabels: { a: 'b' } } } }).find(
-    'CronJob',
-    'shop-etcd-defrag',
-  );
+it('defragments on a schedule, without RBAC permissions', () => {
+  const { find, objects } = render({ defrag: { enabled: true, cronjob: { podLabels: { a: 'b' } } } });
+  const kinds = objects
+    .filter(({ metadata }) => metadata.name === 'shop-etcd-defrag')
+    .map(({ kind }) => kind);
+  assert.deepEqual(kinds.sort(), ['CronJob', 'ServiceAccount']);
+  const { spec } = find('CronJob', 'shop-etcd-defrag');
   const { metadata, spec: pod } = spec.jobTemplate.spec.template;
   assert.deepEqual(
     [spec.schedule, metadata.labels.a, pod.containers[0].command.at(-1)],

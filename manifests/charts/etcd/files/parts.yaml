@@ -1667,15 +1667,6 @@ rules:
       verbs:
         - "get"
         - "delete"
-  defrag:
-    - apiGroups:
-        - ""
-      resources:
-        - "configmaps"
-      resourceNames:
-        - "__NAME__-formation"
-      verbs:
-        - "get"
   backup:
     - apiGroups:
         - ""

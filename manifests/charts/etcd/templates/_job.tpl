@@ -126,6 +126,7 @@ kind: ServiceAccount
 metadata: {{- include "quorate.metadata" $account | nindent 2 }}
 automountServiceAccountToken: false
 {{- end }}
+{{- if $rules }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -140,6 +141,7 @@ subjects:
   {{- range list $account.name .otherAccount | compact | uniq }}
   - {kind: ServiceAccount, name: {{ quote . }}, namespace: {{ quote $.root.Release.Namespace }}}
   {{- end }}
+{{- end }}
 {{- end -}}
 
 {{/* A Job is immutable, so each revision has its own setup Job. `helm template` always renders revision 1. */}}

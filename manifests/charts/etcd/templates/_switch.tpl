@@ -1,25 +1,19 @@
 {{/*
-The StatefulSet of another chart that this revision takes over, as JSON, or nothing. A retry of an unfinished switch
-takes it over again, because an automatic rollback would still return to the other chart.
-*/}}
-{{- define "quorate.oldStatefulSet" -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "quorate.fullname" .) -}}
-{{- $annotation := dig "annotations" "etcd.etcd.io/chart" "" .metadata -}}
-{{- $isUnfinished := and (contains `"claimDigest":"inherited"` $annotation) (ne (dig "status" "currentRevision" "" .) (dig "status" "updateRevision" "" .)) -}}
-{{- if and (not .metadata.deletionTimestamp) (or (not $annotation) $isUnfinished) }}{{ pick . "spec" | toJson }}{{ end -}}
-{{- end -}}
-{{- end -}}
-
-{{/*
 The immutable fields of a StatefulSet of the Bitnami chart, as JSON, or nothing. The revision that switches keeps them,
-so that Helm can update that StatefulSet in both directions: a rollback runs no hook of this chart.
+so that Helm can update that StatefulSet in both directions: a rollback runs no hook of this chart. A retry of an
+unfinished switch keeps them too, because an automatic rollback would still return to the other chart.
 
 An unattended rollback must fail instead if Bitnami's scripts could do harm. They cannot always rejoin with an empty
 volume, and with disaster recovery, they replace the data with a snapshot if they start without a quorum.
 */}}
 {{- define "quorate.inheritedFields" -}}
 {{- $name := include "quorate.fullname" . -}}
-{{- with include "quorate.oldStatefulSet" . | default "{}" | fromJson -}}
+{{- /* The rollout can end during a render, and all objects of a revision must get the same answer. */ -}}
+{{- if not (hasKey . "Live") }}{{ $_ := set . "Live" (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}{{ end -}}
+{{- with .Live -}}
+{{- $annotation := dig "annotations" "etcd.etcd.io/chart" "" .metadata -}}
+{{- $isUnfinished := and (contains `"claimDigest":"inherited"` $annotation) (ne (dig "status" "currentRevision" "" .) (dig "status" "updateRevision" "" .)) -}}
+{{- if and (not .metadata.deletionTimestamp) (or (not $annotation) $isUnfinished) -}}
 {{- $claims := .spec.volumeClaimTemplates | default list -}}
 {{- $selector := .spec.selector.matchLabels | default dict -}}
 {{- $isUsable := and (eq .spec.podManagementPolicy "Parallel") (eq .spec.serviceName (printf "%s-headless" $name)) (eq (len $claims) 1) (not $.Values.extraVolumeClaimTemplates) (not .spec.selector.matchExpressions) -}}
@@ -29,6 +23,7 @@ volume, and with disaster recovery, they replace the data with a snapshot if the
 {{- if $isUsable -}}
 {{- $claim := first $claims -}}
 {{- dict "selector" .spec.selector "claim" (dict "metadata" (pick $claim.metadata "name" "labels" "annotations") "spec" $claim.spec) | toJson -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
