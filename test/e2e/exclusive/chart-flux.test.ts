@@ -37,7 +37,9 @@ for (const [what, values] of Object.entries(FAILING_UPGRADES)) {
       await writer.section('timeout and rollback');
       await flux.apply(values, UPGRADE_SECONDS);
       const { conditions } = await flux.outcome();
-      assert.match(conditions['Released'] ?? '', /^False UpgradeFailed: .*timeout.*StatefulSet/s);
+      // If the time runs out while Helm polls, it reports the error of that request instead.
+      const timedOut = /^False UpgradeFailed: .*(timeout.*StatefulSet|context deadline)/s;
+      assert.match(conditions['Released'] ?? '', timedOut);
       assert.match(conditions['Remediated'] ?? '', /^True RollbackSucceeded/);
       await assertServing();
 
