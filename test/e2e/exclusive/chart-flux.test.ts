@@ -38,7 +38,7 @@ for (const [what, values] of Object.entries(FAILING_UPGRADES)) {
       await flux.apply(values, UPGRADE_SECONDS);
       const { conditions } = await flux.outcome();
       // If the time runs out while Helm polls, it reports the error of that request instead.
-      const timedOut = /^False UpgradeFailed: .*(timeout.*StatefulSet|context deadline)/s;
+      const timedOut = /^False UpgradeFailed: .*(timeout.*StatefulSet|would exceed context deadline)/s;
       assert.match(conditions['Released'] ?? '', timedOut);
       assert.match(conditions['Remediated'] ?? '', /^True RollbackSucceeded/);
       await assertServing();
