@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:de8b7dcd22ed9e763cedb48ce150d86666740aa5f2db4a57819d047c2dcee7e9
+# Sources: sha256:6a9a1265fbe925a2dc6eadbb2726fce1c458b9530603513b89efa1c1fe72c9be
 #
 #   kubectl apply --server-side -f admission.yaml
 ---
@@ -314,6 +314,11 @@ spec:
         authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).name(object.spec\
         .clusterName).check('patch').allowed()"
       message: a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster
+      reason: Forbidden
+    - expression: "!variables.isRestore || !has(object.spec.restoreSecrets) || !object.spec.restoreSecrets ||
+        (has(object.spec.dryRun) && object.spec.dryRun) ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).check('create').allowed()"
+      message: restoreSecrets creates Secrets, so you need the permission to create secrets in this namespace
       reason: Forbidden
     - expression: request.kind.kind != 'EtcdBackup' || variables.isRun || variables.isUnchanged ||
         authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).name(object.spec.clusterName).check('patch').allowed()

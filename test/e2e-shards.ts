@@ -52,6 +52,7 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     'interrupted-restores',
     'repeated-restores',
     'copied-namespace',
+    'stored-spec',
   ]),
   e2eShard(
     'e2e-restore-kills',
@@ -120,6 +121,12 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     'the application recipes; needs micromamba, and a route to Service addresses',
     ['applications/application-calls', 'applications/real-applications'],
   ),
+  shard('e2e-site-loss', 'the failover page as written, on two Kubernetes clusters', {
+    suite: 'e2e',
+    files: ['exclusive/site-loss'],
+    env: AUTH,
+    needsVariable: 'QUORATE_E2E_KUBE',
+  }),
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',
     'exclusive/lost-quorum',

@@ -1,6 +1,6 @@
 # Runs the shards of test/test-groups.ts. The shards on-call, on-call-operator and rbac are not listed: they need a
 # route from the host to the Pods and an audit log, which this kind cluster does not provide. The shard e2e-bitnami
-# needs third-party sources.
+# needs third-party sources, and e2e-site-loss needs a second cluster.
 name: Nightly
 
 on:

@@ -1425,6 +1425,14 @@ spec:
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
+                onSuperseded:
+                  description: "What happens if a backup schedule finds that a restore with `takeOver` has replaced this
+                    cluster. `Report` sets the condition Superseded. `Stop` also stops all members, and keeps
+                    their volumes. When absent: Report."
+                  type: string
+                  enum:
+                    - Report
+                    - Stop
                 migration:
                   description: Takes over a running etcd cluster without downtime. This field can be set only when the
                     EtcdCluster is created. Remove it after the migration has completed.
@@ -1583,6 +1591,10 @@ spec:
                     self.storage.medium == 'Ephemeral')"
                   message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
                     least 1 member, or delete the cluster"
+                - rule: "!(has(self.onSuperseded) && self.onSuperseded == 'Stop' && has(self.storage) &&
+                    has(self.storage.medium) && self.storage.medium == 'Ephemeral')"
+                  message: "onSuperseded Stop would lose all data, because storage.medium Ephemeral deletes the data with the
+                    Pods: set onSuperseded to Report"
                 - rule: "!(has(self.security) && has(self.security.auth) && has(self.security.auth.jwt)) || !(has(self.etcd) &&
                     has(self.etcd.extraArgs)) || !('auth-token' in self.etcd.extraArgs)"
                   message: "security.auth.jwt sets the etcd option auth-token, but etcd.extraArgs also has that option: remove
@@ -1763,7 +1775,8 @@ spec:
                     - name
                 conditions:
                   description: "The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady,
-                    AuthReady, BackupReady, PredecessorFound, CompactionNeeded, UpgradeBlocked and DataLost."
+                    AuthReady, BackupReady, PredecessorFound, Superseded, CompactionNeeded, UpgradeBlocked and
+                    DataLost."
                   type: array
                   items:
                     description: A standard Kubernetes status condition, which `kubectl wait` can wait for.
@@ -1895,6 +1908,27 @@ spec:
                           description: The value for `spec.recovery.attempt`.
                           type: integer
                           format: int32
+                takeover:
+                  description: The takeover mark of the restore that has replaced this cluster. Present while the condition
+                    Superseded is `True`.
+                  type: object
+                  required:
+                    - clusterID
+                    - time
+                    - revision
+                  properties:
+                    clusterID:
+                      description: The cluster ID of the replaced cluster, in hexadecimal.
+                      type: string
+                    time:
+                      description: When the restore wrote the mark.
+                      type: string
+                      format: date-time
+                    revision:
+                      description: The revision that was restored. The new cluster does not have later writes of the replaced
+                        cluster.
+                      type: integer
+                      format: int64
                 migration:
                   description: The progress of the live migration in `spec.migration`.
                   type: object

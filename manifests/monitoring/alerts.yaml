@@ -146,6 +146,24 @@ groups:
           summary: Continuous backup of an etcd cluster is behind
           description: Continuous backup {{ $labels.backup }} has not stored the recent changes of cluster {{ $labels.namespace }}/{{ $labels.cluster }}, so a restore would lose them. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` to find the cause.
           runbook_url: docs/runbooks/EtcdArchiveBehind.md
+      - alert: EtcdRehearsalFailing
+        expr: (max by (cluster, namespace, restore) (quorate_rehearsal_failing) or max by (cluster, namespace, restore) (last_over_time(quorate_rehearsal_failing[4m]))) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Restore rehearsal of an etcd cluster fails or finds only old data
+          description: Rehearsal {{ $labels.restore }} cannot restore recent data of cluster {{ $labels.namespace }}/{{ $labels.cluster }} at this site. Run `kubectl describe etcdrestore {{ $labels.restore }} -n {{ $labels.namespace }}` to find the cause.
+          runbook_url: docs/runbooks/EtcdRehearsalFailing.md
+      - alert: EtcdClusterSuperseded
+        expr: max by (cluster, namespace) (quorate_cluster_superseded) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: etcd cluster was replaced by a restore
+          description: A restore has taken over from cluster {{ $labels.namespace }}/{{ $labels.cluster }}, so writes to this cluster do not reach its successor. Run `kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}` for details.
+          runbook_url: docs/runbooks/EtcdClusterSuperseded.md
       - alert: EtcdCertificateExpiring
         expr: (min by (cluster, namespace, certificate) (quorate_certificate_expiry_seconds{certificate!=""}) or min by (cluster, namespace, certificate) (last_over_time(quorate_certificate_expiry_seconds{certificate!=""}[4m]))) < 7 * 86400
         for: 1h

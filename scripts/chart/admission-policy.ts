@@ -98,8 +98,8 @@ export function limitsPolicy(): PolicySpec {
 export function authorsPolicy(): PolicySpec {
   const clusters = "authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace)";
   const mayPatch = `${clusters}.name(object.spec.clusterName).check('patch').allowed()`;
-  const mayCreatePods =
-    "authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()";
+  const mayCreate = (resource: string): string =>
+    `authorizer.group('').resource('${resource}').namespace(request.namespace).check('create').allowed()`;
   const forbidden = (expression: string, message: string): Validation => ({
     expression,
     message,
@@ -134,7 +134,11 @@ export function authorsPolicy(): PolicySpec {
         'a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster',
       ),
       forbidden(
-        `request.kind.kind != 'EtcdBackup' || variables.isRun || variables.isUnchanged || ${mayPatch} || ${mayCreatePods}`,
+        `!variables.isRestore || !has(object.spec.restoreSecrets) || !object.spec.restoreSecrets || (has(object.spec.dryRun) && object.spec.dryRun) || ${mayCreate('secrets')}`,
+        'restoreSecrets creates Secrets, so you need the permission to create secrets in this namespace',
+      ),
+      forbidden(
+        `request.kind.kind != 'EtcdBackup' || variables.isRun || variables.isUnchanged || ${mayPatch} || ${mayCreate('pods')}`,
         'a backup exports all keys of a cluster, so you need the permission to patch that EtcdCluster, or to create Pods in this namespace',
       ),
     ],

@@ -245,6 +245,22 @@ export const ALERTS: readonly Alert[] = [
     description: `Continuous backup {{ $labels.backup }} has not stored the recent changes of cluster ${CLUSTER}, so a restore would lose them. ${FIND_CAUSE}`,
   },
   {
+    name: 'EtcdRehearsalFailing',
+    expression: `${maxPerCluster('quorate_rehearsal_failing', 'restore')} == 1`,
+    for: '5m',
+    severity: 'warning',
+    summary: 'Restore rehearsal of an etcd cluster fails or finds only old data',
+    description: `Rehearsal {{ $labels.restore }} cannot restore recent data of cluster ${CLUSTER} at this site. Run \`kubectl describe etcdrestore {{ $labels.restore }} -n {{ $labels.namespace }}\` to find the cause.`,
+  },
+  {
+    name: 'EtcdClusterSuperseded',
+    expression: 'max by (cluster, namespace) (quorate_cluster_superseded) == 1',
+    for: '1m',
+    severity: 'critical',
+    summary: 'etcd cluster was replaced by a restore',
+    description: `A restore has taken over from cluster ${CLUSTER}, so writes to this cluster do not reach its successor. Run ${WHY} for details.`,
+  },
+  {
     name: 'EtcdCertificateExpiring',
     expression: `${minPerCluster('quorate_certificate_expiry_seconds{certificate!=""}', 'certificate')} < 7 * 86400`,
     chartExpression: expiringChartCertificate,

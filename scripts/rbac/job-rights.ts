@@ -1,5 +1,5 @@
 /** The permissions of backup and restore Jobs, and the API calls that those Jobs made. */
-import { backupRules } from '../../src/resources/backup/backup-rbac.ts';
+import { backupRules, clusterRules } from '../../src/resources/backup/backup-rbac.ts';
 import { restoreRules } from '../../src/resources/restore/restore-job.ts';
 import type { AuditedCall } from './audit-log.ts';
 import { type Permission, permissionsOf } from './permission.ts';
@@ -16,7 +16,11 @@ export const JOB_KINDS: readonly JobKind[] = ['backup', 'restore'];
 
 /** The permissions of a schedule's Jobs include those of a single backup. */
 export function jobRights(kind: JobKind): readonly Permission[] {
-  return permissionsOf(kind === 'backup' ? backupRules(OBJECT, true) : restoreRules(OBJECT));
+  return permissionsOf(
+    kind === 'backup'
+      ? [...backupRules(OBJECT, true), ...clusterRules(OBJECT, [OBJECT])]
+      : restoreRules(OBJECT),
+  );
 }
 
 /** Returns the call with a normalized object name, or undefined if no Job made the call. */
@@ -36,5 +40,14 @@ export function ofJob(
   const kind = JOB_KINDS.find((each) => each === word);
   return kind === undefined || !isTests(namespace)
     ? undefined
-    : { kind, call: { ...call, name: call.name === object ? OBJECT : call.name } };
+    : {
+        kind,
+        call: {
+          ...call,
+          name:
+            call.name === object || (kind === 'backup' && !call.resource.startsWith('etcdbackups'))
+              ? OBJECT
+              : call.name,
+        },
+      };
 }

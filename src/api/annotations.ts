@@ -25,5 +25,8 @@ export const RESTORE_ANNOTATION = 'etcd.etcd.io/restore';
 /** On a scheduled EtcdBackup: the history of an earlier cluster with the same name that is not reported or restored. */
 export const IGNORE_PREDECESSOR_ANNOTATION = 'etcd.etcd.io/ignore-predecessor';
 
+/** On a superseded cluster: the time of the takeover mark that the user revokes, so that the cluster stays in use. */
+export const REVOKE_TAKEOVER_ANNOTATION = 'etcd.etcd.io/revoke-takeover';
+
 /** Blocks the deletion of an EtcdRestore until its result is recorded and its Job is removed. */
 export const RESTORE_FINALIZER = 'etcd.etcd.io/restore';

@@ -27,6 +27,7 @@ export const BACKUP_REASONS = [
   'ArchiveSilent',
   'ArchiveInterrupted',
   'ArchiveBehind',
+  'SpecNotStored',
   // The Archiving condition
   'Starting',
   'Snapshotting',

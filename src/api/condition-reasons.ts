@@ -66,6 +66,7 @@ export const CONDITION_REASONS = [
   'BackupAwaited',
   'BackupLate',
   'PredecessorBackups',
+  'TakenOver',
   'PlainText',
   'PasswordsUnencrypted',
   'Encrypted',

@@ -3,6 +3,7 @@ import type { Condition } from './types/kubernetes.ts';
 
 /** The conditions that report a problem or an operation in progress, most severe first. */
 const WORST_FIRST: readonly (readonly [ClusterConditionType, Condition['status']])[] = [
+  ['Superseded', 'True'],
   ['DataLost', 'True'],
   ['QuorumLost', 'True'],
   ['Degraded', 'True'],

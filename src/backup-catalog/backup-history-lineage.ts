@@ -1,6 +1,8 @@
 /** Relates the histories in a store to each other. */
+
 import type { History } from './backup-revision-history.ts';
 import { endMsOf, isUsable, startMsOf } from './backup-revision-history.ts';
+import { SKEW_MS_MAX } from './segment-runs.ts';
 
 /** The histories of one EtcdCluster, oldest first. Each restore in place and each rollback adds a history. */
 type Lineage = readonly History[];
@@ -43,10 +45,16 @@ export function supersedes(lineages: readonly Lineage[], later: History, earlier
     return own.indexOf(later) > own.indexOf(earlier) && !outlives(earlier, later);
   }
   const other = lineages.find((lineage) => lineage.includes(earlier)) ?? [];
-  // A cluster that kept writing after it was copied is not superseded by its copy.
+  const takenOverMs = Date.parse(earlier.takeover?.time ?? '') - SKEW_MS_MAX;
+  // A cluster that kept writing after it was copied is not superseded by its copy, unless it was taken over. The
+  // successor need not descend directly from it, because the backups in between can be in another store.
   return own
     .slice(0, own.indexOf(later) + 1)
-    .some((each) => other.some(({ id }) => id === each.parent) && endMsOf(earlier) <= startMsOf(each));
+    .some(
+      (each) =>
+        (other.some(({ id }) => id === each.parent) && endMsOf(earlier) <= startMsOf(each)) ||
+        (each.parent !== undefined && each.timeline === 1 && takenOverMs <= startMsOf(each)),
+    );
 }
 
 /** The time between the arrival of a change and its storage, with the default `maxLag` and a slow store. */
@@ -86,10 +94,13 @@ export function predecessorOf(histories: readonly History[], cluster: ClusterIde
       ({ id }) =>
         id === cluster.parent || histories.some((each) => each.parent === id && !lineage.includes(each)),
     );
+  const isSuccessor = (lineage: Lineage): boolean =>
+    lineage.some(({ parent }) => own.some(({ id }) => id === parent));
   return lineages
     .filter((lineage) => lineage.every((each) => !own.includes(each)))
-    .filter((lineage) => !isRestoredFrom(lineage))
+    .filter((lineage) => !isRestoredFrom(lineage) && !isSuccessor(lineage))
     .flatMap((lineage) => lineage.slice(-1))
+    .filter(({ takeover }) => takeover === undefined || cluster.parent === undefined)
     .filter(({ snapshots }) => snapshots.some(isUsable))
     .toSorted((a, b) => endMsOf(a) - endMsOf(b))
     .at(-1);

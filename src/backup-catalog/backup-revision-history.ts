@@ -1,5 +1,6 @@
 /** A history is a sequence of revisions in which each revision has exactly one content. */
 
+import type { Takeover } from '../api/types/backup-catalog.ts';
 import type { EtcdId } from '../model/member.ts';
 import type { NamedBackup } from './backup-names.ts';
 import type { BackupManifest, BackupPurpose } from './manifest.ts';
@@ -41,6 +42,8 @@ export type History = {
   readonly generation: number;
   /** The ID of the history that this one was restored or rolled back from. */
   readonly parent: string | undefined;
+  /** Set if a restore has replaced the cluster with this cluster ID. */
+  readonly takeover?: Takeover | undefined;
   /** Whether an archive was expected to store the changes between the snapshots. */
   readonly isContinuous: boolean;
   /** Ordered by revision. */

@@ -13,6 +13,7 @@ import {
   type SegmentDirectory,
   segmentDirectoryOf,
 } from './segment-names.ts';
+import { nextTakeover } from './takeover-marks.ts';
 
 export type ListedSnapshot = NamedBackup & { readonly objects: StoredObject[] };
 
@@ -21,6 +22,7 @@ export type Listing = Pick<History, 'id' | 'folder' | 'clusterId' | 'timeline'> 
   readonly indexNames: string[];
   /** The directories that can have segments. */
   directories: readonly SegmentDirectory[];
+  takeover?: History['takeover'];
 };
 
 /** With their manifests, this many snapshots take about 500 MB of memory. */
@@ -29,7 +31,7 @@ const SNAPSHOTS_MAX = 250_000;
 const INDEX_NAMES_MAX = 100;
 
 const DIRECTORY =
-  /^(?<folder>(?:.*\/)?)(?<id>(?<hex>[0-9a-f]{1,16})(?:\.(?<timeline>[0-9]{1,9}))?)\/(?:catalog|changes|segments\/[0-9]+\/[0-9]+|snapshots)\/[^/]+$/;
+  /^(?<folder>(?:.*\/)?)(?<id>(?<hex>[0-9a-f]{1,16})(?:\.(?<timeline>[0-9]{1,9}))?)\/(?:catalog|changes|segments\/[0-9]+\/[0-9]+|snapshots|takeover)\/[^/]+$/;
 
 /** @throws StoreError */
 export async function listHistories(
@@ -75,7 +77,9 @@ function listingOf(listings: Map<string, Listing>, name: string): Listing | unde
 }
 
 /** Returns whether the object is the first of a snapshot. */
-function addObject({ snapshots, indexNames }: Listing, object: StoredObject): boolean {
+function addObject(listing: Listing, object: StoredObject): boolean {
+  const { snapshots, indexNames } = listing;
+  listing.takeover = nextTakeover(listing.takeover, listing.clusterId, object.name);
   if (isIndexName(object.name) && indexNames.length < INDEX_NAMES_MAX) {
     indexNames.push(object.name);
   }

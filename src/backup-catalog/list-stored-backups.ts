@@ -45,8 +45,11 @@ export async function readCatalog(
   const reader = { store, cache, signal };
   const histories: History[] = [];
   const unfinished: Catalog['unfinished'][number][] = [];
-  for (const listing of await listHistories(store, prefix, signal)) {
-    const { clusterId } = listing;
+  const listings = await listHistories(store, prefix, signal);
+  const marked = listings.filter(({ takeover }) => takeover !== undefined);
+  for (const listing of listings) {
+    const { clusterId, folder } = listing;
+    const { takeover } = marked.find((each) => each.clusterId === clusterId && each.folder === folder) ?? {};
     for (const { objects } of [...listing.snapshots.values()].filter((each) => !isComplete(each))) {
       unfinished.push(...objects.map((object) => ({ ...object, clusterId })));
     }
@@ -55,7 +58,7 @@ export async function readCatalog(
       readSnapshots(reader, listing, completeSnapshotsOf(listing)),
       Promise.all(listing.directories.map((kind) => foldSegments(reader, listing, kind, index?.after[kind]))),
     ]);
-    histories.push(historyOf(listing, snapshots, index, folded));
+    histories.push({ ...historyOf(listing, snapshots, index, folded), ...(takeover && { takeover }) });
   }
   const lastWriteMs = [
     ...histories.map(({ storedAtMs }) => storedAtMs),

@@ -59,7 +59,7 @@ function selectorOf(
 }
 
 function summarize(history: History, entriesMax: number): StoredHistory {
-  const { id, folder, clusterId, clusterUids, parent, snapshots } = history;
+  const { id, folder, clusterId, clusterUids, parent, snapshots, takeover } = history;
   const ranges = rangesOf(history);
   const gaps = gapsOf(history, ranges);
   const clusterUID = clusterUids.at(-1) ?? undefined;
@@ -70,6 +70,7 @@ function summarize(history: History, entriesMax: number): StoredHistory {
     ...{ id, path: folder, clusterID: clusterId, snapshots: snapshots.length },
     ...(clusterUID === undefined ? {} : { clusterUID }),
     ...(parent === undefined ? {} : { parent }),
+    ...(takeover === undefined ? {} : { takeoverTime: takeover.time }),
     ...(unusableReason === undefined ? {} : { unusableSnapshots: errors.length, unusableReason }),
     ...(omitted === 0 ? {} : { omitted }),
     ranges: ranges.slice(-entriesMax).map(({ first, last, keyId }) => ({

@@ -91,7 +91,7 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
 type State = { queue: WorkQueue | undefined };
 
 type Parts = {
-  readonly api: OpenWebhookDeps['api'];
+  readonly api: ReturnType<typeof createHttpObjectApi>;
   readonly metrics: OperatorMetrics;
   readonly logger: Logger;
   readonly settings: ResourceSettings;

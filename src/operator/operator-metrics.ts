@@ -2,6 +2,7 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { QueueNotification } from '../adapters/controller-runtime/queue/work-queue.ts';
 import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 import { createClusterMetrics, type ResettableClusterMetrics } from './cluster/cluster-metrics.ts';
+import { createRehearsalMetrics } from './rehearsal-metrics.ts';
 
 /** The metrics of the operator and of its clusters. */
 export type OperatorMetrics = ResettableClusterMetrics & {
@@ -9,6 +10,7 @@ export type OperatorMetrics = ResettableClusterMetrics & {
   readonly apiCalls: Counter<'resource' | 'verb' | 'outcome'>;
   readonly leading: Gauge;
   readonly reviews: Counter<'outcome'>;
+  readonly followRehearsals: ReturnType<typeof createRehearsalMetrics>;
   observeQueue(notification: QueueNotification): void;
 };
 
@@ -47,6 +49,7 @@ export function createOperatorMetrics(
   return {
     ...ofClusters,
     registry,
+    followRehearsals: createRehearsalMetrics(registers),
     apiCalls: new Counter({
       name: 'quorate_operator_api_calls_total',
       help: 'Total number of Kubernetes API requests, including watches.',

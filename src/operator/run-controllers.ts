@@ -13,7 +13,12 @@ import {
   type QueueNotification,
   type WorkQueue,
 } from '../adapters/controller-runtime/queue/work-queue.ts';
-import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
+import type {
+  ObjectDryRunner,
+  ObjectReader,
+  ObjectWriter,
+  RecordClient,
+} from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import type { ResourceSettings } from '../resources/operator-wide-settings.ts';
 import type { Clock } from '../runtime/clock.ts';
@@ -40,7 +45,7 @@ import { CertificateReconciler } from './tls/certificate-reconciler.ts';
 import { OperatorIdentities } from './tls/operator-client-certificates.ts';
 
 type OperateDeps = {
-  readonly api: ObjectReader & ObjectWriter & RecordClient;
+  readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
   /** The client for requests to agents. */
   readonly http: HttpClient;
   /** Creates the clients for agents that use TLS. Only the simulator replaces it. */
@@ -123,6 +128,7 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     },
     onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
+  deps.metrics.followRehearsals(() => (signal.aborted ? [] : restores.rehearsals()));
   await Promise.all([
     views.run(signal),
     events.run(signal),

@@ -65,3 +65,11 @@ export function labelsOf(
     'app.kubernetes.io/version': formatEtcdVersion(cluster.version),
   };
 }
+
+/** Returns whether a quorate operator created the object for the cluster with this name. */
+export function isManagedForCluster(
+  { metadata: { labels = {} } }: { readonly metadata: { readonly labels?: Labels } },
+  cluster: string,
+): boolean {
+  return labels[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/managed-by'] === MANAGED_BY;
+}

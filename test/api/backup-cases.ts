@@ -117,6 +117,13 @@ export const BACKUP_CASES: readonly RuleCase<EtcdBackupSpec>[] = [
     invalid: [{ ...SINGLE, drill: { schedule: '@weekly' } }],
     valid: [{ ...SCHEDULE, drill: { schedule: '@weekly' } }],
   }),
+  ...casesOf<EtcdBackupSpec>('secrets-are-encrypted', {
+    invalid: [{ ...SINGLE, includeSecrets: true }],
+    valid: [
+      { ...SINGLE, includeSecrets: true, encryption: { keySecret: { name: 'key' } } },
+      { ...SINGLE, includeSecrets: false },
+    ],
+  }),
   ...casesOf<EtcdBackupSpec>('continuous-schedule', {
     invalid: [{ ...SINGLE, continuous: { maxLag: '10s' } }],
     valid: [

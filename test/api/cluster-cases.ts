@@ -79,6 +79,10 @@ export const CLUSTER_CASES: readonly RuleCase<EtcdClusterSpec>[] = [
     invalid: [{ storage: { medium: 'Ephemeral' }, agent: limited('1Gi') }],
     valid: [{ ...onNode('1Gi', '5Gi'), agent: limited('1Gi') }, { agent: limited('1Gi') }],
   }),
+  ...casesOf<EtcdClusterSpec>('ephemeral-never-stops', {
+    valid: [{ onSuperseded: 'Stop' }, { onSuperseded: 'Report', storage: { medium: 'Ephemeral' } }],
+    invalid: [{ onSuperseded: 'Stop', storage: { medium: 'Ephemeral' } }],
+  }),
   ...casesOf<EtcdClusterSpec>('ephemeral-never-hibernates', {
     valid: [
       { size: 0 },

@@ -1,8 +1,10 @@
 import type { EtcdRestoreSpec } from '../../src/api/types/etcd-restore.ts';
+import { cronCases } from './cron-cases.ts';
 import { casesOf, changesOf, namesOf, type RuleCase, type TransitionCase } from './rule-case.ts';
 import { storeCases } from './store-cases.ts';
 
 const PLAIN: EtcdRestoreSpec = { clusterName: 'demo', backupName: 'nightly' };
+const REHEARSAL: EtcdRestoreSpec = { ...PLAIN, dryRun: true };
 const clusterName = 'demo';
 const UPLOADED: EtcdRestoreSpec = { clusterName, upload: { sha256: 'a'.repeat(64), bytes: 20_512 } };
 
@@ -79,11 +81,39 @@ export const RESTORE_CASES: readonly RuleCase<EtcdRestoreSpec>[] = [
     ],
   }),
   ...casesOf<EtcdRestoreSpec>('dry-run-of-a-replacement', {
-    invalid: [{ ...PLAIN, dryRun: true }],
-    valid: [
-      { ...PLAIN, dryRun: true, restoreType: 'Replace' },
-      { ...PLAIN, dryRun: false },
+    invalid: [{ ...UPLOADED, dryRun: true }],
+    valid: [REHEARSAL, { ...UPLOADED, dryRun: true, restoreType: 'Replace' }, { ...UPLOADED, dryRun: false }],
+  }),
+  ...casesOf<EtcdRestoreSpec>('options-of-a-new-cluster', {
+    invalid: [
+      { ...PLAIN, restoreType: 'Replace', takeOver: true },
+      { ...PLAIN, restoreType: 'Replace', restoreSecrets: true },
+      { ...UPLOADED, clusterOverrides: { size: 1 } },
     ],
+    valid: [
+      { ...PLAIN, takeOver: true, restoreSecrets: true, clusterOverrides: { size: 1 } },
+      { ...PLAIN, restoreType: 'Replace', takeOver: false },
+    ],
+  }),
+  ...cronCases<EtcdRestoreSpec>('rehearsal', (schedule) => ({ ...REHEARSAL, schedule })),
+  ...casesOf<EtcdRestoreSpec>('max-data-age-is-a-time-span', {
+    invalid: [{ ...REHEARSAL, maxDataAge: 'soon' }],
+    valid: [{ ...REHEARSAL, maxDataAge: '2d' }],
+  }),
+  ...casesOf<EtcdRestoreSpec>('template-or-overrides', {
+    invalid: [{ ...PLAIN, clusterTemplate: {}, clusterOverrides: {} }],
+    valid: [{ ...PLAIN, clusterTemplate: {} }],
+  }),
+  ...casesOf<EtcdRestoreSpec>('dry-run-takes-nothing-over', {
+    invalid: [{ ...REHEARSAL, takeOver: true }],
+    valid: [{ ...REHEARSAL, takeOver: false }],
+  }),
+  ...casesOf<EtcdRestoreSpec>('options-of-a-rehearsal', {
+    invalid: [
+      { ...PLAIN, schedule: '@daily' },
+      { ...REHEARSAL, restoreType: 'Replace', maxDataAge: '5m' },
+    ],
+    valid: [{ ...REHEARSAL, schedule: '@daily', maxDataAge: '5m' }],
   }),
   ...casesOf<EtcdRestoreSpec>('template-of-a-new-cluster', {
     invalid: [{ ...PLAIN, restoreType: 'Replace', clusterTemplate: {} }],

@@ -62,15 +62,21 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     ...operator('cluster/observe', 'cluster/plan', 'cluster/reconcile', 'cluster/status', 'tls'),
   ],
   'operator/backup': [...KUBERNETES, ...operator('cluster/observe', 'objects')],
-  'operator/restore': [...KUBERNETES, ...operator('cluster/observe', 'cluster/plan', 'objects', 'backup')],
+  'operator/restore': [
+    ...KUBERNETES,
+    ...operator('cluster/observe', 'cluster/plan', 'objects', 'backup'),
+    'jobs/backup-format',
+  ],
   operator: [
     ...[...KUBERNETES, 'runtime/cli', ...adapters('dns', 'etcd', 'pki')],
     ...operator('cluster', 'cluster/observe', 'cluster/reconcile'),
     ...operator('auth', 'backup', 'connection', 'objects', 'restore', 'tls', 'webhook'),
   ],
 
+  'jobs/backup-format': [...BASE, 'backup-catalog', ...adapters('etcd', 'backup-store')],
   jobs: [
     ...BASE,
+    'jobs/backup-format',
     'api',
     'resources',
     'backup-catalog',
@@ -79,13 +85,13 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
 
   chart: [...KUBERNETES, 'backup-catalog', 'jobs', ...adapters('etcd', 'pki', 'transfer')],
 
-  plugin: [...KUBERNETES, ...CLI, 'backup-catalog', 'adapters/backup-store'],
+  plugin: [...KUBERNETES, ...CLI, 'backup-catalog', 'jobs', 'adapters/backup-store'],
 
   'playground/install': BASE,
   'playground/local': [...BASE, ...adapters('dns', 'etcd', 'volume', 'transfer')],
   'playground/demo': [...BASE, 'adapters/etcd', 'runtime/terminal', 'playground/local'],
   'playground/commands': [
-    ...[...BASE, ...CLI, 'backup-catalog', 'jobs', ...adapters('etcd', 'backup-store')],
+    ...[...BASE, ...CLI, 'backup-catalog', 'jobs', 'jobs/backup-format', ...adapters('etcd', 'backup-store')],
     ...playground('install', 'local', 'demo'),
   ],
   playground: ['agent', 'operator', 'plugin', 'runtime/cli', 'playground/commands'],

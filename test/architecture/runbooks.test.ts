@@ -11,8 +11,10 @@ const HEADINGS = ['Impact', 'Diagnosis', 'Action', 'Resolution'];
 const DIAGNOSIS_START =
   /^\n\n {4}kubectl etcd why NAME -n NAMESPACE\n\nWithout the [^\n]+:\n\n {4}kubectl (?!etcd\b)[^\n]+\n\n(?! {4})/;
 const WHY = 'kubectl etcd why {{ $labels.cluster }} -n {{ $labels.namespace }}';
-/** Alerts without a `cluster` label, which cannot suggest `kubectl etcd why`. */
-const ALERTS_WITHOUT_CLUSTER: ReadonlySet<string> = new Set(['EtcdOperatorSilent']);
+/** The site of a rehearsal has no cluster that `kubectl etcd why` could explain. */
+const REHEARSAL_ALERT = 'EtcdRehearsalFailing';
+/** Alerts that cannot suggest `kubectl etcd why`. */
+const ALERTS_WITHOUT_CLUSTER: ReadonlySet<string> = new Set(['EtcdOperatorSilent', REHEARSAL_ALERT]);
 
 /** Returns the text of each section of a runbook, keyed by its heading. */
 function parseSections(runbook: string): ReadonlyMap<string, string> {
@@ -39,7 +41,10 @@ for (const { name, description } of ALERTS) {
 
     it('has a diagnosis that starts with `kubectl etcd why`, followed by a plain kubectl command', () => {
       const sections = parseSections(readText(`docs/runbooks/${name}.md`));
-      assert.match(sections.get('Diagnosis') ?? '', DIAGNOSIS_START);
+      assert.match(
+        sections.get('Diagnosis') ?? '',
+        name === REHEARSAL_ALERT ? /^\n\n {4}kubectl describe / : DIAGNOSIS_START,
+      );
     });
 
     it('has a description that says what happened, and then which command to run', () => {

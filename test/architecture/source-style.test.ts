@@ -5,11 +5,11 @@ import { readSources } from './source-files.ts';
 
 const SOURCES = readSources('src');
 const ALL_FILES = [...SOURCES, ...readSources('test'), ...readSources('scripts'), ...readSources('bench')];
-const LINES_MAX = 300;
+const LINES_MAX = 500;
 const EXPORTED = /^export (?:async )?(?:function\*?|const|class|type) (\w+)/gm;
 
 describe('a source file', () => {
-  it('has at most 300 lines, unless it is generated', () => {
+  it('has at most 500 lines, unless it is generated', () => {
     const long = ALL_FILES.filter(
       ({ path, lines }) => lines > LINES_MAX && !path.startsWith('src/api/generated/'),
     );

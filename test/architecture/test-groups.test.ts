@@ -74,7 +74,14 @@ describe('test/test-groups.ts', () => {
       'release',
       'minio',
     ];
-    const notOnKind = ['on-call', 'on-call-operator', 'e2e-applications', 'e2e-bitnami', 'rbac'];
+    const notOnKind = [
+      'on-call',
+      'on-call-operator',
+      'e2e-applications',
+      'e2e-bitnami',
+      'e2e-site-loss',
+      'rbac',
+    ];
     assert.deepEqual([...nightly, ...notOnKind].toSorted(), SHARDS.map(({ name }) => name).toSorted());
   });
 });

@@ -86,6 +86,16 @@ const CASES: Readonly<Record<string, Case>> = {
     labels: backup,
     after: 10,
   },
+  EtcdRehearsalFailing: {
+    state: { cluster: healthy, rehearsal: 'Failed' },
+    labels: { ...CLUSTER, restore: 'hourly' },
+    after: 5,
+  },
+  EtcdClusterSuperseded: {
+    state: { cluster: healthy, takeover: { clusterID: 'a1', time: '2026-03-01T12:00:00Z', revision: 7 } },
+    labels: CLUSTER,
+    after: 1,
+  },
   EtcdCertificateExpiring: {
     state: {
       cluster: healthy,

@@ -25,6 +25,11 @@ const DELEGATED = own(['etcdbackups', 'etcdrestores'], ['create']);
 const USERS = {
   delegate: [DELEGATED],
   creator: [DELEGATED, own(['etcdclusters'], ['create'])],
+  keeper: [
+    DELEGATED,
+    own(['etcdclusters'], ['create']),
+    { apiGroups: [''], resources: ['secrets'], verbs: ['create'] },
+  ],
   owner: [DELEGATED, own(['etcdclusters'], ['patch'], { resourceNames: ['demo'] })],
   neighbour: [DELEGATED, own(['etcdclusters'], ['patch'], { resourceNames: ['other'] })],
   developer: [DELEGATED, { apiGroups: [''], resources: ['pods'], verbs: ['create'] }],
@@ -36,7 +41,15 @@ const BACKUP = { clusterName: 'demo', storageType: 'Local', local: { claimName: 
 const asRun = { ...metadata, annotations: { [JOB_ANNOTATION]: 'nightly-1' } };
 
 const CASES: Readonly<Record<string, readonly [object, readonly string[]]>> = {
-  'a New restore': [anObject('EtcdRestore', { metadata, spec: RESTORE }), ['creator']],
+  'a New restore': [anObject('EtcdRestore', { metadata, spec: RESTORE }), ['creator', 'keeper']],
+  'a restore of Secrets': [
+    anObject('EtcdRestore', { metadata, spec: { ...RESTORE, restoreSecrets: true } }),
+    ['keeper'],
+  ],
+  'a rehearsal, which creates no Secret': [
+    anObject('EtcdRestore', { metadata, spec: { ...RESTORE, restoreSecrets: true, dryRun: true } }),
+    ['creator', 'keeper'],
+  ],
   'a Replace': [
     anObject('EtcdRestore', { metadata, spec: { ...RESTORE, restoreType: 'Replace' } }),
     ['owner'],

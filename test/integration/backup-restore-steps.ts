@@ -26,6 +26,7 @@ export async function runBackupsAndRestores(testbed: OperatorTestbed, namespace:
   await backUp(driver);
   await restoreIntoNewCluster(driver);
   await failNewRestore(driver);
+  await rehearse(driver);
   await driver.make('EtcdRestore', 'over', {
     clusterName: 'store',
     restoreType: 'Replace',
@@ -87,17 +88,32 @@ async function restoreIntoNewCluster(driver: Driver): Promise<void> {
 
 /** Checks that a restore with a permanent error leaves no empty cluster behind. */
 async function failNewRestore(driver: Driver): Promise<void> {
-  await driver.make('EtcdRestore', 'damaged', { clusterName: 'empty', source: SOURCE });
+  await driver.make('EtcdRestore', 'damaged', { clusterName: 'empty', source: SOURCE, clusterTemplate: {} });
   await driver.until(BATCH, 'jobs', 'damaged-restore');
   const job = { reason: 'BackupDamaged', message: 'It is damaged.', isError: true, isPermanent: true };
   await driver.setStatus('EtcdRestore', 'damaged', { job });
   await driver.untilGone(API, 'etcdclusters', 'empty');
 }
 
+/** Checks that a scheduled rehearsal keeps only its last finished run. */
+async function rehearse(driver: Driver): Promise<void> {
+  const spec = { clusterName: 'store', source: SOURCE, dryRun: true };
+  await driver.make('EtcdRestore', 'yearly', { ...spec, schedule: '@yearly' });
+  const first = await driver.until(API, 'etcdrestores', 'yearly-');
+  const { ownerReferences } = Object(valueAt(await driver.read('EtcdRestore', first), 'metadata'));
+  await driver.make('EtcdRestore', 'yearly-next', spec, { ownerReferences });
+  const job = { reason: 'BackupMissing', message: 'There is none.', isError: true, isPermanent: true };
+  for (const name of [first, 'yearly-next']) {
+    await driver.until(BATCH, 'jobs', `${name}-restore`);
+    await driver.setStatus('EtcdRestore', name, { job });
+  }
+  await driver.untilGone(API, 'etcdrestores', first);
+}
+
 type Driver = ReturnType<typeof createDriver>;
 
 /** Returns the actions of a user, and of the Jobs, in one namespace. */
-function createDriver(testbed: OperatorTestbed, namespace: string) {
+export function createDriver(testbed: OperatorTestbed, namespace: string) {
   const client = testbed.client();
   const pathOf = (group: string, plural: string): string => `${group}/namespaces/${namespace}/${plural}`;
   const ownPath = (kind: string, name: string): string => `${pathOf(API, PLURALS[kind] ?? kind)}/${name}`;
@@ -109,6 +125,8 @@ function createDriver(testbed: OperatorTestbed, namespace: string) {
   };
   return {
     merge,
+    read: async (kind: string, name: string): Promise<unknown> =>
+      (await client.send('GET', ownPath(kind, name))).body,
     /** Fakes a running Pod of a restore Job that reports its data. */
     serve: async (restore: string): Promise<void> => {
       const name = `${restore}-restore`;
@@ -137,8 +155,13 @@ function createDriver(testbed: OperatorTestbed, namespace: string) {
         status: { data: { ...DATA, podUID: valueAt(created.body, 'metadata.uid') } },
       });
     },
-    make: async (kind: string, name: string, spec: EtcdBackupSpec | EtcdRestoreSpec): Promise<void> => {
-      const made = await create(client, anObject(kind, { metadata: { name, namespace }, spec }));
+    make: async (
+      kind: string,
+      name: string,
+      spec: EtcdBackupSpec | EtcdRestoreSpec,
+      metadata = {},
+    ): Promise<void> => {
+      const made = await create(client, anObject(kind, { metadata: { name, namespace, ...metadata }, spec }));
       assert.equal(made.status, 201, messageOf(made));
     },
     setStatus: (kind: string, name: string, status: object): Promise<void> =>

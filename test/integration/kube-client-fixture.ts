@@ -9,12 +9,6 @@ import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { findCredentials } from '../../src/adapters/kube/kube-config-credentials.ts';
 import type { KubeObject } from '../../src/adapters/kube/kube-object.ts';
-import type {
-  ObjectReader,
-  ObjectWriter,
-  PodEvictor,
-  RecordClient,
-} from '../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { type RealApiServer, startRealApiServer } from '../support/real-api-server.ts';
@@ -22,7 +16,7 @@ import { type RealApiServer, startRealApiServer } from '../support/real-api-serv
 export const CONFIG_MAP: ResourceType = { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps' };
 export const NAMESPACE: ResourceType = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces' };
 
-export type ObjectApi = ObjectReader & ObjectWriter & RecordClient & PodEvictor;
+export type ObjectApi = ReturnType<typeof createHttpObjectApi>;
 
 /** A real API server for a test file. */
 export type RealServer = {

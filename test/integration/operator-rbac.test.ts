@@ -2,6 +2,7 @@
  * Verifies least privilege on a real API server. The complete operator uses all its features with a token that has only
  * the chart's RBAC permissions. Then the audit log is compared with the granted permissions.
  */
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +19,7 @@ import { HELM } from '../../scripts/tools/go-tools.ts';
 import { runOperator } from '../../src/operator/main.ts';
 import type { OperatorConfig } from '../../src/operator/operator-config.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
+import { clusterRules } from '../../src/resources/backup/backup-rbac.ts';
 import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';
 import {
   createRealApiClient,
@@ -98,6 +100,7 @@ const NOT_TO_BE_GRANTED = /attempting to grant RBAC permissions not currently he
 const MISSING: Readonly<Record<string, RegExp>> = {
   'update etcdclusters/finalizers.etcd.etcd.io': /cannot set blockOwnerDeletion/,
   'get pods': NOT_TO_BE_GRANTED,
+  'get etcdclusters.etcd.etcd.io': NOT_TO_BE_GRANTED,
   'create pods/eviction': NOT_TO_BE_GRANTED,
 };
 
@@ -152,10 +155,12 @@ describe('the operator with the RBAC permissions of its chart', () => {
         account,
         granted().filter((permission) => permissionText(permission) !== text),
       );
+      const agents = agentRole(resolved);
+      const role = { ...agents, rules: [...agents.rules, ...clusterRules('demo', [])] };
       const missing = MISSING[text] ?? /^$/;
-      await untilAnswered(weak, agentRole(resolved), (answer) => missing.test(messageOf(answer)));
+      await untilAnswered(weak, role, (answer) => missing.test(messageOf(answer)));
       await grantPermissions(account, granted());
-      await untilAnswered(weak, agentRole(resolved), ({ status }) => status === 201);
+      await untilAnswered(weak, role, ({ status }) => status === 201);
     });
   }
 });

@@ -48,6 +48,7 @@ function collectCommands(namespace: string): readonly string[] {
     NAME: 'demo',
     MEMBER: 'demo-2',
     BACKUP: 'nightly',
+    RESTORE: 'rehearsal',
     VERSION: '3.6.17',
     NODE: 'node-9',
   };
@@ -100,6 +101,9 @@ it('every command in the runbooks and alerts works as written', async (t) => {
   };
   const created = await client.send('POST', backups, schedule);
   assert.equal(created.status, 201, JSON.stringify(created.body));
+  const spec = { clusterName: 'demo', backupName: 'nightly', dryRun: true };
+  const rehearsal = { ...schedule, kind: 'EtcdRestore', metadata: { name: 'rehearsal' }, spec };
+  await client.send('POST', backups.replace('etcdbackups', 'etcdrestores'), rehearsal);
   await client.send('POST', '/api/v1/nodes', { metadata: { name: 'node-9' } });
   await cluster.untilSettled();
   const cronJobs = `/apis/batch/v1/namespaces/${namespace}/cronjobs`;

@@ -1,4 +1,5 @@
 /** Checks that every alert and dashboard panel queries only metrics and labels that a real cluster serves. */
+
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { ALERTS } from '../../scripts/monitoring/alerts.ts';
@@ -9,6 +10,7 @@ import { parseAgentStatus } from '../../src/model/agent-status.ts';
 import { computeClusterStats } from '../../src/operator/cluster/status/compute-metric-values.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { PORTS } from '../../src/resources/ports.ts';
+import { readRestore } from '../../src/resources/read/parse-restore-resource.ts';
 import { pause } from '../../src/runtime/abort-signals.ts';
 import { CLUSTER } from '../support/member-view-fixture.ts';
 import { type Served, servedBy, unservedIn } from '../support/metrics-in-queries.ts';
@@ -52,6 +54,9 @@ async function readOperatorMetrics(t: TestContext, scenario: Scenario): Promise<
   metrics.setSchedules('default', 'demo', [
     { name: 'nightly', late: undefined, isContinuous: true, lastRun, ...times },
   ]);
+  const spec = { clusterName: 'demo', backupName: 'nightly', dryRun: true, schedule: '@daily' };
+  const metadata = { name: 'daily', namespace: 'default', uid: 'u', resourceVersion: '1' };
+  metrics.followRehearsals(() => [readRestore({ metadata, spec })]);
   metrics.observeQueue({ kind: 'finished', key: 'default/demo', result: 'again', durationMs: 1 });
   return metrics.registry.metrics();
 }

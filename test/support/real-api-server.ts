@@ -9,7 +9,7 @@ import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { kubernetesBinDirectory, kubernetesVersion } from '../../scripts/tools/kubernetes-binaries.ts';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
-import { type EtcdProcess, startEtcd } from './etcd-process.ts';
+import { startEtcd } from './etcd-process.ts';
 import { claimLoopbackAddresses } from './loopback-address.ts';
 import { createRealApiClient } from './real-api-server-client.ts';
 
@@ -56,6 +56,8 @@ export type RealApiServerOptions = {
   readonly plugins?: readonly string[];
   /** The Service CIDRs, one per IP family. Defaults to `10.96.0.0/16`. */
   readonly serviceRanges?: readonly string[];
+  /** Flags such as `etcd-servers`, which make the server use another etcd than its own. */
+  readonly etcdFlags?: Readonly<Record<string, string>>;
 };
 
 type Folder = {
@@ -91,7 +93,10 @@ export async function startRealApiServer(
       signal,
     }),
   );
-  const flags = [...flagsOf(folder, address, etcd), ...furtherFlagsOf(folder, options)];
+  const flags = [
+    ...flagsOf(folder, address, { 'etcd-servers': etcd.clientUrl, ...options.etcdFlags }),
+    ...furtherFlagsOf(folder, options),
+  ];
   const server = createServer(program, flags, folder, address);
   undo.defer(() => server.stop('SIGKILL'));
   await server.start(signal);
@@ -152,9 +157,9 @@ function urlOf(address: string): string {
   return `https://${address}:${PORT}`;
 }
 
-function flagsOf(folder: Folder, address: string, etcd: EtcdProcess): readonly string[] {
+function flagsOf(folder: Folder, address: string, etcdFlags: object): readonly string[] {
   const flags = {
-    'etcd-servers': etcd.clientUrl,
+    ...etcdFlags,
     'bind-address': address,
     'secure-port': PORT,
     'cert-dir': join(folder.path, 'certificates'),

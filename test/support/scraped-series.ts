@@ -5,6 +5,7 @@ import { reportClusterState } from '../../src/operator/cluster/status/publish-st
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Expiry } from '../../src/operator/tls/expiry.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
+import { readRestore } from '../../src/resources/read/parse-restore-resource.ts';
 import { type AnObservedCluster, SETTINGS } from './observed-cluster-fixture.ts';
 
 /** A state that lasts for some minutes. */
@@ -13,6 +14,9 @@ export type Span = {
   /** Undefined if the operator is down. */
   readonly cluster: AnObservedCluster | undefined;
   readonly schedule?: Partial<ObservedSchedule>;
+  readonly takeover?: ObservedSchedule['takeover'];
+  /** The phase of a scheduled rehearsal. */
+  readonly rehearsal?: string;
   readonly expiries?: readonly Expiry[];
   /** Values by series that override or add to the metrics of a healthy etcd. */
   readonly others?: Readonly<Record<string, number>>;
@@ -75,7 +79,7 @@ export async function scrapedSeries(spans: readonly Span[]): Promise<readonly Sc
 async function reportOn(
   metrics: OperatorMetrics,
   { observed, plan }: AnObservedCluster,
-  { schedule, expiries = [] }: Span,
+  { schedule, takeover, rehearsal, expiries = [] }: Span,
   nowMs: number,
 ): Promise<void> {
   const schedules = schedule === undefined ? [] : [{ ...SCHEDULE, ...schedule }];
@@ -88,6 +92,12 @@ async function reportOn(
     hasPodLeft: () => false,
   };
   metrics.leading.set(1);
+  const restore = readRestore({
+    metadata: { name: 'hourly', namespace, uid, resourceVersion: '1' },
+    spec: { clusterName: name, backupName: 'nightly', dryRun: true, schedule: '@hourly' },
+    status: { phase: rehearsal },
+  });
+  metrics.followRehearsals(() => (rehearsal === undefined ? [] : [restore]));
   await reportClusterState(
     {
       metrics,
@@ -99,7 +109,7 @@ async function reportOn(
       own: new OwnWrites(),
       clusterDomain: SETTINGS.clusterDomain,
     },
-    { ...observed, ...key, ...rest, nowMs, schedules },
+    { ...observed, ...key, ...rest, nowMs, schedules, takeover },
     plan,
     AbortSignal.timeout(MINUTE_MS),
   );

@@ -1,6 +1,7 @@
 import type { Failure, Outcome } from '../../src/adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../src/adapters/kube/kube-object.ts';
 import type {
+  ObjectDryRunner,
   ObjectReader,
   ObjectWriter,
   RecordClient,
@@ -8,7 +9,7 @@ import type {
 } from '../../src/adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../src/adapters/kube/resource-type.ts';
 
-export type ObjectApi = ObjectReader & ObjectWriter & RecordClient;
+export type ObjectApi = ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
 
 /** One recorded call to the API server. */
 export type ApiCall = {
@@ -100,6 +101,8 @@ export function watchApi(api: ObjectApi): WatchedApi {
       apply: one('apply', api.apply),
       applyStatus: one('applyStatus', api.applyStatus),
       create: one('create', api.create),
+      dryRunCreate: (type, object, signal) =>
+        pass(callOf('create', type, object), () => api.dryRunCreate(type, object, signal)),
       update: one('update', api.update),
       removeFinalizer: (type, object, finalizer, signal) =>
         pass({ ...callOf('removeFinalizer', type, object), sent: object }, () =>

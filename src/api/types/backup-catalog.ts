@@ -59,6 +59,11 @@ export interface StoredHistory {
   /** The ID of the preceding backup history, if this history began with a restore or a volume rollback. */
   readonly parent?: string;
   /**
+   * When a restore with `takeOver` replaced the cluster of this backup history.
+   * @dateTime
+   */
+  readonly takeoverTime?: string;
+  /**
    * The number of snapshots.
    * @format int64
    */
@@ -123,4 +128,20 @@ export interface StoredPoint {
    * @dateTime
    */
   readonly time: string;
+}
+
+/** A mark in the backup store that says that a restore with `takeOver` has replaced a cluster. */
+export interface Takeover {
+  /** The cluster ID of the replaced cluster, in hexadecimal. */
+  readonly clusterID: string;
+  /**
+   * When the restore wrote the mark.
+   * @dateTime
+   */
+  readonly time: string;
+  /**
+   * The revision that was restored. The new cluster does not have later writes of the replaced cluster.
+   * @format int64
+   */
+  readonly revision: number;
 }

@@ -1,5 +1,6 @@
 /** The status of an EtcdCluster. See etcd-cluster.ts for how these types are used. */
 
+import type { Takeover } from './backup-catalog.ts';
 import type { Condition } from './kubernetes.ts';
 import type { MigrationStatus } from './migration.ts';
 
@@ -40,12 +41,14 @@ export interface EtcdClusterStatus {
   readonly members?: readonly MemberStatus[];
   /**
    * The conditions of the cluster: Available, Ready, Progressing, Degraded, QuorumLost, TLSReady, AuthReady,
-   * BackupReady, PredecessorFound, CompactionNeeded, UpgradeBlocked and DataLost.
+   * BackupReady, PredecessorFound, Superseded, CompactionNeeded, UpgradeBlocked and DataLost.
    * @listMapKey type
    */
   readonly conditions?: readonly Condition[];
   /** Details of a lost quorum. Present while the condition QuorumLost is `True` or `Unknown`. */
   readonly quorumLoss?: QuorumLossStatus;
+  /** The takeover mark of the restore that has replaced this cluster. Present while the condition Superseded is `True`. */
+  readonly takeover?: Takeover;
   /** The progress of the live migration in `spec.migration`. */
   readonly migration?: MigrationStatus;
   /** The message of the most severe condition. `kubectl get -o wide` shows this message. */
@@ -103,6 +106,7 @@ export type ClusterConditionType =
   | 'AuthReady'
   | 'BackupReady'
   | 'PredecessorFound'
+  | 'Superseded'
   | 'CompactionNeeded'
   | 'UpgradeBlocked'
   | 'DataLost';

@@ -1,6 +1,6 @@
 /** The EtcdBackup kind of etcd.etcd.io/v1alpha1. See etcd-cluster.ts for how these types are used. */
 
-import type { BackupCatalog } from './backup-catalog.ts';
+import type { BackupCatalog, Takeover } from './backup-catalog.ts';
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
 import type { ClusterName } from './etcd-cluster.ts';
 import type { JobPodTemplate } from './job-pod-template.ts';
@@ -81,6 +81,12 @@ export interface EtcdBackupSpec extends BackupStore {
   readonly rateLimit?: Quantity;
   /** Encrypts the snapshot before it is uploaded. */
   readonly encryption?: BackupEncryption;
+  /**
+   * Also stores the cluster's CA with its private key, the passwords, and the other Secrets that `spec.security` of the
+   * cluster names, so that clients keep their credentials after a restore at another site. Requires `encryption`.
+   * @assumed false
+   */
+  readonly includeSecrets?: boolean;
   /**
    * The ServiceAccount of the backup Pod, for example a ServiceAccount with cloud permissions for the backup store. The
    * operator grants this ServiceAccount permission to report the backup's status. If not set, the operator creates a
@@ -259,6 +265,18 @@ export interface EtcdBackupStatus {
   readonly recoveryPoint?: string;
   /** The backups in the backup store. `kubectl etcd backups` shows them as a table. */
   readonly catalog?: BackupCatalog;
+  /** The result of storing the cluster's spec and Secrets with the backups. */
+  readonly storedSpec?: StoredSpecStatus;
+  /** The takeover mark that a Pod of this schedule has found in the backup store. */
+  readonly takeover?: Takeover;
+}
+
+/** The result of storing the cluster's spec and Secrets with the backups. */
+export interface StoredSpecStatus {
+  /** The names of the Secrets that are stored. */
+  readonly secrets?: readonly string[];
+  /** Why the current spec or Secrets could not be stored. */
+  readonly error?: string;
 }
 
 /** The progress of continuous backup, which stores the changes made since the newest backup. */

@@ -126,6 +126,12 @@ export interface EtcdClusterSpec {
   /** Takes a final backup before the cluster is deleted. Deletion waits up to 15 minutes for the backup. */
   readonly backupBeforeDelete?: LastBackupSpec;
   /**
+   * What happens if a backup schedule finds that a restore with `takeOver` has replaced this cluster. `Report` sets the
+   * condition Superseded. `Stop` also stops all members, and keeps their volumes.
+   * @assumed Report
+   */
+  readonly onSuperseded?: 'Report' | 'Stop';
+  /**
    * Takes over a running etcd cluster without downtime. This field can be set only when the EtcdCluster is created.
    * Remove it after the migration has completed.
    */

@@ -3,12 +3,18 @@
 import type { BackupEncryption, BackupStore } from './backup-store.ts';
 import type { ClusterName, EtcdClusterSpec } from './etcd-cluster.ts';
 import type { JobPodTemplate } from './job-pod-template.ts';
-import type { Condition, ObjectMeta, ResourceRequirements, SubdomainName } from './kubernetes.ts';
-import type { HistoryID, PointInTime } from './times.ts';
+import type {
+  Condition,
+  ObjectMeta,
+  PassThrough,
+  ResourceRequirements,
+  SubdomainName,
+} from './kubernetes.ts';
+import type { BackupTimeSpan, CronLine, HistoryID, PointInTime } from './times.ts';
 
 /**
  * Restores a backup into a cluster, which increases the cluster's `status.generation`. An EtcdRestore is immutable and
- * runs at most once. To repeat a restore, create another EtcdRestore with a new name.
+ * runs at most once, unless it is a scheduled dry run. To repeat a restore, create another EtcdRestore with a new name.
  * @kind etcdrestores etcdrestore
  * @column Phase string .status.phase
  * @column Backup string .spec.backupName
@@ -68,8 +74,29 @@ export interface EtcdRestoreSpec {
    * @default "New"
    */
   readonly restoreType?: 'Replace' | 'New';
-  /** The spec of the cluster that `restoreType: New` creates. If not set, every field has its default. */
+  /**
+   * The spec of the cluster that `restoreType: New` creates.
+   * @assumed the spec that is stored with the backup, or else the default of every field
+   */
   readonly clusterTemplate?: EtcdClusterSpec;
+  /**
+   * Changes to the spec that is stored with the backup, such as `{storage: {storageClassName: fast}}`. Maps are merged,
+   * other values are replaced, and `null` removes a field. Cannot be combined with `clusterTemplate`.
+   */
+  readonly clusterOverrides?: PassThrough;
+  /**
+   * Creates the Secrets that `includeSecrets` of the EtcdBackup has stored, so that clients keep their certificates and
+   * passwords. Existing Secrets are not changed. Requires `restoreType: New`.
+   * @assumed false
+   */
+  readonly restoreSecrets?: boolean;
+  /**
+   * Declares that the new cluster replaces the cluster that was backed up. Once the data is verified, the restore
+   * writes a takeover mark to the backup store, and the old cluster then reports the condition `Superseded`. Requires
+   * `restoreType: New`, and write access to the backup store.
+   * @assumed false
+   */
+  readonly takeOver?: boolean;
   /**
    * The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source` directory. With
    * a revision, and with continuous backup, exactly this point is restored, or the restore fails. Without continuous
@@ -99,11 +126,19 @@ export interface EtcdRestoreSpec {
    */
   readonly bumpRevision?: boolean;
   /**
-   * If true, the restore only prepares the data, runs all checks, and reports which writes would be lost, without
-   * changing the cluster's data. Requires `restoreType: Replace`.
+   * If true, the restore only prepares the data and runs all checks. With `restoreType: Replace`, it reports which
+   * writes would be lost. With `restoreType: New`, it is a rehearsal: it creates no cluster, and sets `status.rehearsal`.
    * @default false
    */
   readonly dryRun?: boolean;
+  /** Repeats a rehearsal: a five-field cron expression in UTC, or a macro such as `@daily`. The first run starts immediately. */
+  readonly schedule?: CronLine;
+  /**
+   * A rehearsal fails if the newest restorable write is older than this, such as `5m`. If no client writes, only a
+   * scheduled backup resets the age.
+   * @assumed 25h with `schedule`, and otherwise no limit
+   */
+  readonly maxDataAge?: BackupTimeSpan;
   /**
    * Allows a snapshot file without an integrity hash, such as a copy of `member/snap/db`. Damage to such a file can go
    * unnoticed. The backups of an EtcdBackup are always verified, regardless of this field.
@@ -229,6 +264,47 @@ export interface RestoreJobReport {
   readonly isPermanent?: boolean;
 }
 
+/** What a restore into a new cluster has read from the backup store before it creates the cluster. */
+export interface InspectedBackup {
+  /** The spec that is stored with the backup. */
+  readonly clusterSpec?: PassThrough;
+  /** The Secrets that are stored with the backup, still encrypted with the backup key. Set only with `restoreSecrets`. */
+  readonly encryptedSecrets?: string;
+  /**
+   * The age of the newest restorable write when the backup store was read, in seconds.
+   * @format int64
+   */
+  readonly dataAgeSeconds?: number;
+  /** What is missing in the backup store, or was passed over. */
+  readonly message?: string;
+}
+
+/** The measurements of a rehearsal. */
+export interface RehearsalResult {
+  /**
+   * When the data was restored and verified.
+   * @dateTime
+   */
+  readonly time: string;
+  /**
+   * The revision that was restored.
+   * @format int64
+   */
+  readonly revision: number;
+  /**
+   * The recovery point: the age of the newest restorable write when the rehearsal read the backup store, in seconds.
+   * Not set for the snapshot of another tool.
+   * @format int64
+   */
+  readonly dataAgeSeconds?: number;
+  /**
+   * The recovery time: the seconds from the start of the rehearsal until the data was verified. A real restore also has
+   * to start the first member.
+   * @format int64
+   */
+  readonly durationSeconds: number;
+}
+
 /** The observed state of a restore. */
 export interface EtcdRestoreStatus {
   /** The phase of the restore. `Verifying` is unused: the operator never sets it. */
@@ -245,6 +321,10 @@ export interface EtcdRestoreStatus {
   readonly clusterID?: string;
   /** What the first Pod of the restore Job selected. Every retry restores the same data. */
   readonly selection?: RestoreSelection;
+  /** What a restore into a new cluster has read from the backup store before it creates the cluster. */
+  readonly backup?: InspectedBackup;
+  /** The measurements of a rehearsal. With `schedule`, they are from the last run that restored the data. */
+  readonly rehearsal?: RehearsalResult;
   /** The last report of the restore Job. */
   readonly job?: RestoreJobReport;
   /**

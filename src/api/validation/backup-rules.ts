@@ -95,6 +95,14 @@ export const BACKUP_RULES: readonly Rule<EtcdBackupSpec>[] = [
     isSatisfied: ({ spec }) => spec.retentionPolicy === undefined || spec.schedule !== undefined,
     message: 'retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule',
   },
+  {
+    name: 'secrets-are-encrypted',
+    field: 'spec',
+    cel: '!has(self.includeSecrets) || !self.includeSecrets || has(self.encryption)',
+    isSatisfied: ({ spec }) => spec.includeSecrets !== true || spec.encryption !== undefined,
+    message:
+      'includeSecrets requires encryption, because it stores private keys and passwords: set encryption.keySecret, or remove includeSecrets',
+  },
   ...RETENTION_RULES,
 ];
 

@@ -5,10 +5,19 @@ import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../types/etcd-restore.ts';
 import { storeRules } from './backup-store-rules.ts';
 import { CLUSTER_RULES } from './cluster-rules.ts';
+import { cronRules, timeSpanRule } from './cron-and-duration-rules.ts';
 import { MIGRATION_RULES } from './migration-rules.ts';
 import { nameLengthRule, sameNamespaceRule } from './name-rules.ts';
 import { requestsWithinLimits } from './requests-and-limits-rules.ts';
 import type { Rule, Transition } from './rule-definition.ts';
+
+const CEL_IS_NEW = "(!has(self.restoreType) || self.restoreType == 'New')";
+const celIsTrue = (field: string): string => `(has(self.${field}) && self.${field})`;
+
+/** Returns whether a restore is a dry run into a new cluster, which involves no EtcdCluster at all. */
+export function isRehearsal({ dryRun, restoreType }: EtcdRestoreSpec): boolean {
+  return dryRun === true && restoreType !== 'Replace';
+}
 
 export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
   nameLengthRule('EtcdRestore'),
@@ -70,11 +79,46 @@ export const RESTORE_RULES: readonly Rule<EtcdRestoreSpec>[] = [
   {
     name: 'dry-run-of-a-replacement',
     field: 'spec',
-    cel: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')",
-    isSatisfied: ({ spec }) => spec.dryRun !== true || spec.restoreType === 'Replace',
+    cel: `!${celIsTrue('dryRun')} || !${CEL_IS_NEW} || !has(self.upload)`,
+    isSatisfied: ({ spec }) => !isRehearsal(spec) || spec.upload === undefined,
     message:
-      'dryRun applies only to restoreType Replace, because restoreType New creates a cluster and does not change existing data: remove dryRun, or use restoreType Replace',
+      'a dry run of restoreType New reads a backup store, so it cannot use upload: remove dryRun, or use restoreType Replace',
   },
+  {
+    name: 'options-of-a-new-cluster',
+    field: 'spec',
+    cel: `!(has(self.clusterOverrides) || ${celIsTrue('restoreSecrets')} || ${celIsTrue('takeOver')}) || (${CEL_IS_NEW} && !has(self.upload))`,
+    isSatisfied: ({ spec }) =>
+      !(spec.clusterOverrides !== undefined || spec.restoreSecrets || spec.takeOver) ||
+      (spec.restoreType !== 'Replace' && spec.upload === undefined),
+    message:
+      'clusterOverrides, restoreSecrets and takeOver apply only to a restore from a backup store into a new cluster: remove them, or use restoreType New with backupName or source',
+  },
+  {
+    name: 'template-or-overrides',
+    field: 'spec',
+    cel: '!has(self.clusterTemplate) || !has(self.clusterOverrides)',
+    isSatisfied: ({ spec }) => spec.clusterTemplate === undefined || spec.clusterOverrides === undefined,
+    message:
+      'clusterTemplate and clusterOverrides must not both be set, because clusterTemplate replaces the stored spec completely: remove one of them',
+  },
+  {
+    name: 'dry-run-takes-nothing-over',
+    field: 'spec',
+    cel: `!${celIsTrue('dryRun')} || !${celIsTrue('takeOver')}`,
+    isSatisfied: ({ spec }) => !(spec.dryRun && spec.takeOver),
+    message: 'a dry run creates no cluster that could take over: remove dryRun or takeOver',
+  },
+  {
+    name: 'options-of-a-rehearsal',
+    field: 'spec',
+    cel: `!(has(self.schedule) || has(self.maxDataAge)) || (${celIsTrue('dryRun')} && ${CEL_IS_NEW})`,
+    isSatisfied: ({ spec }) => (spec.schedule ?? spec.maxDataAge) === undefined || isRehearsal(spec),
+    message:
+      'schedule and maxDataAge apply only to a rehearsal: remove them, or set dryRun to true and use restoreType New',
+  },
+  ...cronRules<EtcdRestoreSpec>('schedule', 'rehearsal', ({ schedule }) => schedule),
+  timeSpanRule('maxDataAge', 'max-data-age', ({ maxDataAge }) => maxDataAge),
   {
     name: 'preconditions-of-a-replacement',
     field: 'spec',

@@ -135,6 +135,14 @@ export const STORAGE_RULES: readonly Rule<EtcdClusterSpec>[] = [
     message:
       'size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at least 1 member, or delete the cluster',
   },
+  {
+    name: 'ephemeral-never-stops',
+    field: 'spec',
+    cel: "!(has(self.onSuperseded) && self.onSuperseded == 'Stop' && has(self.storage) && has(self.storage.medium) && self.storage.medium == 'Ephemeral')",
+    isSatisfied: ({ spec }) => spec.onSuperseded !== 'Stop' || spec.storage?.medium !== 'Ephemeral',
+    message:
+      'onSuperseded Stop would lose all data, because storage.medium Ephemeral deletes the data with the Pods: set onSuperseded to Report',
+  },
 ];
 
 function celReplaces(root: 'self' | 'oldSelf'): string {

@@ -27,6 +27,7 @@ import { pruneBackups } from '../retention/prune-backups.ts';
 import { LEFTOVER_AGE_MS } from '../retention/select-objects-to-delete.ts';
 import { takeCatalogedBackup } from './add-backup-to-history.ts';
 import { completedStatus, failedStatus, repeatedStatus, runningStatus } from './build-backup-status.ts';
+import { ClusterSync } from './sync-cluster-with-store.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runBackupJob(
@@ -45,6 +46,11 @@ export async function runBackupJob(
   try {
     opened = cleanUps.use(await openJobStore(config));
     const { store } = opened;
+    const specError = await new ClusterSync({ ...opened, status, config, logger, signal }).runOnce();
+    // A schedule reports the error and still stores the data. A single backup must not complete without its Secrets.
+    if (specError !== undefined && config.includesSecrets && config.schedule === null) {
+      throw new Error(`failed to store the Secrets of the cluster: ${specError}`);
+    }
     const earlier = await findEarlierResult(store, config, Date.now(), signal);
     const onProgress = (member: string, bytes: number): void =>
       writer.writeProgress(() => runningStatus(start, member, bytes), signal);

@@ -21,9 +21,10 @@ import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { createBoundedServer } from '../../runtime/http-server-with-limits.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { ClusterSync } from '../backup/sync-cluster-with-store.ts';
 import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
-import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+import type { Environment, JobStatus } from '../job-runtime/create-job-status-writer.ts';
 import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
 import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
 import { readBackupStatus } from '../job-runtime/read-backup-status.ts';
@@ -76,7 +77,7 @@ export async function runArchive(
   };
   while (!signal.aborted) {
     try {
-      await archiveUntilSecretsChange(config, onNotification, signal);
+      await archiveUntilSecretsChange({ config, status, logger }, onNotification, signal);
     } catch (error) {
       onNotification({ kind: 'interrupted', why: errorText(error) });
       await systemClock.pause(RETRY_MS, signal);
@@ -92,14 +93,23 @@ export async function runArchive(
  * key.
  */
 async function archiveUntilSecretsChange(
-  config: BackupJobConfig,
+  job: { readonly config: BackupJobConfig; readonly status: JobStatus; readonly logger: Logger },
   onNotification: (notification: ArchiveNotification, opened: OpenedStore) => void,
   signal: AbortSignal,
 ): Promise<void> {
+  const { config } = job;
   const secrets = readSecrets(config.secrets);
   await using opened = await openJobStore(config, secrets);
-  const cluster = await openCluster(config);
   const changed = new AbortController();
+  const scope = AbortSignal.any([signal, changed.signal]);
+  const syncing = new ClusterSync({ ...opened, ...job, signal: scope }).run();
+  await using _syncing = {
+    [Symbol.asyncDispose]: () => {
+      changed.abort();
+      return syncing;
+    },
+  };
+  const cluster = await openCluster(config);
   using _watch = setInterval(() => {
     if (haveSecretsChanged(config, secrets)) {
       changed.abort();
@@ -119,7 +129,7 @@ async function archiveUntilSecretsChange(
         onNotification: (notification) => onNotification(notification, opened),
       },
       { ...config.cluster, namespace: config.backup.namespace, schedule: config.backup.name },
-      AbortSignal.any([signal, changed.signal]),
+      scope,
     );
   } finally {
     cluster.close();

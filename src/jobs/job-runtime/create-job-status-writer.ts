@@ -12,7 +12,7 @@ import { API_ACCESS_PATH } from '../../resources/container-paths.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { StatusWriter } from './status-writer.ts';
 
-type JobStatus = AsyncDisposable & {
+export type JobStatus = AsyncDisposable & {
   readonly api: ObjectWriter & RecordClient;
   /** Returns a writer for the status fields of `backup` that the field manager `owner` owns. */
   readonly writerOf: (backup: BackupJobConfig['backup'], owner: string) => StatusWriter<EtcdBackupStatus>;

@@ -29,7 +29,13 @@ export function readSecrets(sources: readonly SecretSource[] | undefined, direct
       return value === undefined ? [] : [[file, value]];
     }),
   );
-  for (const [group, members] of Map.groupBy(sources ?? [], (source) => source.group)) {
+  requireSecrets(sources ?? [], secrets);
+  return secrets;
+}
+
+/** @throws SecretMissingError unless each required value is present */
+export function requireSecrets(sources: readonly SecretSource[], secrets: Secrets): void {
+  for (const [group, members] of Map.groupBy(sources, (source) => source.group)) {
     const [first] = members;
     if (
       group !== undefined &&
@@ -42,7 +48,6 @@ export function readSecrets(sources: readonly SecretSource[] | undefined, direct
       );
     }
   }
-  return secrets;
 }
 
 function readValue(path: string): string | undefined {

@@ -15,7 +15,7 @@ import {
   WORK_PATH,
 } from '../../resources/restore/restore-job-config.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { openJobStore } from '../job-runtime/open-job-store.ts';
+import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
 import type { BuiltData } from './build-from-restore-point.ts';
 import { buildSelectedData, describeComparison } from './build-from-restore-point.ts';
@@ -120,10 +120,7 @@ async function prepareFromBackup(
   onSelected: OnSelected,
   signal: AbortSignal,
 ): Promise<BuiltData> {
-  if (config.store === null) {
-    throw new Error('the job config from the operator does not specify a backup store');
-  }
-  await using opened = await openJobStore({ ...config, store: config.store });
+  await using opened = await openRestoreStore(config);
   const deps = {
     ...opened,
     etcdutl,
@@ -135,6 +132,13 @@ async function prepareFromBackup(
     targetFolder: config.targetFolder,
   };
   return await buildSelectedData(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
+}
+
+export function openRestoreStore({ store, ...config }: RestoreJobConfig): Promise<OpenedStore> {
+  if (store === null) {
+    throw new Error('the job config from the operator does not specify a backup store');
+  }
+  return openJobStore({ ...config, store });
 }
 
 function prepareFromSurvivor(

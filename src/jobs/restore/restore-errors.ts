@@ -25,6 +25,8 @@ const FIELDS: Readonly<Record<string, string>> = {
   BACKUP_UNDECIPHERABLE: KEY,
   SNAPSHOT_FORMAT_UNKNOWN: 'spec.source.path or the uploaded file',
   SNAPSHOT_WITHOUT_HASH: 'spec.skipHashCheck',
+  SECRETS_NOT_STORED: `spec.restoreSecrets or ${KEY}`,
+  TAKEOVER_IMPOSSIBLE: 'spec.takeOver, or the credentials or the path of the backup',
   SNAPSHOT_TOO_LARGE: '.storage.size',
   DATA_EXCEEDS_QUOTA: '.etcd.quotaBackendBytes and .storage.size',
   SNAPSHOT_HAS_USERS: '.security.auth',
@@ -34,7 +36,7 @@ const FIELDS: Readonly<Record<string, string>> = {
 
 export function errorReportOf(
   error: unknown,
-  { replaces }: Pick<RestoreJobConfig, 'replaces'>,
+  { replaces, templateField }: Pick<RestoreJobConfig, 'replaces' | 'templateField'>,
 ): RestoreJobReport {
   const report = { ...problemOf(error), isError: true };
   const field = FIELDS[errorCode(error) ?? ''];
@@ -49,7 +51,7 @@ export function errorReportOf(
   }
   const clusterField =
     replaces === null
-      ? field.replaceAll(/(?<=^| )\./g, 'spec.clusterTemplate.')
+      ? field.replaceAll(/(?<=^| )\./g, `spec.${templateField ?? 'clusterTemplate'}.`)
       : `${field.replaceAll(/(?<=^| )\./g, 'spec.')} of the EtcdCluster`;
   const remedy = `Change ${field.startsWith('.') ? clusterField : field}, and restore again under a new name (create a new EtcdRestore).`;
   return { ...report, message: `${report.message} ${remedy}`, isPermanent: true };

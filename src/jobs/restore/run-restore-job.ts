@@ -9,9 +9,8 @@ import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
 import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
-import type { EtcdRestoreStatus, RestoreJobReport } from '../../api/types/etcd-restore.ts';
+import type { EtcdRestoreStatus, RestoredData, RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import { historyIdOf } from '../../backup-catalog/backup-names.ts';
-import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import { API_ACCESS_PATH, TLS_PATH } from '../../resources/container-paths.ts';
 import {
   POD_ADDRESS_VARIABLE,
@@ -23,16 +22,23 @@ import {
 } from '../../resources/restore/restore-job-config.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
 import { readAgentTlsIdentity } from '../job-runtime/read-agent-tls-identity.ts';
 import { StatusWriter } from '../job-runtime/status-writer.ts';
 import { describeDataLoss } from './describe-data-loss.ts';
 import { type PreparedCopy, prepareCopy } from './prepare-data-to-serve.ts';
+import { readBackupForCluster, takeOver } from './prepare-new-cluster.ts';
 import { errorReportOf } from './restore-errors.ts';
 
 const DOWNLOADING: RestoreJobReport = {
   reason: 'Downloading',
   message: 'Downloading and verifying the data to restore.',
+};
+const INSPECTING: RestoreJobReport = {
+  reason: 'Downloading',
+  message: 'Reading the spec that is stored with the backup.',
 };
 const AWAITING_UPLOAD: RestoreJobReport = {
   reason: 'Downloading',
@@ -40,8 +46,8 @@ const AWAITING_UPLOAD: RestoreJobReport = {
 };
 
 /**
- * Runs the Job, and never resolves: the operator deletes the Job when the data is no longer needed. An evicted Pod must
- * fail, so that Kubernetes replaces it.
+ * Runs the Job. If it serves data, it never resolves: the operator deletes the Job when the data is no longer needed. An
+ * evicted Pod must fail, so that Kubernetes replaces it.
  */
 export async function runRestoreJob(
   environment: Environment,
@@ -50,67 +56,54 @@ export async function runRestoreJob(
 ): Promise<void> {
   const config = parseRestoreJobConfig(environment[RESTORE_CONFIG_VARIABLE] ?? '');
   const { generation: _unused, ...object } = config.restore;
-  const podUID = environment[POD_UID_VARIABLE] ?? '';
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
   const nowMs = (): number => performance.now();
-  const writerOf = (fieldManager: string): StatusWriter<EtcdRestoreStatus> =>
-    new StatusWriter({
-      api: createHttpObjectApi({ transport, fieldManager }),
-      type: ETCD_RESTORE,
-      object,
-      logger,
-      nowMs,
-    });
-  const status = writerOf('quorate-restore');
-  // With its own field manager, the selection outlives the reports of this Pod.
-  const onSelected = async (selection: RestoreSelection): Promise<void> =>
-    void (await writerOf('quorate-selection').writeResult({ selection }, signal));
+  // With their own field managers, the selection and the stored spec outlive the reports of this Pod.
+  const report = (status: EtcdRestoreStatus, fieldManager = 'quorate-restore') => {
+    const api = createHttpObjectApi({ transport, fieldManager });
+    const writer = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger, nowMs });
+    return writer.writeResult(status, signal);
+  };
   try {
-    const before = await status.writeResult(
-      { job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING },
-      signal,
-    );
+    if (config.stage === 'inspect') {
+      await report({ job: INSPECTING });
+      await report(await readBackupForCluster(config, signal), 'quorate-inspect');
+      return;
+    }
+    const before = await report({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING });
     const pinned = config.pinned ?? before?.selection;
-    const identity = config.isSecure ? await readAgentTlsIdentity(`${TLS_PATH}/agent`) : undefined;
+    const identity =
+      config.isSecure && !config.stage ? await readAgentTlsIdentity(`${TLS_PATH}/agent`) : undefined;
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
     const copy = await prepareCopy(
       { ...config, ...(pinned && { pinned }) },
-      `${config.target.token}-${podUID}`,
+      `${config.target.token}-${environment[POD_UID_VARIABLE] ?? ''}`,
       identity,
-      onSelected,
+      async (selection) => void (await report({ selection }, 'quorate-selection')),
       signal,
     );
-    const served = await serveData(copy.dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
-    using _server = { [Symbol.dispose]: () => void served.server.close() };
-    const url = `${config.isSecure ? 'https' : 'http'}://${urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '')}:${RESTORE_PORT}`;
-    const { listSha256, bytes } = served;
-    const { clusterId: clusterID, revision, startRevision, selection } = copy;
-    const member = config.pick.kind === 'survivor' ? { member: config.pick.member } : {};
-    const history = copy.manifest === undefined ? {} : { history: historyIdOf(copy.manifest.cluster) };
-    logger.info({ backup: copy.manifest?.stored.name, url, bytes }, 'data ready');
-    await status.writeResult(
-      {
-        job: { reason: 'DataReady', message: await summaryOf(config, copy, signal) },
-        data: {
-          url,
-          listSha256,
-          bytes,
-          podUID,
-          clusterID,
-          revision,
-          startRevision,
-          ...member,
-          ...history,
-          ...(selection && { selection }),
-        },
-      },
-      signal,
+    const job = { reason: 'DataReady', message: await summaryOf(config, copy, signal) };
+    if (config.rehearsedSinceMs !== undefined) {
+      const { dataAgeSeconds } = before?.backup ?? {};
+      const durationSeconds = Math.max(0, Math.round((Date.now() - config.rehearsedSinceMs) / 1_000));
+      const result = { time: timestampOf(Date.now()), revision: copy.revision, durationSeconds };
+      await report({ job, rehearsal: dataAgeSeconds === undefined ? result : { ...result, dataAgeSeconds } });
+      return;
+    }
+    if (config.takesOver) {
+      await takeOver(config, copy, signal);
+    }
+    using served = await serve(config, copy, identity, environment);
+    logger.info(
+      { backup: copy.manifest?.stored.name, url: served.data.url, bytes: served.data.bytes },
+      'data ready',
     );
+    await report({ job, data: served.data });
     signal.throwIfAborted();
     await once(signal, 'abort');
   } catch (error) {
     if (!signal.aborted) {
-      await status.writeResult({ job: errorReportOf(error, config) }, signal);
+      await report({ job: errorReportOf(error, config) });
       throw error;
     }
   } finally {
@@ -119,6 +112,32 @@ export async function runRestoreJob(
   throw new Error(
     'the restore Job received a termination signal and stopped serving the restored data to the cluster',
   );
+}
+
+async function serve(
+  { isSecure, pick }: RestoreJobConfig,
+  { dataDirectory, clusterId: clusterID, revision, startRevision, selection, manifest }: PreparedCopy,
+  identity: TlsMaterial | undefined,
+  environment: Environment,
+): Promise<Disposable & { readonly data: RestoredData }> {
+  const { server, listSha256, bytes } = await serveData(dataDirectory, {
+    host: '0.0.0.0',
+    port: RESTORE_PORT,
+    identity,
+  });
+  const data = {
+    url: `${isSecure ? 'https' : 'http'}://${urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '')}:${RESTORE_PORT}`,
+    listSha256,
+    bytes,
+    podUID: environment[POD_UID_VARIABLE] ?? '',
+    clusterID,
+    revision,
+    startRevision,
+    ...(pick.kind === 'survivor' && { member: pick.member }),
+    ...(manifest && { history: historyIdOf(manifest.cluster) }),
+    ...(selection && { selection }),
+  };
+  return { data, [Symbol.dispose]: () => void server.close() };
 }
 
 async function summaryOf(

@@ -1,4 +1,5 @@
 /** Decides whether a request starts, waits or is rejected. Nothing in the cluster has been changed at this point. */
+import type { Problem } from '../problem-reason-and-message.ts';
 import type { FinishedRestore, RestoreRecord, Transaction } from '../restore-progress-record.ts';
 import { checkAgents, checkQuorumLoss, checkSurvivors, type Objection } from './preflight-checks.ts';
 import type { Progress, RestoreFacts, RestoreRequest } from './state-machine-types.ts';
@@ -42,11 +43,11 @@ export function admit(request: RestoreRequest, record: RestoreRecord, facts: Res
 }
 
 /** Returns why a pending request fails, or undefined if it keeps waiting for `objection` to be resolved. */
-export function failureOf(
-  objection: Objection,
+export function failureOf<P extends Problem>(
+  objection: P & Pick<Objection, 'isFinal'>,
   request: RestoreRequest,
   nowMs: number,
-): Progress | undefined {
+): P | Progress | undefined {
   if (request.isCancelled) {
     return {
       reason: 'Cancelled',

@@ -44,6 +44,9 @@ export const RESTORE_REASONS = [
   'NotServing',
   'OtherData',
   'ClusterDeleted',
+  'SecretsUnusable',
+  'DataTooOld',
+  'RehearsalOverdue',
 ] as const;
 
 export type RestoreReason = (typeof RESTORE_REASONS)[number];

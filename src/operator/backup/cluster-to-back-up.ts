@@ -2,6 +2,7 @@ import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { migrationInEffect, trustedSourceUrls } from '../../model/migration/migration-record.ts';
 import { parentOf } from '../../model/restore-progress-record.ts';
+import { clientSecretsOf } from '../../resources/backup/client-secrets.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
@@ -46,6 +47,7 @@ export function clusterToBackUp(
           : {}),
         podTemplate: cluster.spec.podTemplate,
         resources: cluster.spec.resources,
+        secrets: clientSecretsOf(name, cluster.spec),
         image: resolved.image,
         volumeSize: String(volumeSizeOf(cluster.spec.storage)),
         quotaBytes: quotaBytesOf(cluster.spec),

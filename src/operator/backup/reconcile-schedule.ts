@@ -63,6 +63,7 @@ export async function reconcileSchedule(
       ...{ name, createdAtMs, isContinuous: spec.continuous !== undefined && cluster?.isHibernated !== true },
       lastSuccessMs: lastSuccessMsOf(backup, cluster),
       lastVerifiedMs: Date.parse(backup.status.lastVerifiedTime ?? '') || undefined,
+      takeover: backup.status.takeover,
       late: status.phase === 'Failed' ? ready.message : undefined,
       ...(predecessor === undefined ? {} : { predecessor }),
       ...lastRunOf(workloads.backups.filter(({ schedule }) => schedule === name).map((run) => run.status)),

@@ -21,7 +21,7 @@ export type ObservedRun = {
 
 /** The problem of each task of a schedule, in order of precedence. */
 export type ScheduleProblems = {
-  readonly [task in 'backup' | 'archive' | 'check' | 'drill']: BackupProblem | undefined;
+  readonly [task in 'backup' | 'archive' | 'check' | 'drill' | 'spec']: BackupProblem | undefined;
 };
 
 export type ScheduleFacts = {
@@ -60,6 +60,7 @@ const LAG_MARGIN_MS = 30_000;
 
 export function scheduleProblems(facts: ScheduleFacts): ScheduleProblems {
   const { check, previous } = facts;
+  const { error } = facts.status.storedSpec ?? {};
   return {
     backup: backupProblem(facts),
     archive:
@@ -68,6 +69,13 @@ export function scheduleProblems(facts: ScheduleFacts): ScheduleProblems {
         : archiveProblem(facts, maxLagMsOf(facts.spec.continuous)),
     check: check && (check.problem ?? previous.check),
     drill: facts.spec.drill === undefined ? undefined : drillProblem(facts, facts.spec.drill.schedule),
+    spec:
+      error === undefined
+        ? undefined
+        : {
+            reason: 'SpecNotStored',
+            message: `Failed to store the cluster's spec or Secrets with the backups: ${sentenceOf(error)}`,
+          },
   };
 }
 

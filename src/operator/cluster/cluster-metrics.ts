@@ -140,6 +140,7 @@ function addClusterGauges(addGauge: AddGauge): void {
     'Whether the etcd version has a serious bug that is fixed in a newer patch release.',
     (of) => flag(of.hasKnownBugs),
   );
+  add('superseded', 'Whether a restore has taken over from the cluster.', (of) => flag(of.isSuperseded));
   add('observed_timestamp_seconds', 'Time when the operator last observed the cluster.', (of) =>
     seconds(of.observedAtMs),
   );

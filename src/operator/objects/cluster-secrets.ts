@@ -2,8 +2,9 @@ import { type Failure, failureText } from '../../adapters/kube/api-call-outcome.
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
+import { isManagedForCluster } from '../../resources/labels.ts';
 import { alternateSecretName } from '../../resources/object-names.ts';
-import { isManagedForCluster, isOwnedByOtherCluster, ownerUidOf } from './ownership.ts';
+import { isOwnedByOtherCluster, ownerUidOf } from './ownership.ts';
 
 /** Why Secrets could not be read or written. */
 export type SecretsFailure =

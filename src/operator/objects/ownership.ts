@@ -1,14 +1,6 @@
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
-import { CLUSTER_LABEL, MANAGED_BY } from '../../resources/labels.ts';
-
-/** Returns whether a quorate operator created the object for the cluster with this name. */
-export function isManagedForCluster(
-  { metadata: { labels = {} } }: Pick<LiveObject, 'metadata'>,
-  cluster: string,
-): boolean {
-  return labels[CLUSTER_LABEL] === cluster && labels['app.kubernetes.io/managed-by'] === MANAGED_BY;
-}
+import { CLUSTER_LABEL, isManagedForCluster } from '../../resources/labels.ts';
 
 /** Returns whether the etcd chart created the object for the cluster with this name, and keeps it after an uninstall. */
 export function isKeptByChart(object: Pick<LiveObject, 'metadata'>, cluster: string): boolean {

@@ -3,12 +3,11 @@
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
-import type { PointInTime } from '../../api/types/times.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { PodSettings } from '../../resources/backup/pod-cloud-identity.ts';
 import { podSettingsOf } from '../../resources/backup/pod-cloud-identity.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
-import { schedulePickOf } from '../../resources/restore/restore-job-config.ts';
+import { pickOf, schedulePickOf, untilOf } from '../../resources/restore/restore-job-config.ts';
 
 export type ChosenBackup = {
   /** Undefined for an uploaded file. */
@@ -39,11 +38,7 @@ export function chooseBackup(
   const selected = history === undefined ? {} : { history };
   if (source !== undefined) {
     const { path, encryption, ...store } = source;
-    const pick =
-      pointInTime === undefined
-        ? { kind: 'named' as const, name: path }
-        : { kind: 'newest' as const, folder: path, ...until(pointInTime) };
-    return { store, encryption, pick: { ...pick, ...selected } };
+    return { store, encryption, pick: pickOf(path, { pointInTime, history }) };
   }
   if (backup === undefined) {
     const message = `EtcdBackup ${backupName} does not exist in this namespace. To restore a stored backup without its EtcdBackup, use spec.source.`;
@@ -61,7 +56,7 @@ export function chooseBackup(
         : {};
     return {
       ...common,
-      pick: { ...schedulePickOf(folder, name, status), ...until(pointInTime), ...selected, ...own },
+      pick: { ...schedulePickOf(folder, name, status), ...untilOf(pointInTime), ...selected, ...own },
     };
   }
   if (pointInTime !== undefined) {
@@ -73,11 +68,4 @@ export function chooseBackup(
   return phase !== 'Completed' || at < 0
     ? { reason: 'BackupMissing', message: `EtcdBackup ${name} has not completed.` }
     : { ...common, pick: { kind: 'named', name: storagePath.slice(at + 1), ...selected } };
-}
-
-function until({ time, revision }: PointInTime = {}): { untilMs?: number; untilRevision?: number } {
-  return {
-    ...(time === undefined ? {} : { untilMs: Date.parse(time) }),
-    ...(revision === undefined ? {} : { untilRevision: revision }),
-  };
 }

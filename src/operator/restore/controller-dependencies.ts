@@ -1,4 +1,5 @@
 import type {
+  ObjectDryRunner,
   ObjectReader,
   ObjectWriter,
   RecordClient,
@@ -10,7 +11,7 @@ import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 export type RestoreDeps = {
   readonly reader: ObjectReader;
   readonly writer: ObjectWriter;
-  readonly records: RecordClient;
+  readonly records: RecordClient & ObjectDryRunner;
   readonly settings: ResourceSettings;
   readonly clock: Clock;
   /** Returns the cluster `namespace/name` from the caches. */

@@ -8,8 +8,10 @@ import {
 } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
+import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import { type CachedRestore, readRestore } from '../../resources/read/parse-restore-resource.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
+import { reconcileRehearsals } from './reconcile-rehearsals.ts';
 import { reconcileRestores } from './reconcile-restores.ts';
 
 type RestoreControllerOptions = RestoreDeps & {
@@ -23,15 +25,20 @@ type RestoreControllerOptions = RestoreDeps & {
 type RestoreController = {
   /** Reconciles the restores of the cluster `namespace/name`. This is cheap if there are none. */
   readonly enqueue: (cluster: string) => void;
+  /** Returns the rehearsals that users have created. */
+  readonly rehearsals: () => readonly CachedRestore[];
   /** Runs until `signal` fires. */
   readonly run: (signal: AbortSignal) => Promise<void>;
 };
 
 const WORKERS = 2;
+/** Rehearsals have their own queue key, so that they never reach the state machine of a cluster with the same name. */
+const REHEARSALS = '/rehearsals';
 
 export function createRestoreController(options: RestoreControllerOptions): RestoreController {
   const { reader, namespaces, clock, random, onNotification } = options;
-  const clusterOf = ({ namespace, spec }: CachedRestore): string => `${namespace}/${spec.clusterName}`;
+  const clusterOf = ({ namespace, spec }: CachedRestore): string =>
+    `${namespace}/${spec.clusterName}${isRehearsal(spec) ? REHEARSALS : ''}`;
   const restores = createReflector<CachedRestore>({
     ...{ reader, namespaces, clock, random },
     type: ETCD_RESTORE,
@@ -48,10 +55,15 @@ export function createRestoreController(options: RestoreControllerOptions): Rest
       .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
   const queue = createWorkQueue({
     ...{ workers: WORKERS, clock, random, onNotification: options.onQueueNotification },
-    work: (key, signal) => reconcileRestores(options, key, restoresOf(key), signal),
+    work: (key, signal) =>
+      key.split('/').length > 2
+        ? reconcileRehearsals(options, restoresOf(key), signal)
+        : reconcileRestores(options, key, restoresOf(key), signal),
   });
   return {
     enqueue: (cluster) => void queue.add(cluster),
+    rehearsals: () =>
+      restores.all().flatMap(({ value }) => (isRehearsal(value.spec) && !value.scheduleUid ? [value] : [])),
     run: async (signal) => {
       // A running restore whose object is not in the cache counts as canceled, so the cache must be synced first.
       await Promise.all([restores.run(signal), restores.whenSynced(signal).then(() => queue.run(signal))]);

@@ -1,14 +1,13 @@
 /** Handles restores whose cluster has no usable formation record: it does not exist yet, or is being deleted. */
 
-import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import { RESTORE_ANNOTATION } from '../../api/annotations.ts';
-import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { failureOf } from '../../model/restore/accept-or-reject-request.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import { type CachedRestore, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { findBackup } from './gather-state-machine-input.ts';
+import { prepareNewCluster } from './prepare-new-cluster.ts';
 import { nameConflictOf, requestOf } from './restore-request.ts';
 import type { DesiredRestoreStatus } from './restore-status.ts';
 import { reportRestore } from './write-finalizer-and-status.ts';
@@ -52,8 +51,11 @@ async function statusWithoutRecord(
     (restore.isDeleted
       ? { reason: 'Cancelled' as const, message: '' }
       : await prepareCluster(deps, restore, target, signal));
+  if ('phase' in objection && objection.phase !== 'Pending' && objection.phase !== 'Downloading') {
+    return objection;
+  }
   const failure = request.defect ?? failureOf(objection, request, Date.parse(deps.clock.timestamp()));
-  return { ...(failure ?? objection), phase: failure === undefined ? 'Pending' : 'Failed' };
+  return failure === undefined ? { phase: 'Pending', ...objection } : { ...failure, phase: 'Failed' };
 }
 
 /** Creates the cluster of a restore of type New. Returns what the restore waits for. */
@@ -62,7 +64,7 @@ async function prepareCluster(
   restore: CachedRestore,
   { observed, unreadable }: Target,
   signal: AbortSignal,
-): Promise<Objection> {
+): Promise<Objection | DesiredRestoreStatus> {
   const { clusterName, restoreType } = restore.spec;
   if (unreadable !== undefined) {
     return {
@@ -89,24 +91,8 @@ async function prepareCluster(
     return { reason: 'ClusterMissing', message };
   }
   const backup = await findBackup(deps, restore, signal);
-  return backup !== undefined && 'reason' in backup ? backup : createCluster(deps, restore, signal);
-}
-
-/** The status codes with which the API server rejects an object that it can never accept. */
-const INVALID_STATUSES = [400, 422];
-
-async function createCluster(
-  { records }: RestoreDeps,
-  { namespace, name, spec }: CachedRestore,
-  signal: AbortSignal,
-): Promise<Objection> {
-  const metadata = { name: spec.clusterName, namespace, annotations: { [RESTORE_ANNOTATION]: name } };
-  const outcome = await records.create(ETCD_CLUSTER, { metadata, spec: spec.clusterTemplate ?? {} }, signal);
-  if (outcome.kind === 'done' || outcome.kind === 'conflict') {
-    return { reason: 'ClusterForming', message: `Creating the EtcdCluster ${spec.clusterName}.` };
+  if (backup === undefined) {
+    return { reason: 'SpecInvalid', message: 'A new cluster needs a backup.', isFinal: true };
   }
-  const message = `Failed to create the EtcdCluster ${spec.clusterName}: ${failureText(outcome)}.`;
-  return outcome.kind === 'refused' && INVALID_STATUSES.includes(outcome.status)
-    ? { reason: 'SpecInvalid', message: `${message} Correct spec.clusterTemplate.`, isFinal: true }
-    : { reason: 'ClusterMissing', message: `${message} Retrying.` };
+  return 'reason' in backup ? backup : prepareNewCluster({ deps, restore, backup, signal });
 }

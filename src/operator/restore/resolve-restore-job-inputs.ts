@@ -4,18 +4,20 @@ import { missingAuthSettings } from '../../api/existing-auth.ts';
 import { parseQuantity } from '../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
+import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import { storageClassOf, volumeSizeOf } from '../../api/validation/storage-rules.ts';
 import { freshStatus } from '../../cluster/members/member-health.ts';
 import { quotaFitting } from '../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_VERSION, formatEtcdVersion } from '../../model/etcd-version.ts';
-import type { Transaction } from '../../model/restore-progress-record.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
+import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import {
+  type RestoreProgress,
   type RestoreTarget,
   restoreInputsOf,
   survivorPickOf,
@@ -25,23 +27,29 @@ import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
 import type { ChosenBackup } from './choose-backup.ts';
 
+export type RestoreStage = NonNullable<RestoreJobConfig['stage']>;
+
 type ResolveRestoreInput = {
   readonly restore: CachedRestore;
-  readonly active: Transaction;
-  readonly observed: ClusterObservation;
+  readonly active: RestoreProgress;
+  /** The cluster, or only its future spec if the Job has a `stage`. */
+  readonly observed: ClusterObservation | { readonly spec: EtcdClusterSpec; readonly stage: RestoreStage };
   readonly source: ChosenBackup | { readonly survivor: string; readonly maxLearners: number };
   readonly settings: ResourceSettings;
 };
 
 /** Returns the resolved restore, or a sentence that says why the cluster's spec cannot be resolved. */
 export function resolveRestore({
-  restore: { spec, uid: restoreUid, name: restoreName, generation },
+  restore,
   active,
   observed,
   source: chosen,
   settings,
 }: ResolveRestoreInput): ResolvedRestore | string {
-  const { name, namespace, uid, statefulSet, cluster } = observed;
+  const { spec, uid: restoreUid, name: restoreName, generation, namespace } = restore;
+  const name = spec.clusterName;
+  const { uid, statefulSet, cluster } =
+    'stage' in observed ? { uid: restoreUid, statefulSet: undefined, cluster: observed } : observed;
   const { security, storage, podTemplate, version } = cluster.spec;
   // A new cluster has no Pods yet, so it uses the TLS mode from its spec.
   const tls = statefulSet?.tls ?? tlsGoalOf(security);
@@ -68,7 +76,7 @@ export function resolveRestore({
     ...{ names: objectNamesOf(name), namespace, clusterDomain: settings.clusterDomain, tls },
     version: targetVersion,
     volumeSize: String(volumeSizeOf(storage)),
-    quotaBytes: Math.max(quotaBytesOf(cluster.spec), retainedQuotaOf(observed)),
+    quotaBytes: Math.max(quotaBytesOf(cluster.spec), 'stage' in observed ? 0 : retainedQuotaOf(observed)),
     missingAuth: missingAuthOf(spec, cluster.spec),
   };
   const options = { bumpsRevision: spec.bumpRevision ?? true, skipsHashCheck: spec.skipHashCheck ?? false };
@@ -85,6 +93,7 @@ export function resolveRestore({
     serviceAccountName: spec.serviceAccountName ?? inherited?.serviceAccountName,
     templates: [cluster.spec.jobPodTemplate, inherited?.podTemplate, spec.podTemplate],
     isReplacing: spec.restoreType === 'Replace',
+    options: { ...optionsOf(restore), ...('stage' in observed && { stage: observed.stage }) },
     resources: spec.resources,
     ...restoreInputsOf(target, active, options),
     cluster: {
@@ -97,6 +106,16 @@ export function resolveRestore({
       storageClassName: storageClassOf(storage),
     },
     settings,
+  };
+}
+
+function optionsOf({ spec, status, createdAtMs }: CachedRestore): ResolvedRestore['options'] {
+  const usesStoredSpec = status.backup !== undefined && spec.clusterTemplate === undefined;
+  return {
+    ...(isRehearsal(spec) && { rehearsedSinceMs: createdAtMs }),
+    ...(spec.restoreSecrets && { restoresSecrets: true }),
+    ...(spec.takeOver && { takesOver: true }),
+    ...(usesStoredSpec && { templateField: 'clusterOverrides' }),
   };
 }
 

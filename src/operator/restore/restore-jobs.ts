@@ -25,7 +25,7 @@ import type { RestoreDeps } from './controller-dependencies.ts';
 
 type JobSubject = {
   readonly restore: CachedRestore;
-  readonly active: Transaction;
+  readonly active: Pick<Transaction, 'cutover'>;
   readonly resolved: ResolvedRestore | string;
   readonly nowMs: number;
 };

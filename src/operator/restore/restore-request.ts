@@ -55,7 +55,7 @@ function resultOf(restore: CachedRestore): RestoreRequest['result'] {
  * `creator` is the name of the EtcdRestore in the cluster's annotation.
  */
 export function nameConflictOf(
-  { name, spec }: CachedRestore,
+  { name, spec, status }: CachedRestore,
   creator: string | undefined,
   stored: StoredState | undefined,
 ): Objection | undefined {
@@ -66,6 +66,10 @@ export function nameConflictOf(
   const phase = stored?.formation.phase;
   if (creator === undefined || phase === 'Formed') {
     const message = `The EtcdCluster ${clusterName} already exists. Change spec.clusterName, or set spec.restoreType to Replace.`;
+    return { reason: 'NameTaken', message, isFinal: true };
+  }
+  if (creator === name && status.backup === undefined && (spec.restoreSecrets || spec.clusterOverrides)) {
+    const message = `restoreSecrets and clusterOverrides must take effect before the EtcdCluster ${clusterName} is created, but it already exists. Delete it, and restore again under a new name.`;
     return { reason: 'NameTaken', message, isFinal: true };
   }
   return creator === name && stored?.source === undefined && phase !== 'Forming'

@@ -14,6 +14,8 @@ export type DesiredRestoreStatus = Problem & {
   readonly phase: RestorePhase;
   readonly active?: Transaction;
   readonly data?: PreparedData | undefined;
+  /** Set for a scheduled rehearsal. The Job of a single rehearsal writes this field itself. */
+  readonly rehearsal?: EtcdRestoreStatus['rehearsal'];
 };
 
 /**
@@ -64,7 +66,7 @@ export function statusOf(
   desired: DesiredRestoreStatus,
   nowMs: number,
 ): EtcdRestoreStatus {
-  const { phase, reason, message, active, data } = desired;
+  const { phase, reason, message, active, data, rehearsal } = desired;
   const now = timestampOf(nowMs);
   const ready = { type: 'Ready', status: phase === 'Completed' ? 'True' : 'False' } as const;
   const lastTransitionTime = transitionTime(status.conditions, ready, now);
@@ -78,6 +80,7 @@ export function statusOf(
     ...(startTime === undefined ? {} : { startTime }),
     ...(data === undefined ? {} : { restoredRevision: data.revision, restoredSize: data.bytes }),
     ...(data?.clusterId === undefined || spec.dryRun === true ? {} : { clusterID: data.clusterId }),
+    ...(rehearsal === undefined ? {} : { rehearsal }),
     ...(isRestored ? { restoredCluster: spec.clusterName, completionTime: now } : {}),
   };
 }

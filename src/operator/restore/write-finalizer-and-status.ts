@@ -40,14 +40,24 @@ export async function reportRestore(
   observed: ClusterObservation | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  const { writer, clock } = deps;
-  const { name, namespace, uid } = restore;
   if (isFinished(restore)) {
     await stopJob(deps, restore, signal);
     await removeEmptyCluster(deps, restore, observed, signal);
-    const outcome = await writer.removeFinalizer(ETCD_RESTORE, restore, RESTORE_FINALIZER, signal);
-    valueOrRetry(`the finalizer of EtcdRestore ${name}`, outcome);
-  } else if (desired !== undefined && !isReported(restore, desired)) {
+    const outcome = await deps.writer.removeFinalizer(ETCD_RESTORE, restore, RESTORE_FINALIZER, signal);
+    valueOrRetry(`the finalizer of EtcdRestore ${restore.name}`, outcome);
+  } else {
+    await writeStatus(deps, restore, desired, signal);
+  }
+}
+
+export async function writeStatus(
+  { writer, clock }: RestoreDeps,
+  restore: CachedRestore,
+  desired: DesiredRestoreStatus | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, namespace, uid } = restore;
+  if (desired !== undefined && !isReported(restore, desired)) {
     const status = statusOf(restore, desired, Date.parse(clock.timestamp()));
     const outcome = await writer.applyStatus(
       ETCD_RESTORE,

@@ -5,8 +5,8 @@ import type { ProvidedSide } from '../../adapters/pki/validate-user-certificates
 import type { IssuerReference } from '../../api/types/security-spec.ts';
 import { type DesiredLeaf, LIFE_PER_PERIOD } from '../../cluster/desired-leaves.ts';
 import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object-types.ts';
+import { isManagedForCluster } from '../../resources/labels.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
-import { isManagedForCluster } from '../objects/ownership.ts';
 
 export const CERTIFICATE = {
   apiVersion: 'cert-manager.io/v1',

@@ -16,8 +16,8 @@ import {
   validateProvidedCertificate,
 } from '../../adapters/pki/validate-user-certificates.ts';
 import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
+import { isManagedForCluster } from '../../resources/labels.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
-import { isManagedForCluster } from '../objects/ownership.ts';
 import { readIssued } from './cert-manager-reader.ts';
 import type { CertificateSourceRequest, SourceReaderDeps } from './certificate-reader-inputs.ts';
 import type { CertificateSource } from './certificate-source.ts';

@@ -4,6 +4,9 @@ import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
+import type { PassThrough } from '../../api/types/kubernetes.ts';
+import type { PointInTime } from '../../api/types/times.ts';
+import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
@@ -12,6 +15,7 @@ import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName, findClusters } from '../inspect/find-clusters.ts';
+import type { FromStoreOptions } from '../operations/plan-restore-from-store.ts';
 import { chooseSource } from '../operations/resolve-backup-option.ts';
 import type { RestoreOrigin } from '../operations/restore-plan.ts';
 import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
@@ -23,11 +27,11 @@ import { requirePermission } from '../require-permission.ts';
 import { confirm } from './confirm.ts';
 import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
 
-export type RestoreArguments = {
-  readonly backup?: string;
+export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'template' | 'pointInTime'> & {
+  readonly from?: string;
+  readonly overrides?: string;
   readonly time?: string;
   readonly revision?: number;
-  readonly history?: string;
   readonly fromFile?: string;
   readonly skipHashCheck?: boolean;
   readonly template?: string;
@@ -46,7 +50,7 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
   }
   return withAccess(command, async (access, signal) => {
     const { kubectl } = commandPrefixesOf(command);
-    const { manifest, effects } = withHashOption(
+    const { manifest, effects, secret } = withHashOption(
       await planOf(access, name, options, kubectl, signal),
       options,
     );
@@ -63,21 +67,34 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
       throw await explainFailure(access, CREATE_REQUEST, dryRun, signal);
     }
     if (options.dryRun) {
-      const next =
-        'The API server would accept this EtcdRestore. To restore, run the same command without --dry-run.';
-      printResult(options.output, manifest, `${[...effects, '', next].join('\n')}\n`);
+      printPlan({ manifest, effects, secret }, options.output);
       return EXIT.ok;
     }
     process.stderr.write(`${effects.join('\n')}\n`);
-    if (!options.yes) {
+    if (!options.yes && !options.rehearse) {
       await confirm(
         options.new ? 'This creates a cluster.' : 'This replaces the current data.',
         name,
         signal,
       );
     }
+    const stored = secret && (await access.api.create(SECRET, secret, signal));
+    if (stored !== undefined && stored.kind !== 'done' && stored.kind !== 'conflict') {
+      throw await explainFailure(access, { verb: 'create', type: SECRET }, stored, signal);
+    }
     return startRestore(access, manifest, options, kubectl, signal);
   });
+}
+
+function printPlan({ manifest, effects, secret }: RestorePlan, output: OutputFormat): void {
+  const next =
+    'The API server would accept this EtcdRestore. To restore, run the same command without --dry-run.';
+  if (secret !== undefined && output !== 'text') {
+    process.stderr.write(
+      `The manifest refers to the Secret ${secret.metadata.name}, which a dry run does not create. For Git, name your own Secrets with --credentials-secret and --key-secret.\n`,
+    );
+  }
+  printResult(output, manifest, `${[...effects, '', next].join('\n')}\n`);
 }
 
 async function startRestore(
@@ -138,11 +155,14 @@ async function planOf(
     return planRestore(cluster, await sourceOf(), Date.now());
   }
   const clusters = (await findClusters(access, access.namespace, signal)).map(({ cluster }) => cluster);
-  if (clusters.some(({ metadata }) => metadata.name === name)) {
+  if (clusters.some(({ metadata }) => metadata.name === name) && !options.rehearse) {
     throw new CtlError(
       'REQUEST_REFUSED',
-      `the EtcdCluster ${name} already exists. Choose another name, or omit --new to replace its data.`,
+      `the EtcdCluster ${name} already exists. Choose another name, or ${options.from === undefined ? 'omit --new to replace its data' : 'delete it first'}.`,
     );
+  }
+  if (options.from !== undefined) {
+    return planFromStore(access, name, { ...options, from: options.from, pointInTime }, signal);
   }
   const source = await sourceOf();
   const original =
@@ -154,14 +174,38 @@ async function planOf(
   return planNewCluster({ name, namespace: access.namespace }, original, source, Date.now());
 }
 
-function withHashOption(
-  { manifest, effects }: RestorePlan,
-  { skipHashCheck }: RestoreArguments,
-): RestorePlan {
-  return {
-    effects,
-    manifest: skipHashCheck === true ? { ...manifest, spec: { ...manifest.spec, skipHashCheck } } : manifest,
-  };
+async function planFromStore(
+  access: Access,
+  name: string,
+  options: RestoreArguments & { readonly from: string; readonly pointInTime: PointInTime | undefined },
+  signal: AbortSignal,
+): Promise<RestorePlan> {
+  const overrides =
+    options.overrides === undefined
+      ? undefined
+      : await Promise.resolve(options.overrides)
+          .then(parseYaml)
+          .catch(() => '');
+  if (overrides !== undefined && Object.getPrototypeOf(overrides ?? '') !== Object.prototype) {
+    throw new CtlError('REQUEST_REFUSED', "--overrides must be a map in YAML or JSON, such as '{size: 5}'.");
+  }
+  const template =
+    options.template === undefined ? undefined : ((await readTemplate(options.template)).spec ?? {});
+  // The storage libraries are loaded only here, so that they do not slow down other commands.
+  const { planRestoreFromStore } = await import('../operations/plan-restore-from-store.ts');
+  return planRestoreFromStore(
+    access,
+    name,
+    { ...options, overrides: overrides as PassThrough | undefined, template },
+    signal,
+  );
+}
+
+function withHashOption(plan: RestorePlan, { skipHashCheck }: RestoreArguments): RestorePlan {
+  const { manifest } = plan;
+  return skipHashCheck === true
+    ? { ...plan, manifest: { ...manifest, spec: { ...manifest.spec, skipHashCheck } } }
+    : plan;
 }
 
 /** Reads an EtcdCluster from a file. The API server validates its spec. */

@@ -1,6 +1,8 @@
 /** The checks of `kubectl etcd doctor`, in order of importance. */
 
 import { quorumOf } from '../../model/member.ts';
+import { clientSecretsOf } from '../../resources/backup/client-secrets.ts';
+import { secretSourcesOf } from '../../resources/backup/credential-mount-paths.ts';
 import { suggestCommand } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/patch-command.ts';
 import type { Examination } from '../inspect/doctor-data-types.ts';
@@ -52,6 +54,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   StorageClass: checkStorageClass,
   policies: checkPolicies,
   backups: checkBackups,
+  Secrets: checkSecrets,
 };
 
 export function runDoctorChecks(observation: Examination, programs: CommandPrefixes): readonly Finding[] {
@@ -105,6 +108,9 @@ function checkQuorum({ cluster, pods = [] }: Examination, { program }: CommandPr
   const needed = quorumOf(voters.length);
   const why = `${program} why ${cluster.metadata.name}`;
   const counted = `${serving} of ${voters.length} voters are serving (quorum is ${needed})`;
+  if (cluster.status?.phase === 'Stopped' && cluster.status.takeover !== undefined) {
+    return good('quorum is not needed, because the cluster is superseded and stopped');
+  }
   if (voters.length === 0) {
     return cluster.spec.size === 0
       ? good('quorum is not needed, because the cluster is hibernated')
@@ -228,4 +234,37 @@ function checkBackups(observation: Examination, programs: CommandPrefixes): Verd
         message: 'no scheduled backup has completed yet',
         remedy: `${programs.program} backup ${cluster.metadata.name}`,
       };
+}
+
+/** Lists the Secrets that a restore at another site needs, and that the backups do not hold. */
+function checkSecrets({ cluster, backups }: Examination, { kubectl }: CommandPrefixes): Verdict {
+  const all = backups.filter(({ schedule }) => schedule === undefined);
+  const sources = all.some(({ isSchedule }) => isSchedule) ? all.filter(({ isSchedule }) => isSchedule) : all;
+  const [first] = sources;
+  if (first === undefined) {
+    return good('no EtcdBackup depends on a Secret');
+  }
+  const stored = sources.flatMap(({ status }) => status.storedSpec?.secrets ?? []);
+  const unstored = clientSecretsOf(cluster.metadata.name, cluster.spec)
+    .map(({ name }) => name)
+    .filter((name) => !stored.includes(name));
+  const access = sources.flatMap(({ spec }) =>
+    secretSourcesOf(spec, spec.encryption).map(({ secret }) => secret),
+  );
+  const names = [...new Set([...access, ...unstored])];
+  const message =
+    names.length === 0
+      ? 'a restore at another site needs no Secret'
+      : `a restore at another site needs Secrets that the backups do not hold, so keep copies elsewhere: ${names.join(', ')}`;
+  const encrypted = sources.find(
+    ({ spec, isSchedule }) => isSchedule && spec.encryption && !spec.includeSecrets,
+  );
+  const remedy = encrypted
+    ? `${kubectl} patch etcdbackup ${encrypted.name} --type=merge --patch '{"spec":{"includeSecrets":true}}'`
+    : 'kubectl explain etcdbackup.spec.includeSecrets';
+  // The user may well manage the Secrets that the spec names, but nothing else has those that the operator generates.
+  const isAtRisk = clientSecretsOf(cluster.metadata.name, cluster.spec).some(
+    ({ name, keys }) => !keys && unstored.includes(name),
+  );
+  return isAtRisk ? { verdict: 'warning', message, remedy } : good(message);
 }

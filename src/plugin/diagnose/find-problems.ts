@@ -43,7 +43,7 @@ export function findClusterProblems(observation: Observation, member?: string): 
   }
   return distinct([
     ...blockers,
-    ...findDataLoss(observation),
+    ...findTrueConditions(observation, { Superseded: 'TakenOver', DataLost: 'DataLost' }),
     ...memberProblems,
     ...findHungMembers(observation),
     ...contradictionsOf(observation).filter(
@@ -92,10 +92,15 @@ export function trueCondition({ status }: Observation['cluster'], type: string):
   return status?.conditions?.find((each) => each.type === type && each.status === 'True');
 }
 
-/** Lost data comes before the Pods, because fixing the Pods does not bring the data back. */
-function findDataLoss({ cluster }: Observation): readonly ClusterProblem[] {
-  const lost = trueCondition(cluster, 'DataLost');
-  return lost === undefined ? [] : [{ reason: 'DataLost', message: lost.message }];
+/** A takeover and lost data come before the Pods, because fixing the Pods does not help with either. */
+function findTrueConditions(
+  { cluster }: Observation,
+  reasons: Readonly<Record<string, ClusterProblem['reason']>>,
+): readonly ClusterProblem[] {
+  return Object.entries(reasons).flatMap(([type, reason]) => {
+    const found = trueCondition(cluster, type);
+    return found === undefined ? [] : [{ reason, message: found.message }];
+  });
 }
 
 function findStuckPods({ pods = [], atMs, release }: Observation): readonly ClusterProblem[] {

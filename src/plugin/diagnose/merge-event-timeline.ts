@@ -105,6 +105,7 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
   'UpgradeBlocked',
   'DataLost',
   'PredecessorFound',
+  'Superseded',
   'CompactionNeeded',
   'Failed',
 ]);

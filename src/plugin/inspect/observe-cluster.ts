@@ -6,6 +6,7 @@ import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { readPodLog } from '../../adapters/kube/pod-log.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
+import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { CLAIM, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
@@ -55,7 +56,7 @@ export async function observeCluster(
   ]);
   const own = {
     backups: backups.map(readBackup).filter(({ spec }) => spec.clusterName === name),
-    restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name),
+    restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name && !isRehearsal(spec)),
   };
   const [decisions, probes] = await Promise.all([
     decisionsOf(access, inspected, unseen, signal),

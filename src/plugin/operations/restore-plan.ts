@@ -1,5 +1,6 @@
 /** Builds an EtcdRestore, and describes its effects without reading the store. */
 
+import type { KubeObject } from '../../adapters/kube/kube-object.ts';
 import type { StoredHistory } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { EtcdRestore, EtcdRestoreSpec, RestoreUpload } from '../../api/types/etcd-restore.ts';
@@ -7,12 +8,15 @@ import type { PointInTime } from '../../api/types/times.ts';
 import { podSettingsOf, storeOf } from '../../resources/backup/pod-cloud-identity.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { templateOf } from '../../resources/restore/cluster-template.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
 
 export type RestorePlan = {
   readonly manifest: EtcdRestore;
   /** Sentences that describe which data is restored and which data is discarded. */
   readonly effects: readonly string[];
+  /** A Secret that must be created before the restore. */
+  readonly secret?: KubeObject | undefined;
 };
 
 type Source = {
@@ -54,11 +58,14 @@ export function planNewCluster(
   source: RestoreOrigin,
   nowMs: number,
 ): RestorePlan {
-  const { recovery: _recovery, migration: _migration, pause: _pause, size, ...spec } = original?.spec ?? {};
-  const clusterTemplate = { ...spec, ...(size ? { size } : {}) };
-  const specText = original === undefined ? 'the default spec' : `the spec of ${original.metadata.name}`;
+  const fallback =
+    'upload' in source
+      ? 'the default spec'
+      : 'the spec that is stored with the backup, or else the default spec';
+  const specText = original === undefined ? fallback : `the spec of ${original.metadata.name}`;
+  const template = original === undefined ? {} : { clusterTemplate: templateOf(original.spec ?? {}) };
   return {
-    manifest: manifestOf(place, source, { restoreType: 'New', clusterTemplate }, nowMs),
+    manifest: manifestOf(place, source, { restoreType: 'New', ...template }, nowMs),
     effects: [`${place.name} will be created with ${specText}, and restored to ${sourceText(source)}.`],
   };
 }
@@ -102,6 +109,9 @@ function sourceText(source: RestoreOrigin): string {
   }
   const { backup, path, pointInTime, history } = source;
   const latest = describeLatest(source);
+  if (backup.status.takeover !== undefined && (path ?? history) === undefined) {
+    return `the data in the backup store of EtcdBackup ${backup.name}${pointText(pointInTime)}. A restore has taken over from its cluster, so these are the backups of the successor if the store has any; to choose, use --history`;
+  }
   if (history !== undefined) {
     return `the data of backup history ${history}${pointText(pointInTime)}, from the backup store of EtcdBackup ${backup.name}${latest === undefined ? '' : `: ${latest}`}`;
   }

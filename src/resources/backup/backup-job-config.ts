@@ -85,6 +85,7 @@ const configSchema = v.object({
   secrets: secretsSchema,
   compression: v.boolean(),
   isEncrypted: v.boolean(),
+  includesSecrets: v.exactOptional(v.literal(true)),
   /** The rate limit for uploading to the store and reading back from it. */
   bytesPerSecond: v.exactOptional(count),
   /** Set for a backup that quorate takes before an operation: `Restore`, or `Other`. */
@@ -123,6 +124,8 @@ export const STATUS_OWNERS = {
   archive: 'quorate-archive',
   catalog: 'quorate-catalog',
   drill: 'quorate-drill',
+  spec: 'quorate-spec',
+  takeover: 'quorate-takeover',
 } as const;
 
 /** The archive writes its status at this interval. */

@@ -127,6 +127,7 @@ function jobConfigOf({ backup, cluster, settings }: ResolvedBackup, task: JobTas
     secrets: secretSourcesOf(spec, spec.encryption),
     compression: spec.compression ?? false,
     isEncrypted: spec.encryption !== undefined,
+    ...(spec.includeSecrets === true ? { includesSecrets: true } : {}),
     ...(spec.rateLimit === undefined
       ? {}
       : { bytesPerSecond: Math.floor(Number(parseQuantity(spec.rateLimit))) }),

@@ -1,5 +1,7 @@
 /** The ServiceAccount and the minimal RBAC permissions of a backup Job. */
+
 import type { AppliedObject } from '../applied-object-types.ts';
+import { alternateSecretName } from '../object-names.ts';
 import { backupMetadata, jobNameOf, type ResolvedBackup } from './resolved-backup-spec.ts';
 
 type RbacObject = AppliedObject & Readonly<Record<string, unknown>>;
@@ -12,8 +14,13 @@ export function serviceAccountOf(resolved: Pick<ResolvedBackup, 'backup'>): stri
   return resolved.backup.spec.serviceAccountName ?? jobNameOf(resolved);
 }
 
-export function backupRbacObjects(resolved: Pick<ResolvedBackup, 'backup'>): readonly RbacObject[] {
-  const { backup } = resolved;
+export function backupRbacObjects(
+  resolved: Pick<ResolvedBackup, 'backup'> & Partial<Pick<ResolvedBackup, 'cluster'>>,
+): readonly RbacObject[] {
+  const { backup, cluster } = resolved;
+  const secrets = (backup.spec.includeSecrets === true ? (cluster?.secrets ?? []) : []).flatMap(
+    ({ name, keys }) => (keys === undefined ? [name, alternateSecretName(name)] : [name]),
+  );
   const metadata = backupMetadata(resolved);
   const group = 'rbac.authorization.k8s.io';
   const account: RbacObject = {
@@ -28,7 +35,10 @@ export function backupRbacObjects(resolved: Pick<ResolvedBackup, 'backup'>): rea
       apiVersion: `${group}/v1`,
       kind: 'Role',
       metadata,
-      rules: backupRules(backup.name, backup.spec.schedule !== undefined),
+      rules: [
+        ...backupRules(backup.name, backup.spec.schedule !== undefined),
+        ...clusterRules(backup.spec.clusterName, secrets),
+      ],
     },
     {
       apiVersion: `${group}/v1`,
@@ -52,4 +62,15 @@ export function backupRules(backup: string, isSchedule: boolean) {
         { apiGroups, resources: ['etcdbackups'], verbs: ['create', 'get'] },
       ]
     : [{ apiGroups, resources: ['etcdbackups/status'], resourceNames: [backup], verbs: ['patch'] }];
+}
+
+/** Returns the RBAC rules with which a backup Job reads the spec and the Secrets that it stores. */
+export function clusterRules(cluster: string, secrets: readonly string[]) {
+  return [
+    { apiGroups: ['etcd.etcd.io'], resources: ['etcdclusters'], resourceNames: [cluster], verbs: ['get'] },
+    // An empty list of names would allow all Secrets.
+    ...(secrets.length === 0
+      ? []
+      : [{ apiGroups: [''], resources: ['secrets'], resourceNames: secrets, verbs: ['get'] }]),
+  ];
 }

@@ -10,8 +10,8 @@ export function oneOffBackupSpec(
   model: Pick<CachedBackup, 'name' | 'spec'>,
   clusterName: string,
 ): EtcdBackupSpec {
-  const { compression, encryption, rateLimit, resources } = model.spec;
-  const present = Object.entries({ compression, encryption, rateLimit, resources }).filter(
+  const { compression, encryption, includeSecrets, rateLimit, resources } = model.spec;
+  const present = Object.entries({ compression, encryption, includeSecrets, rateLimit, resources }).filter(
     ([, value]) => value !== undefined,
   );
   return { clusterName, ...storeOf(model.spec), ...Object.fromEntries(present), ...podSettingsOf(model) };

@@ -9,6 +9,7 @@ import { CLUSTER_LABEL, MANAGED_BY } from '../labels.ts';
 import type { ResourceSettings } from '../operator-wide-settings.ts';
 import type { TlsVolume } from '../pod-tls-volumes.ts';
 import type { TlsMode } from '../tls-mode.ts';
+import type { ClientSecret } from './client-secrets.ts';
 
 /** All inputs for building the objects of one EtcdBackup. */
 export type ResolvedBackup = {
@@ -34,6 +35,7 @@ export type ResolvedBackup = {
     readonly tls: TlsMode;
     /** The source of a live migration, and the volume with its credentials. */
     readonly source?: { readonly members: readonly SourceMember[]; readonly volume: TlsVolume | undefined };
+    readonly secrets?: readonly ClientSecret[];
     /** The etcd image. */
     readonly image: string;
     /** The size of the member volumes, such as `10Gi`. The cluster's data fits on a work volume of the same size. */

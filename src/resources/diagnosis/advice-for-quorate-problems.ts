@@ -129,6 +129,7 @@ export const QUORATE_ROWS = [
     command: ({ programs }, { object }) => `${programs.kubectl} logs ${object}`,
   },
   { cause: 'HistoryGrowing', reasons: ['HistoryGrowing'], command: patchSpec(() => COMPACTION_PATCH) },
+  { cause: 'Superseded', reasons: ['TakenOver'], command: runPlugin('backups') },
   { cause: 'PredecessorFound', reasons: ['PredecessorBackups'], command: restorePredecessor },
   {
     cause: 'MembersUnavailable',

@@ -2,6 +2,7 @@
  * The observed state of one cluster at one point in time. All plans and the status are pure functions of this state.
  */
 
+import type { Takeover } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { SchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
@@ -30,6 +31,8 @@ export type ObservedCluster = {
   readonly nowMs: number;
   /** Its `status` is the last one written, and supplies facts that members no longer report. */
   readonly cluster: TypedCluster;
+  /** Set if a restore has replaced this cluster. If the cluster must stop, `cluster.spec.size` is 0 here. */
+  readonly takeover?: Takeover | undefined;
   /** Undefined if the StatefulSet does not exist. */
   readonly statefulSet: ObservedStatefulSet | undefined;
   /** Sorted by ascending ordinal. */
@@ -194,6 +197,7 @@ export type ObservedSchedule = {
   readonly late: string | undefined;
   /** The message that reports the backups of an earlier cluster with the same name. */
   readonly predecessor?: string;
+  readonly takeover?: Takeover | undefined;
   readonly createdAtMs?: number;
   /** Whether the schedule has continuous backup enabled. */
   readonly isContinuous?: boolean;

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { RESTORE_FINALIZER } from '../../api/annotations.ts';
-import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { ETCD_RESTORE_SCHEMA } from '../../api/generated/etcd-restore-schema.ts';
 import type { EtcdRestoreSpec, EtcdRestoreStatus } from '../../api/types/etcd-restore.ts';
 import { RESTORE_RULES } from '../../api/validation/restore-rules.ts';
@@ -21,6 +21,8 @@ export type CachedRestore = {
   readonly finalizers: readonly string[];
   /** Whether the operator created it for `spec.recovery`. */
   readonly isOwnedByCluster: boolean;
+  /** The UID of the scheduled rehearsal that this restore is a run of. */
+  readonly scheduleUid?: string | undefined;
   readonly spec: EtcdRestoreSpec;
   /** Why the spec is invalid. */
   readonly invalid: string | undefined;
@@ -42,6 +44,7 @@ export function readRestore({ metadata, spec = {}, status }: LiveObject): Cached
     isDeleted: metadata.deletionTimestamp !== undefined,
     finalizers: metadata.finalizers ?? [],
     isOwnedByCluster: metadata.ownerReferences?.some(({ kind }) => kind === ETCD_CLUSTER.kind) === true,
+    scheduleUid: metadata.ownerReferences?.find(({ kind }) => kind === ETCD_RESTORE.kind)?.uid,
     spec: fields as unknown as EtcdRestoreSpec,
     invalid:
       fault === undefined

@@ -2,6 +2,7 @@
 
 import * as v from 'valibot';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { PointInTime } from '../../api/types/times.ts';
 import { selectionSchema } from '../../model/restore-progress-record.ts';
 import { membersSchema, secretsSchema, storeSchema } from '../backup/backup-job-config.ts';
 
@@ -54,6 +55,14 @@ const configSchema = v.object({
     v.object({ skipsHashCheck: v.boolean(), bytesMax: count, missingAuth: v.exactOptional(text) }),
   ),
   isSecure: v.boolean(),
+  /** Set if no cluster exists: the Job only reads the stored spec, or it builds the data without serving it. */
+  stage: v.exactOptional(v.picklist(['inspect', 'rehearse'])),
+  /** Set for both stages of a rehearsal. */
+  rehearsedSinceMs: v.exactOptional(count),
+  restoresSecrets: v.exactOptional(v.literal(true)),
+  /** The field of the EtcdRestore that changes the spec of the new cluster, for remedies. */
+  templateField: v.exactOptional(v.literal('clusterOverrides')),
+  takesOver: v.exactOptional(v.literal(true)),
   /** The cluster whose data is replaced. Null for a new cluster. */
   replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
 });
@@ -62,6 +71,27 @@ export type RestoreJobConfig = v.InferOutput<typeof configSchema>;
 
 /** Selects a backup in a store. */
 export type BackupPick = Extract<RestoreJobConfig['pick'], { readonly kind: 'named' | 'newest' }>;
+
+/** Returns the selection for a path in a store. Only a directory has several points in time. */
+export function pickOf(
+  path: string,
+  {
+    pointInTime,
+    history,
+  }: { readonly pointInTime?: PointInTime | undefined; readonly history?: string | undefined },
+): BackupPick {
+  const selected = history === undefined ? {} : { history };
+  return pointInTime === undefined
+    ? { kind: 'named', name: path, ...selected }
+    : { kind: 'newest', folder: path, ...untilOf(pointInTime), ...selected };
+}
+
+export function untilOf({ time, revision }: PointInTime = {}): { untilMs?: number; untilRevision?: number } {
+  return {
+    ...(time === undefined ? {} : { untilMs: Date.parse(time) }),
+    ...(revision === undefined ? {} : { untilRevision: revision }),
+  };
+}
 
 /** Returns the selection for the latest state of a schedule. */
 export function schedulePickOf(

@@ -23,11 +23,16 @@ export type RestoreTarget = {
   readonly missingAuth: string | undefined;
 };
 
+export type RestoreProgress = Pick<
+  Transaction,
+  'uid' | 'survivor' | 'revisionFloor' | 'selection' | 'cutover'
+>;
+
 type RestoreOptions = { readonly bumpsRevision: boolean; readonly skipsHashCheck: boolean };
 
 export function restoreInputsOf(
   cluster: RestoreTarget,
-  { uid, survivor, revisionFloor, selection }: Transaction,
+  { uid, survivor, revisionFloor, selection }: RestoreProgress,
   { bumpsRevision, skipsHashCheck }: RestoreOptions,
 ): Pick<RestoreJobConfig, 'target' | 'snapshot' | 'pinned'> {
   const { names, tls, version, quotaBytes, missingAuth, ports = PORTS } = cluster;

@@ -32,6 +32,10 @@ export type ResolvedRestore = {
   readonly target: RestoreJobConfig['target'];
   readonly snapshot?: RestoreJobConfig['snapshot'];
   readonly isReplacing: boolean;
+  readonly options?: Pick<
+    RestoreJobConfig,
+    'stage' | 'rehearsedSinceMs' | 'restoresSecrets' | 'takesOver' | 'templateField'
+  >;
   /** If not set, a ServiceAccount is created for the Job. */
   readonly serviceAccountName?: string | undefined;
   /** The templates of the cluster, the EtcdBackup and the EtcdRestore. */
@@ -65,8 +69,8 @@ export function restoreJobNameOf(restore: string): string {
 /** On the Job: the target that the data is built for. The Job is replaced if the cluster is upgraded or enables TLS. */
 export const TARGET_ANNOTATION = 'etcd.etcd.io/restore-target';
 
-export function targetDigestOf({ target, cluster }: ResolvedRestore): string {
-  return `${target.version} ${target.peerUrl} ${cluster.tls.client}`;
+export function targetDigestOf({ target, cluster, options }: ResolvedRestore): string {
+  return options?.stage ?? `${target.version} ${target.peerUrl} ${cluster.tls.client}`;
 }
 
 /** Builds the ServiceAccount, Role, RoleBinding and Job of a restore. */
@@ -130,7 +134,8 @@ function labelsOf(cluster: string): Readonly<Record<string, string>> {
 }
 
 function jobOf(resolved: ResolvedRestore): Job {
-  const { cluster, encryption, pick, restore, settings, target } = resolved;
+  const { cluster, encryption, pick, restore, settings, target, options } = resolved;
+  const buildsData = options?.stage !== 'inspect';
   const isSecure = cluster.tls.client !== 'plain';
   const config: RestoreJobConfig = {
     restore,
@@ -142,6 +147,7 @@ function jobOf(resolved: ResolvedRestore): Job {
     targetFolder: `${restore.namespace}/${cluster.name}/`,
     target,
     ...(resolved.snapshot === undefined ? {} : { snapshot: resolved.snapshot }),
+    ...options,
     isSecure,
     replaces: resolved.isReplacing ? { cluster: cluster.name, members: membersOf(cluster, settings) } : null,
   };
@@ -161,12 +167,12 @@ function jobOf(resolved: ResolvedRestore): Job {
       ports: [{ name: 'data', containerPort: RESTORE_PORT, protocol: 'TCP' }],
       volumes: [
         ...(resolved.store === undefined ? [API_VOLUME] : storeVolumes(resolved.store, encryption)),
-        ...tlsVolumes(cluster.name, cluster.tls),
-        workVolume(cluster),
+        ...(options?.stage === undefined ? tlsVolumes(cluster.name, cluster.tls) : []),
+        ...(buildsData ? [workVolume(cluster)] : []),
       ],
       defaultResources: RESTORE_RESOURCES,
       configuredResources: { own: resolved.resources, etcd: cluster.resources },
-      etcdImage: cluster.image,
+      ...(buildsData ? { etcdImage: cluster.image } : {}),
       podTemplate: cluster.podTemplate,
       templates: [identityTemplateOf(resolved.store), ...(resolved.templates ?? [])],
       settings,

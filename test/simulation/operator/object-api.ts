@@ -28,6 +28,7 @@ export function objectApiOf(store: ObjectStore, { call, delivery }: Connection):
         };
       }),
     create: (type, object) => call(true, () => store.create(typed(type, object))),
+    dryRunCreate: () => Promise.reject(new Error('the simulator has no dry runs')),
     update: (type, object) => call(true, () => store.update(typed(type, object))),
     apply: (type, object, _signal, owner = MANAGER) =>
       call(true, () => store.apply(typed(type, object), owner)),

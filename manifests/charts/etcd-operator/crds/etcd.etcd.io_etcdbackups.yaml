@@ -300,6 +300,11 @@ spec:
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
+                includeSecrets:
+                  description: "Also stores the cluster's CA with its private key, the passwords, and the other Secrets that
+                    `spec.security` of the cluster names, so that clients keep their credentials after a
+                    restore at another site. Requires `encryption`. When absent: false."
+                  type: boolean
                 serviceAccountName:
                   description: The ServiceAccount of the backup Pod, for example a ServiceAccount with cloud permissions for the
                     backup store. The operator grants this ServiceAccount permission to report the backup's
@@ -733,6 +738,9 @@ spec:
                   message: "drill (restore tests) applies only to scheduled backups: remove drill, or set schedule"
                 - rule: "!has(self.retentionPolicy) || has(self.schedule)"
                   message: "retentionPolicy applies only to scheduled backups: remove retentionPolicy, or set schedule"
+                - rule: "!has(self.includeSecrets) || !self.includeSecrets || has(self.encryption)"
+                  message: "includeSecrets requires encryption, because it stores private keys and passwords: set
+                    encryption.keySecret, or remove includeSecrets"
                 - rule: "has(oldSelf.schedule) || ((has(self.clusterName) ? has(oldSelf.clusterName) && self.clusterName ==
                     oldSelf.clusterName : !(has(oldSelf.clusterName))) && (has(self.schedule) ?
                     has(oldSelf.schedule) && self.schedule == oldSelf.schedule : !(has(oldSelf.schedule))) &&
@@ -978,6 +986,10 @@ spec:
                             description: The ID of the preceding backup history, if this history began with a restore or a volume
                               rollback.
                             type: string
+                          takeoverTime:
+                            description: When a restore with `takeOver` replaced the cluster of this backup history.
+                            type: string
+                            format: date-time
                           snapshots:
                             description: The number of snapshots.
                             type: integer
@@ -1109,6 +1121,39 @@ spec:
                             type: integer
                             format: int64
                       x-kubernetes-list-type: atomic
+                storedSpec:
+                  description: The result of storing the cluster's spec and Secrets with the backups.
+                  type: object
+                  properties:
+                    secrets:
+                      description: The names of the Secrets that are stored.
+                      type: array
+                      items:
+                        type: string
+                      x-kubernetes-list-type: atomic
+                    error:
+                      description: Why the current spec or Secrets could not be stored.
+                      type: string
+                takeover:
+                  description: The takeover mark that a Pod of this schedule has found in the backup store.
+                  type: object
+                  required:
+                    - clusterID
+                    - time
+                    - revision
+                  properties:
+                    clusterID:
+                      description: The cluster ID of the replaced cluster, in hexadecimal.
+                      type: string
+                    time:
+                      description: When the restore wrote the mark.
+                      type: string
+                      format: date-time
+                    revision:
+                      description: The revision that was restored. The new cluster does not have later writes of the replaced
+                        cluster.
+                      type: integer
+                      format: int64
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 52
               message: "the name of an EtcdBackup must be at most 52 characters long, because Kubernetes appends a suffix to

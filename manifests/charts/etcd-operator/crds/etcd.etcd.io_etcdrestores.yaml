@@ -46,8 +46,8 @@ spec:
       schema:
         openAPIV3Schema:
           description: Restores a backup into a cluster, which increases the cluster's `status.generation`. An
-            EtcdRestore is immutable and runs at most once. To repeat a restore, create another EtcdRestore
-            with a new name.
+            EtcdRestore is immutable and runs at most once, unless it is a scheduled dry run. To repeat a
+            restore, create another EtcdRestore with a new name.
           type: object
           required:
             - spec
@@ -442,8 +442,8 @@ spec:
                     - New
                   default: New
                 clusterTemplate:
-                  description: "The spec of the cluster that `restoreType: New` creates. If not set, every field has its
-                    default."
+                  description: "The spec of the cluster that `restoreType: New` creates. When absent: the spec that is stored
+                    with the backup, or else the default of every field."
                   type: object
                   properties:
                     size:
@@ -1810,6 +1810,14 @@ spec:
                           type: string
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
+                    onSuperseded:
+                      description: "What happens if a backup schedule finds that a restore with `takeOver` has replaced this
+                        cluster. `Report` sets the condition Superseded. `Stop` also stops all members, and
+                        keeps their volumes. When absent: Report."
+                      type: string
+                      enum:
+                        - Report
+                        - Stop
                     migration:
                       description: Takes over a running etcd cluster without downtime. This field can be set only when the
                         EtcdCluster is created. Remove it after the migration has completed.
@@ -1962,6 +1970,10 @@ spec:
                         self.storage.medium == 'Ephemeral')"
                       message: "size 0 would lose all data, because storage.medium Ephemeral deletes the data with the Pods: keep at
                         least 1 member, or delete the cluster"
+                    - rule: "!(has(self.onSuperseded) && self.onSuperseded == 'Stop' && has(self.storage) &&
+                        has(self.storage.medium) && self.storage.medium == 'Ephemeral')"
+                      message: "onSuperseded Stop would lose all data, because storage.medium Ephemeral deletes the data with the
+                        Pods: set onSuperseded to Report"
                     - rule: "!(has(self.security) && has(self.security.auth) && has(self.security.auth.jwt)) || !(has(self.etcd) &&
                         has(self.etcd.extraArgs)) || !('auth-token' in self.etcd.extraArgs)"
                       message: "security.auth.jwt sets the etcd option auth-token, but etcd.extraArgs also has that option: remove
@@ -1976,6 +1988,23 @@ spec:
                         'warning-unary-request-duration'].all(name, !(name in self.etcd.extraArgs))"
                       message: "etcd 3.5 does not read log-format and warning-unary-request-duration from its configuration file:
                         remove these options from etcd.extraArgs, or upgrade etcd first"
+                clusterOverrides:
+                  description: "Changes to the spec that is stored with the backup, such as `{storage: {storageClassName:
+                    fast}}`. Maps are merged, other values are replaced, and `null` removes a field. Cannot be
+                    combined with `clusterTemplate`."
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                restoreSecrets:
+                  description: "Creates the Secrets that `includeSecrets` of the EtcdBackup has stored, so that clients keep
+                    their certificates and passwords. Existing Secrets are not changed. Requires `restoreType:
+                    New`. When absent: false."
+                  type: boolean
+                takeOver:
+                  description: "Declares that the new cluster replaces the cluster that was backed up. Once the data is
+                    verified, the restore writes a takeover mark to the backup store, and the old cluster then
+                    reports the condition `Superseded`. Requires `restoreType: New`, and write access to the
+                    backup store. When absent: false."
+                  type: boolean
                 pointInTime:
                   description: The time or revision to restore, when you restore from a scheduled EtcdBackup or from a `source`
                     directory. With a revision, and with continuous backup, exactly this point is restored, or
@@ -2069,10 +2098,60 @@ spec:
                   type: boolean
                   default: true
                 dryRun:
-                  description: "If true, the restore only prepares the data, runs all checks, and reports which writes would be
-                    lost, without changing the cluster's data. Requires `restoreType: Replace`."
+                  description: "If true, the restore only prepares the data and runs all checks. With `restoreType: Replace`, it
+                    reports which writes would be lost. With `restoreType: New`, it is a rehearsal: it creates
+                    no cluster, and sets `status.rehearsal`."
                   type: boolean
                   default: false
+                schedule:
+                  description: "Repeats a rehearsal: a five-field cron expression in UTC, or a macro such as `@daily`. The first
+                    run starts immediately."
+                  type: string
+                  maxLength: 128
+                  x-kubernetes-validations:
+                    - rule: self.matches('(?i)^ *((CRON_)?TZ=[^ ]+
+                        +)?(@yearly|@annually|@monthly|@weekly|@daily|@midnight|@hourly|@every
+                        +0*[1-9][0-9]{0,4}[wdhm]([0-9]{1,5}[dhms])*|[^ @=]+( +[^ ]+){4}) *$')
+                      message: 'schedule must have five fields (minute, hour, day of month, month, day of week) such as "0 2 * * *",
+                        or be a macro such as @daily, or an interval of at least one minute such as "@every
+                        6h": remove any field for seconds or years'
+                    - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ @=]+( +[^ ]+){4} *$') || self.matches('(?i)^
+                        *((CRON_)?TZ=[^ ]+
+                        +)?([*?]|(0*([1-5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([1-\
+                        5]?[0-9]))(-(0*([1-5]?[0-9])))?)(/0*[1-9][0-9]{0,3})?)*,*
+                        +([*?]|(0*(1?[0-9]|2[0-3]))(-(0*(1?[0-9]|2[0-3])))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*\
+                        (1?[0-9]|2[0-3]))(-(0*(1?[0-9]|2[0-3])))?)(/0*[1-9][0-9]{0,3})?)*,*
+                        +([*?]|(0*([1-9]|[12][0-9]|3[01]))(-(0*([1-9]|[12][0-9]|3[01])))?)(/0*[1-9][0-9]{0,3}\
+                        )?(,+([*?]|(0*([1-9]|[12][0-9]|3[01]))(-(0*([1-9]|[12][0-9]|3[01])))?)(/0*[1-9][0-9]{\
+                        0,3})?)*,*
+                        +([*?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0*([1-9]|\
+                        1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]{0,3})?(,+([\
+                        *?]|(0*([1-9]|1[0-2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0*([1-9]|1[0\
+                        -2])|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/0*[1-9][0-9]{0,3})?)*,*
+                        +([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7])|sun|mon|tue|wed|thu|fri|sa\
+                        t))?)(/0*[1-9][0-9]{0,3})?(,+([*?]|(0*([0-7])|sun|mon|tue|wed|thu|fri|sat)(-(0*([0-7]\
+                        )|sun|mon|tue|wed|thu|fri|sat))?)(/0*[1-9][0-9]{0,3})?)*,* *$')"
+                      message: "schedule contains an invalid cron value (L, W and # are not supported): use 0-59 for minutes, 0-23
+                        for hours, 1-31 for days, 1-12 or JAN-DEC for months, and 0-7 or SUN-SAT for weekdays"
+                    - rule: "!self.matches('(?i)^ *((CRON_)?TZ=[^ ]+ +)?[^ ]+ +[^ ]+ +((3[01][,-]?)+ +(0?2|feb)|31
+                        +((0?[2469]|11|feb|apr|jun|sep|nov),?)+) +[*?] *$')"
+                      message: "schedule specifies a day that does not exist in its month, so it would never run: choose another
+                        day, or set suspend to true to pause a backup schedule"
+                    - rule: self.findAll('=[^ ]+', 1).all(zone, zone.matches('^=[A-Z][A-Za-z0-9+_/-]*$') && zone != '=Local' &&
+                        timestamp('2020-01-01T00:00:00Z').getHours(zone.substring(1)) >= 0)
+                      message: "CRON_TZ in schedule must be an IANA time zone with exact capitalization, such as Europe/Berlin,
+                        Asia/Shanghai or UTC, and not an offset such as UTC+8 or an abbreviation such as CEST:
+                        correct the time zone"
+                maxDataAge:
+                  description: "A rehearsal fails if the newest restorable write is older than this, such as `5m`. If no client
+                    writes, only a scheduled backup resets the age. When absent: 25h with `schedule`, and
+                    otherwise no limit."
+                  type: string
+                  maxLength: 16
+                  x-kubernetes-validations:
+                    - rule: self.matches('^([0-9]+[smhdw])+$')
+                      message: "maxDataAge must be a duration of integers with the units s, m, h, d or w, such as 30s, 1h30m or 90d:
+                        use 365d for a year, and 30d for a month"
                 skipHashCheck:
                   description: Allows a snapshot file without an integrity hash, such as a copy of `member/snap/db`. Damage to
                     such a file can go unnoticed. The backups of an EtcdBackup are always verified, regardless
@@ -2169,9 +2248,24 @@ spec:
                 - rule: "!has(self.clusterTemplate) || !has(self.restoreType) || self.restoreType == 'New'"
                   message: "clusterTemplate applies only to restoreType New, because Replace keeps the spec of the existing
                     cluster: remove clusterTemplate, or use restoreType New"
-                - rule: "!has(self.dryRun) || !self.dryRun || (has(self.restoreType) && self.restoreType == 'Replace')"
-                  message: "dryRun applies only to restoreType Replace, because restoreType New creates a cluster and does not
-                    change existing data: remove dryRun, or use restoreType Replace"
+                - rule: "!(has(self.dryRun) && self.dryRun) || !(!has(self.restoreType) || self.restoreType == 'New') ||
+                    !has(self.upload)"
+                  message: "a dry run of restoreType New reads a backup store, so it cannot use upload: remove dryRun, or use
+                    restoreType Replace"
+                - rule: "!(has(self.clusterOverrides) || (has(self.restoreSecrets) && self.restoreSecrets) ||
+                    (has(self.takeOver) && self.takeOver)) || ((!has(self.restoreType) || self.restoreType ==
+                    'New') && !has(self.upload))"
+                  message: "clusterOverrides, restoreSecrets and takeOver apply only to a restore from a backup store into a new
+                    cluster: remove them, or use restoreType New with backupName or source"
+                - rule: "!has(self.clusterTemplate) || !has(self.clusterOverrides)"
+                  message: "clusterTemplate and clusterOverrides must not both be set, because clusterTemplate replaces the
+                    stored spec completely: remove one of them"
+                - rule: "!(has(self.dryRun) && self.dryRun) || !(has(self.takeOver) && self.takeOver)"
+                  message: "a dry run creates no cluster that could take over: remove dryRun or takeOver"
+                - rule: "!(has(self.schedule) || has(self.maxDataAge)) || ((has(self.dryRun) && self.dryRun) &&
+                    (!has(self.restoreType) || self.restoreType == 'New'))"
+                  message: "schedule and maxDataAge apply only to a rehearsal: remove them, or set dryRun to true and use
+                    restoreType New"
                 - rule: "!(has(self.clusterID) || has(self.requireQuorumLoss)) || (has(self.restoreType) && self.restoreType ==
                     'Replace')"
                   message: "clusterID and requireQuorumLoss apply only to an existing cluster: remove them, or use restoreType
@@ -2227,6 +2321,52 @@ spec:
                       type: string
                     revision:
                       description: The revision to restore.
+                      type: integer
+                      format: int64
+                backup:
+                  description: What a restore into a new cluster has read from the backup store before it creates the cluster.
+                  type: object
+                  properties:
+                    clusterSpec:
+                      description: The spec that is stored with the backup.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    encryptedSecrets:
+                      description: The Secrets that are stored with the backup, still encrypted with the backup key. Set only with
+                        `restoreSecrets`.
+                      type: string
+                    dataAgeSeconds:
+                      description: The age of the newest restorable write when the backup store was read, in seconds.
+                      type: integer
+                      format: int64
+                    message:
+                      description: What is missing in the backup store, or was passed over.
+                      type: string
+                rehearsal:
+                  description: The measurements of a rehearsal. With `schedule`, they are from the last run that restored the
+                    data.
+                  type: object
+                  required:
+                    - time
+                    - revision
+                    - durationSeconds
+                  properties:
+                    time:
+                      description: When the data was restored and verified.
+                      type: string
+                      format: date-time
+                    revision:
+                      description: The revision that was restored.
+                      type: integer
+                      format: int64
+                    dataAgeSeconds:
+                      description: "The recovery point: the age of the newest restorable write when the rehearsal read the backup
+                        store, in seconds. Not set for the snapshot of another tool."
+                      type: integer
+                      format: int64
+                    durationSeconds:
+                      description: "The recovery time: the seconds from the start of the rehearsal until the data was verified. A
+                        real restore also has to start the first member."
                       type: integer
                       format: int64
                 job:

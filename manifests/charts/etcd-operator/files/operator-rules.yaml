@@ -1,9 +1,10 @@
 # The operator's RBAC rules in every namespace that it manages. A test compares them with the operator's API calls.
 
-# `patch` adds and removes a cluster's finalizer and annotations, using server-side apply.
+# `patch` adds and removes a cluster's finalizer and annotations, using server-side apply. Backup Jobs need `get` to store the
+# cluster's spec.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdclusters]
-  verbs: [list, watch, patch]
+  verbs: [get, list, watch, patch]
 - apiGroups: [etcd.etcd.io]
   resources: [etcdbackups, etcdrestores]
   verbs: [list, watch]
@@ -17,10 +18,10 @@
   resources: [etcdclusters]
   verbs: [create, delete]
 # `patch` keeps a finalizer on an EtcdRestore until the restore is complete or rolled back. `create` starts the recovery that a
-# cluster's spec requests.
+# cluster's spec requests, and the runs of a scheduled rehearsal. `delete` removes the old runs.
 - apiGroups: [etcd.etcd.io]
   resources: [etcdrestores]
-  verbs: [get, create, patch]
+  verbs: [get, create, patch, delete]
 # Jobs copy data between clusters and backup stores. A restore Job is deleted after every member has received the data.
 - apiGroups: [batch]
   resources: [jobs]

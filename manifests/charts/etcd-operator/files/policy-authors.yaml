@@ -38,6 +38,11 @@ validations:
       .clusterName).check('patch').allowed()"
     message: a restore of type Replace changes an EtcdCluster, so you need the permission to patch that EtcdCluster
     reason: Forbidden
+  - expression: "!variables.isRestore || !has(object.spec.restoreSecrets) || !object.spec.restoreSecrets ||
+      (has(object.spec.dryRun) && object.spec.dryRun) ||
+      authorizer.group('').resource('secrets').namespace(request.namespace).check('create').allowed()"
+    message: restoreSecrets creates Secrets, so you need the permission to create secrets in this namespace
+    reason: Forbidden
   - expression: request.kind.kind != 'EtcdBackup' || variables.isRun || variables.isUnchanged ||
       authorizer.group('etcd.etcd.io').resource('etcdclusters').namespace(request.namespace).name(object.spec.clusterName).check('patch').allowed()
       || authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()

@@ -2,6 +2,7 @@
 
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import type { PassThrough } from '../../../api/types/kubernetes.ts';
+import { withTakeover } from '../../../cluster/takeover.ts';
 import { ORDINAL_MAX, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObjectKey } from '../../../resources/kubernetes-resource-kinds.ts';
 import {
@@ -90,6 +91,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     return pod?.kind === 'pod' ? [pod.value] : [];
   });
   const nowMs = Date.parse(clock.timestamp());
+  const schedules = deps.schedules?.of(key) ?? [];
   const clusterCreatedAtMs = Date.parse(cluster.metadata.creationTimestamp ?? '');
   return {
     key,
@@ -97,7 +99,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     name,
     uid,
     nowMs,
-    cluster: own.latest(key, cluster),
+    ...withTakeover(own.latest(key, cluster), schedules),
     statefulSet: set?.kind === 'set' ? asApplied(deps, key, namespace, set.value.set) : undefined,
     pods: own.withRemovals(key, pods).map((pod) => ({
       ...pod,
@@ -109,7 +111,7 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
       return problem === undefined ? value : { ...value, problem };
     }),
     record: recordOf(record, uid, cluster.status?.clusterID !== undefined),
-    schedules: deps.schedules?.of(key) ?? [],
+    schedules,
     advice: deps.advice,
     ...storageOf(set, part(CLAIM, volumeCheckNameOf(name))),
     olderClaims: claims

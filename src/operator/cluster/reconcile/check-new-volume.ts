@@ -5,6 +5,7 @@ import { POD } from '../../../adapters/kube/resource-type.ts';
 import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
 import { findCause } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import { CLAIM, JOB } from '../../../resources/kubernetes-resource-kinds.ts';
+import { isManagedForCluster } from '../../../resources/labels.ts';
 import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';
 import type { ObservedVolumeCheck } from '../../../resources/read/observed-cluster.ts';
 import {
@@ -15,7 +16,6 @@ import {
   volumeCheckJob,
 } from '../../../resources/volume-check.ts';
 import { failureOf, isComplete, obstacleIn } from '../../backup/observe-job.ts';
-import { isManagedForCluster } from '../../objects/ownership.ts';
 import { POD_STARTS_MS } from '../observe/find-stuck-kubernetes-objects.ts';
 import { readNewestWarning } from '../observe/read-warning-events.ts';
 import { currentVolumeCheckOf, volumeCheckSubjectOf } from '../plan/find-outdated-volumes.ts';

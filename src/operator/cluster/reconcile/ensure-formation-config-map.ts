@@ -8,14 +8,10 @@ import { etcdIdOfHex } from '../../../model/member.ts';
 import { MIGRATION_KEY, newMigrationRecord } from '../../../model/migration/migration-record.ts';
 import { formationConfigMap } from '../../../resources/config-map.ts';
 import { CONFIG_MAP, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
+import { isManagedForCluster } from '../../../resources/labels.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../runtime/timestamp.ts';
-import {
-  isKeptByChart,
-  isManagedForCluster,
-  isOwnedByOtherCluster,
-  ownerUidOf,
-} from '../../objects/ownership.ts';
+import { isKeptByChart, isOwnedByOtherCluster, ownerUidOf } from '../../objects/ownership.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import { maxLearnersFor } from './ensure-finalizer.ts';
 import { findOldVolumes } from './find-preexisting-pvcs.ts';

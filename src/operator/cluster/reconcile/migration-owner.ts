@@ -5,9 +5,9 @@ import { migrationOfCluster } from '../../../cluster/members/cluster-formation-s
 import type { OwnerReference } from '../../../resources/applied-object-types.ts';
 import { migrationOwnerConfigMap } from '../../../resources/config-map.ts';
 import { CONFIG_MAP, SECRET } from '../../../resources/kubernetes-resource-kinds.ts';
+import { isManagedForCluster } from '../../../resources/labels.ts';
 import { migrationOwnerReferenceOf } from '../../../resources/object-metadata.ts';
 import { alternateSecretName, objectNamesOf } from '../../../resources/object-names.ts';
-import { isManagedForCluster } from '../../objects/ownership.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { writeMigration } from './advance-migration.ts';
 import { nameTaken } from './object-name-conflict.ts';

@@ -64,6 +64,7 @@ export function clusterStatus(
       ? { quorumLoss: quorumLossOf(observed) }
       : {}),
     ...(migration === undefined ? {} : { migration }),
+    ...(observed.takeover === undefined ? {} : { takeover: observed.takeover }),
     ...(message === '' ? {} : { message }),
     ...(running === undefined ? {} : { version: `v${formatEtcdVersion(running)}` }),
     targetVersion: `v${formatEtcdVersion(version)}`,

@@ -23,6 +23,7 @@ export type ClusterStats = {
   readonly needsHuman: boolean;
   /** Whether the running version has a serious bug that is fixed in a newer patch release. */
   readonly hasKnownBugs: boolean;
+  readonly isSuperseded: boolean;
   /** The database that is closest to its quota. Undefined if no agent reports one. */
   readonly database: DatabaseStats | undefined;
   /** The desired and the listed members. Empty if the cluster is hibernated or being deleted. */
@@ -65,6 +66,7 @@ export function computeClusterStats(
       reconciled.problem !== undefined ||
       observed.pods.some((pod) => isStuck(observed, pod)),
     hasKnownBugs: knownBugsOf(running ?? version, featuresOf(observed)) !== undefined,
+    isSuperseded: observed.takeover !== undefined,
     database: fullestDatabase(observed),
     members: isHibernatedOrDeleting(observed) ? [] : membersOf(observed, rows),
   };

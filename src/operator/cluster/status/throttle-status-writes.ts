@@ -70,10 +70,11 @@ function ownPart(
   { lastBackupTime: _, lastUpdateTime: __, ...own }: EtcdClusterStatus,
   after: EtcdClusterStatus,
 ): EtcdClusterStatus {
-  // These two conditions are removed when they no longer apply, which also counts as a change.
+  // These conditions are removed when they no longer apply, which also counts as a change.
   const types = new Set([
     'BackupReady',
     'PredecessorFound',
+    'Superseded',
     'CompactionNeeded',
     ...(after.conditions ?? []).map(({ type }) => type),
   ]);

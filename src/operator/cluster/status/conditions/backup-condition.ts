@@ -1,3 +1,5 @@
+import { REVOKE_TAKEOVER_ANNOTATION } from '../../../../api/annotations.ts';
+import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import type { Verdict } from './format-status-conditions.ts';
@@ -36,4 +38,20 @@ const CAUSE_CHARS_MAX = 800;
 export function predecessorVerdict({ schedules = [] }: ObservedCluster): Verdict | undefined {
   const message = schedules.find(({ predecessor }) => predecessor !== undefined)?.predecessor;
   return message === undefined ? undefined : { status: 'True', reason: 'PredecessorBackups', message };
+}
+
+/** Returns a verdict only if a restore has replaced this cluster. */
+export function supersededVerdict({ takeover, cluster }: ObservedCluster): Verdict | undefined {
+  if (takeover === undefined) {
+    return undefined;
+  }
+  const { name, namespace } = cluster.metadata;
+  const message = [
+    `A restore of revision ${takeover.revision} took over from this cluster at ${takeover.time}. The new cluster lacks later writes.`,
+    desiredSizeOf({ cluster }) === 0
+      ? 'The members must stay stopped, and their volumes are retained.'
+      : 'This cluster still accepts writes, so move its clients to the new cluster.',
+    `To keep using this cluster instead, run: kubectl -n ${namespace} annotate --overwrite etcdcluster ${name} ${REVOKE_TAKEOVER_ANNOTATION}=${takeover.time}`,
+  ].join(' ');
+  return { status: 'True', reason: 'TakenOver', message };
 }

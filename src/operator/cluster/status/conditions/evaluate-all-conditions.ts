@@ -18,7 +18,7 @@ import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { withMigration } from '../migration-status.ts';
 import { authVerdict } from './auth-condition.ts';
-import { backupVerdict, predecessorVerdict } from './backup-condition.ts';
+import { backupVerdict, predecessorVerdict, supersededVerdict } from './backup-condition.ts';
 import { compactionFindings } from './compaction-condition.ts';
 import { degradedCondition } from './degraded.ts';
 import { failureOf, lossOfData } from './failed-phase-cause.ts';
@@ -33,6 +33,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
   const auth = authVerdict(observed, plan.auth);
   const backup = backupVerdict(observed);
   const predecessor = predecessorVerdict(observed);
+  const superseded = supersededVerdict(observed);
   return withMigration(observed, plan, [
     available(observed, plan),
     ready(observed, plan),
@@ -45,6 +46,7 @@ export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonl
     { type: 'AuthReady', status: auth.status, reason: auth.reason, message: auth.message },
     ...(backup === undefined ? [] : [{ type: 'BackupReady' as const, ...backup }]),
     ...(predecessor === undefined ? [] : [{ type: 'PredecessorFound' as const, ...predecessor }]),
+    ...(superseded === undefined ? [] : [{ type: 'Superseded' as const, ...superseded }]),
     ...compactionFindings(observed),
   ]);
 }
@@ -70,11 +72,14 @@ function available(observed: ObservedCluster, plan: Reconciled): Finding {
     return toFinding('Available', 'False', failure.reason, failure.message);
   }
   if (desiredSizeOf(observed) === 0) {
-    return toFinding(
-      'Available',
-      'False',
-      'Hibernating',
-      'The cluster is hibernated (spec.size is 0). No members are running, and all data is retained.',
+    return (
+      stoppedByTakeover(observed, 'Available') ??
+      toFinding(
+        'Available',
+        'False',
+        'Hibernating',
+        'The cluster is hibernated (spec.size is 0). No members are running, and all data is retained.',
+      )
     );
   }
   const report =
@@ -83,6 +88,11 @@ function available(observed: ObservedCluster, plan: Reconciled): Finding {
     firstReport(observed, observed.pods) ??
     'No agent has responded yet.';
   return toFinding('Available', 'False', 'NoMemberServes', report);
+}
+
+function stoppedByTakeover(observed: ObservedCluster, type: Finding['type']): Finding | undefined {
+  const verdict = supersededVerdict(observed);
+  return verdict && { ...verdict, type, status: 'False' };
 }
 
 function ready(observed: ObservedCluster, plan: Reconciled): Finding {
@@ -95,7 +105,8 @@ function ready(observed: ObservedCluster, plan: Reconciled): Finding {
   if (size === 0) {
     const { length } = observed.pods;
     return length === 0
-      ? toFinding('Ready', 'True', 'AsWanted', 'The cluster is hibernated, as requested.')
+      ? (stoppedByTakeover(observed, 'Ready') ??
+          toFinding('Ready', 'True', 'AsWanted', 'The cluster is hibernated, as requested.'))
       : toFinding(
           'Ready',
           'False',

@@ -170,6 +170,7 @@ const CONDITION_EVENTS: readonly {
   { type: 'UpgradeBlocked', is: ({ status }) => status === 'True', reason: 'UpgradeBlocked' },
   { type: 'BackupReady', is: ({ status }) => status === 'False', reason: 'BackupLate' },
   { type: 'PredecessorFound', is: ({ status }) => status === 'True', reason: 'PredecessorBackups' },
+  { type: 'Superseded', is: ({ status }) => status === 'True', reason: 'TakenOver' },
   { type: 'CompactionNeeded', is: ({ status }) => status === 'True', reason: 'HistoryGrowing' },
   { type: 'UpgradeBlocked', is: ({ reason }) => reason === 'KnownBugs', reason: 'VersionHasKnownBugs' },
 ];

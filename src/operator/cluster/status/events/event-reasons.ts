@@ -48,6 +48,7 @@ export const EVENT_REASONS = {
     meaning:
       'The backup store has backups of an earlier cluster with this name, and this cluster was not restored from them.',
   },
+  TakenOver: { type: 'Warning', meaning: 'A restore with `takeOver` has replaced this cluster.' },
   VolumeGivenUp: {
     type: 'Warning',
     meaning: 'A local volume was lost with its node, and the member gets a new volume.',

@@ -1,0 +1,22 @@
+import { REVOKE_TAKEOVER_ANNOTATION } from '../api/annotations.ts';
+import type { ObservedCluster, ObservedSchedule, TypedCluster } from '../resources/read/observed-cluster.ts';
+
+/**
+ * Returns the takeover mark that applies to a cluster. A cluster that must stop is treated as hibernated. Its own status
+ * keeps the mark, because its backup Pods stop too, and an EtcdBackup can be deleted or re-created.
+ */
+export function withTakeover(
+  cluster: TypedCluster,
+  schedules: readonly ObservedSchedule[],
+): Pick<ObservedCluster, 'cluster' | 'takeover'> {
+  const { metadata, spec, status } = cluster;
+  const takeover = [status?.takeover, ...schedules.map((each) => each.takeover)]
+    .flatMap((each) => (each !== undefined && each.clusterID === status?.clusterID ? [each] : []))
+    .toSorted((a, b) => a.time.localeCompare(b.time))
+    .at(-1);
+  if (takeover === undefined || metadata.annotations?.[REVOKE_TAKEOVER_ANNOTATION] === takeover.time) {
+    return { cluster };
+  }
+  const stops = spec.onSuperseded === 'Stop' && spec.storage?.medium !== 'Ephemeral';
+  return { takeover, cluster: stops ? { ...cluster, spec: { ...spec, size: 0 } } : cluster };
+}

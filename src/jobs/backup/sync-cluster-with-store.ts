@@ -1,0 +1,171 @@
+/** Besides the data, backup Pods store the spec and the Secrets of their cluster, and report a takeover mark. */
+
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { REVOKE_TAKEOVER_ANNOTATION } from '../../api/annotations.ts';
+import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import type { EtcdBackupStatus, StoredSpecStatus } from '../../api/types/etcd-backup.ts';
+import { findTakeover, writeTakeover } from '../../backup-catalog/takeover-marks.ts';
+import { type BackupJobConfig, STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
+import { type ClientSecret, clientSecretsOf } from '../../resources/backup/client-secrets.ts';
+import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
+import { isManagedForCluster } from '../../resources/labels.ts';
+import { alternateSecretName } from '../../resources/object-names.ts';
+import { readCluster } from '../../resources/read/parse-cluster-resource.ts';
+import { templateOf } from '../../resources/restore/cluster-template.ts';
+import { pause } from '../../runtime/abort-signals.ts';
+import { errorText } from '../../runtime/error-text.ts';
+import type { Logger } from '../../runtime/logger.ts';
+import { type Content, storeDocument } from '../backup-format/cluster-documents.ts';
+import type { JobStatus } from '../job-runtime/create-job-status-writer.ts';
+import type { OpenedStore } from '../job-runtime/open-job-store.ts';
+import { backupFolderOf } from '../job-runtime/report-stored-backups.ts';
+
+type SyncDeps = Pick<OpenedStore, 'store' | 'key'> & {
+  readonly status: Pick<JobStatus, 'api' | 'writerOf'>;
+  readonly config: BackupJobConfig;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+};
+
+const TAKEOVER_POLL_MS = 10_000;
+const SPEC_POLL_MS = 30_000;
+
+export class ClusterSync {
+  readonly #deps: SyncDeps;
+  /** The last status that each field manager wrote, and the last content that was stored, as JSON. */
+  readonly #written = new Map<string, string>();
+  #stored: StoredSpecStatus = {};
+
+  constructor(deps: SyncDeps) {
+    this.#deps = deps;
+  }
+
+  /** Syncs once, before a backup. Returns why the spec or the Secrets were not stored. */
+  async runOnce(): Promise<string | undefined> {
+    const { schedule } = this.#deps.config;
+    const storedSpec = await this.#storeSpec();
+    // An archive reports more recent results.
+    if (schedule?.maxLagMs === undefined) {
+      await this.#report(STATUS_OWNERS.spec, async () => ({ storedSpec }));
+    }
+    if (schedule !== null) {
+      await this.#report(STATUS_OWNERS.takeover, () => this.#checkTakeover());
+    }
+    return storedSpec.error;
+  }
+
+  /** Syncs until the signal fires. Neither part needs a running member. */
+  async run(): Promise<void> {
+    const { signal } = this.#deps;
+    const repeat = async (everyMs: number, owner: string, step: () => Promise<EtcdBackupStatus>) => {
+      while (!signal.aborted) {
+        await this.#report(owner, step);
+        await pause(everyMs, signal);
+      }
+    };
+    await Promise.all([
+      repeat(TAKEOVER_POLL_MS, STATUS_OWNERS.takeover, () => this.#checkTakeover()),
+      repeat(SPEC_POLL_MS, STATUS_OWNERS.spec, async () => ({ storedSpec: await this.#storeSpec() })),
+    ]);
+  }
+
+  /** A step that fails leaves the status as it is, because an unreachable store proves nothing. */
+  async #report(owner: string, step: () => Promise<EtcdBackupStatus>): Promise<void> {
+    const { status, config, logger, signal } = this.#deps;
+    try {
+      const fields = await step();
+      if (this.#written.get(owner) !== JSON.stringify(fields) && !signal.aborted) {
+        await status.writerOf(config.backup, owner).writeResult(fields, signal);
+        this.#written.set(owner, JSON.stringify(fields));
+      }
+    } catch (error) {
+      logger.warn({ why: errorText(error), owner }, 'failed to update the status of the EtcdBackup');
+    }
+  }
+
+  async #checkTakeover(): Promise<EtcdBackupStatus> {
+    const { store, config, signal } = this.#deps;
+    const { cluster, backup } = config;
+    const folder = backupFolderOf(config);
+    const takeover =
+      cluster.id === undefined ? undefined : await findTakeover(store, folder, cluster.id, signal);
+    if (takeover === undefined) {
+      return {};
+    }
+    const revoked = (await this.#readCluster()).metadata.annotations?.[REVOKE_TAKEOVER_ANNOTATION];
+    if (revoked !== takeover.time) {
+      return { takeover };
+    }
+    const author = `EtcdCluster ${backup.namespace}/${cluster.name}`;
+    await writeTakeover(store, folder, { ...takeover, revision: 'revoked' }, author, signal);
+    return {};
+  }
+
+  async #storeSpec(): Promise<StoredSpecStatus> {
+    const { store, key, config, signal } = this.#deps;
+    const place = { store, key, folder: backupFolderOf(config), clusterUid: config.cluster.uid };
+    try {
+      const spec = templateOf((await this.#readCluster()).spec);
+      const desired = config.includesSecrets && key ? clientSecretsOf(config.cluster.name, spec) : undefined;
+      const found = await this.#readSecrets(desired ?? []);
+      const content = JSON.stringify([spec, found]);
+      if (this.#written.get('content') !== content) {
+        // The stored copy of a Secret that was deleted by mistake can be the last one.
+        const update = (before: Content<'secrets'> = {}) =>
+          Object.fromEntries(
+            Object.entries({ ...before, ...found }).filter(([id]) => desired?.some((each) => each.id === id)),
+          );
+        await storeDocument(place, 'spec', () => ({ ...spec }), signal);
+        const stored = desired && (await storeDocument(place, 'secrets', update, signal));
+        this.#stored = desired
+          ? { secrets: desired.filter(({ id }) => stored?.[id]).map(({ name }) => name) }
+          : {};
+        this.#written.set('content', content);
+      }
+      return this.#stored;
+    } catch (error) {
+      return { ...this.#stored, error: errorText(error) };
+    }
+  }
+
+  async #readSecrets(desired: readonly ClientSecret[]): Promise<Content<'secrets'>> {
+    const found: Content<'secrets'> = {};
+    for (const { id, name, keys } of desired) {
+      // The operator's Secret has the alternate name if another owner uses the usual one.
+      for (const each of keys === undefined ? [name, alternateSecretName(name)] : [name]) {
+        const secret = await this.#read(SECRET, each);
+        const data = Object.entries<string>(Object(secret?.['data'])).filter(
+          ([key]) => keys?.includes(key) ?? true,
+        );
+        if (
+          secret &&
+          data.length > 0 &&
+          (keys !== undefined || isManagedForCluster(secret, this.#deps.config.cluster.name))
+        ) {
+          found[id] ??= Object.fromEntries(data);
+        }
+      }
+    }
+    return found;
+  }
+
+  async #readCluster() {
+    const { name, uid } = this.#deps.config.cluster;
+    const cluster = await this.#read(ETCD_CLUSTER, name);
+    if (cluster?.metadata.uid !== uid) {
+      throw new Error(`the EtcdCluster ${name} was deleted`);
+    }
+    return readCluster(cluster);
+  }
+
+  async #read(type: ResourceType, name: string): Promise<LiveObject | undefined> {
+    const { status, config, signal } = this.#deps;
+    const outcome = await status.api.read(type, { namespace: config.backup.namespace, name }, signal);
+    if (outcome.kind !== 'done' && outcome.kind !== 'not-found') {
+      throw new Error(`failed to read the ${type.kind} ${name}: ${failureText(outcome)}`);
+    }
+    return outcome.kind === 'done' ? outcome.value : undefined;
+  }
+}

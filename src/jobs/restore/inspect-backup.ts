@@ -1,0 +1,117 @@
+/** Finds out, without downloading the data, what a restore into a new cluster would get. The plugin uses this too. */
+
+import { BACKUP_EXTENSIONS, locateSnapshot, MANIFEST_EXTENSION } from '../../backup-catalog/backup-names.ts';
+import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
+import { readManifest } from '../../backup-catalog/read-backup-manifest.ts';
+import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
+import { selectHistory } from '../../backup-catalog/select-history-to-restore.ts';
+import type { RestoreSelection } from '../../model/restore-progress-record.ts';
+import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
+import { errorCode } from '../../runtime/error-text.ts';
+import { type DocumentPlace, readDocument } from '../backup-format/cluster-documents.ts';
+import { planSource } from './choose-snapshot-and-changes.ts';
+import { resolveBackupPath } from './resolve-backup-path.ts';
+
+type InspectDeps = Pick<DocumentPlace, 'store' | 'key'> & {
+  /** Whether to use the newest complete state if later objects are missing, as in a replicated bucket that lags. */
+  readonly toleratesGaps: boolean;
+};
+
+type Found = {
+  readonly manifest: BackupManifest;
+  /** Undefined for a snapshot that was selected by name. */
+  readonly selection?: RestoreSelection;
+  /** The time of the newest write that the backup history can restore. */
+  readonly newestMs: number;
+  /** Set if `selection` is before the newest objects. */
+  readonly hasGap?: true;
+  readonly remarks: readonly string[];
+};
+
+/** Returns undefined for a file without a manifest. Throws like `planSource` and `readDocument`. */
+export async function inspectBackup(deps: InspectDeps, requested: BackupPick, signal: AbortSignal) {
+  const pick = await resolveBackupPath(deps.store, requested, signal);
+  const found = await (pick.kind === 'named'
+    ? findNamed(deps, pick.name, signal)
+    : findNewest(deps, pick, signal));
+  if (found === undefined) {
+    return undefined;
+  }
+  const { stored, cluster } = found.manifest;
+  const folder = locateSnapshot(stored.name)?.folder;
+  const place =
+    folder === undefined || cluster.uid === null ? undefined : { ...deps, folder, clusterUid: cluster.uid };
+  return {
+    ...found,
+    folder,
+    readSpec: async () => place && (await readDocument(place, 'spec', signal))?.content,
+    readSecrets: async () => (place?.key === undefined ? undefined : readDocument(place, 'secrets', signal)),
+  };
+}
+
+async function findNamed(
+  { store }: InspectDeps,
+  name: string,
+  signal: AbortSignal,
+): Promise<Found | undefined> {
+  try {
+    const manifest = await readManifest(
+      store,
+      `${name.replace(BACKUP_EXTENSIONS, '')}${MANIFEST_EXTENSION}`,
+      signal,
+    );
+    return { manifest, newestMs: Date.parse(manifest.takenAt), remarks: [] };
+  } catch (error) {
+    // The restore itself tells the snapshot of another tool from a wrong path.
+    if (['STORE_OBJECT_MISSING', 'BACKUP_MISSING'].includes(errorCode(error) ?? '')) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+async function findNewest(
+  deps: InspectDeps,
+  pick: Extract<BackupPick, { readonly kind: 'newest' }>,
+  signal: AbortSignal,
+): Promise<Found | undefined> {
+  try {
+    const { history, revision, routes, remark } = await planSource(deps, pick, Date.now(), signal);
+    const { manifest } = routes[0]?.snapshot ?? {};
+    const { takeover } = history;
+    const takenOver =
+      takeover &&
+      `Another restore took over from this backup history at ${takeover.time}, so its cluster can have newer data.`;
+    return (
+      manifest && {
+        manifest,
+        selection: { history: history.id, snapshot: manifest.stored.name, revision: Number(revision) },
+        newestMs: rangesOf(history).at(-1)?.last.timeMs ?? 0,
+        remarks: [remark ?? [], takenOver ?? []].flat(),
+      }
+    );
+  } catch (error) {
+    const isLatest = (pick.untilMs ?? pick.untilRevision) === undefined;
+    if (
+      !deps.toleratesGaps ||
+      !isLatest ||
+      !['POINT_MISSING', 'BACKUP_DAMAGED'].includes(errorCode(error) ?? '')
+    ) {
+      throw error;
+    }
+    const { histories } = await readCatalog(deps.store, pick.folder, signal);
+    const history = selectHistory(histories, {
+      ...pick,
+      place: deps.store.place,
+      target: { kind: 'latest' },
+    });
+    const untilRevision = Number(rangesOf(history).at(-1)?.last.revision ?? 0);
+    if (untilRevision === 0) {
+      throw error;
+    }
+    const found = await findNewest(deps, { ...pick, history: history.id, untilRevision }, signal);
+    const gap = `Objects after revision ${untilRevision} are missing or damaged, so later writes cannot be restored. If the bucket is a replica, they may still arrive.`;
+    return found && { ...found, hasGap: true, remarks: [...found.remarks, gap] };
+  }
+}

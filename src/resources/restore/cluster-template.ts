@@ -1,0 +1,51 @@
+/** Derives the spec of a restored cluster from the spec of the original, which is untrusted if it comes from a store. */
+import { ETCD_CLUSTER_SCHEMA } from '../../api/generated/etcd-cluster-schema.ts';
+import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
+import type { PassThrough } from '../../api/types/kubernetes.ts';
+import { findSchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
+import { findPatchFault, strategicMerge } from '../strategic-merge.ts';
+
+/** Removes the fields that request an operation on the original, or that would keep a new cluster from starting. */
+export function templateOf(original: EtcdClusterSpec): EtcdClusterSpec {
+  const { recovery: _recovery, migration: _migration, pause: _pause, size, ...spec } = original;
+  return { ...spec, ...(size ? { size } : {}) };
+}
+
+/** Returns the spec of the new cluster, or a clause that says why it is invalid. The API server checks the rules. */
+export function mergeTemplate(
+  stored: PassThrough = {},
+  overrides: PassThrough = {},
+): EtcdClusterSpec | string {
+  const patchFault = findPatchFault(overrides, new Map());
+  if (patchFault !== undefined) {
+    return patchFault;
+  }
+  const spec = strategicMerge({ ...templateOf(stored) }, overrides, new Map());
+  const fault = findSchemaFault(ETCD_CLUSTER_SCHEMA, spec, 'spec');
+  if (fault !== undefined) {
+    return `${fault.field} ${fault.message}`;
+  }
+  if (spec['migration'] !== undefined) {
+    return 'spec.migration cannot be combined with a restore';
+  }
+  const unknown = findUnknownField(spec, 'spec');
+  return unknown === undefined
+    ? spec
+    : `${JSON.stringify(unknown.slice(0, 200))} is not a field of an EtcdCluster in this release`;
+}
+
+/** The API server would drop a misspelled field, or a field of a newer release, without an error. */
+function findUnknownField(value: unknown, path: string): string | undefined {
+  const isKnown = (each: string): boolean => Object.hasOwn(ETCD_CLUSTER_SCHEMA, each);
+  if (!isKnown(path)) {
+    return path;
+  }
+  const hasFields =
+    Object.keys(ETCD_CLUSTER_SCHEMA).some((each) => each.startsWith(`${path}.`)) && !isKnown(`${path}.*`);
+  const children = Array.isArray(value)
+    ? value.map((item) => [`${path}[]`, item] as const)
+    : Object.entries(hasFields ? Object(value) : {}).map(
+        ([name, field]) => [`${path}.${name}`, field] as const,
+      );
+  return children.map(([at, child]) => findUnknownField(child, at)).find((each) => each !== undefined);
+}
