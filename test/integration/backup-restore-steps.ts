@@ -101,9 +101,9 @@ async function rehearse(driver: Driver): Promise<void> {
   await driver.make('EtcdRestore', 'yearly', { ...spec, schedule: '@yearly' });
   const first = await driver.until(API, 'etcdrestores', 'yearly-');
   const { ownerReferences } = Object(valueAt(await driver.read('EtcdRestore', first), 'metadata'));
-  await driver.make('EtcdRestore', 'yearly-next', spec, { ownerReferences });
+  await driver.make('EtcdRestore', 'yearly-z', spec, { ownerReferences });
   const job = { reason: 'BackupMissing', message: 'There is none.', isError: true, isPermanent: true };
-  for (const name of [first, 'yearly-next']) {
+  for (const name of [first, 'yearly-z']) {
     await driver.until(BATCH, 'jobs', `${name}-restore`);
     await driver.setStatus('EtcdRestore', name, { job });
   }

@@ -67,7 +67,10 @@ export async function runRestoreJob(
   try {
     if (config.stage === 'inspect') {
       await report({ job: INSPECTING });
-      await report(await readBackupForCluster(config, signal), 'quorate-inspect');
+      const inspected = await readBackupForCluster(config, signal);
+      // The report must not count as progress of the next Job.
+      await report({});
+      await report(inspected, 'quorate-inspect');
       return;
     }
     const before = await report({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING });

@@ -59,7 +59,7 @@ async function reconcileSchedule(
   const dueMs =
     newest && (nextRunMs(schedule.spec.schedule ?? '', undefined, newest.createdAtMs) ?? Infinity);
   const isDue = !isRunning && (dueMs ?? 0) <= nowMs && schedule.invalid === undefined;
-  const refusal = isDue ? await startRun(deps, schedule, dueMs ?? schedule.createdAtMs, signal) : undefined;
+  const refusal = isDue ? await startRun(deps, schedule, (newest ?? schedule).uid, signal) : undefined;
   const desired = refusal ?? scheduleStatusOf(schedule, runs, nowMs);
   await writeStatus(deps, schedule, desired && { rehearsal: schedule.status.rehearsal, ...desired }, signal);
   for (const { namespace, name, uid } of runs.filter(isFinished).slice(0, -1)) {
@@ -71,17 +71,17 @@ async function reconcileSchedule(
   return isDue || isRunning ? RETRY_MS : (dueMs ?? Infinity) - nowMs;
 }
 
-/** The name follows from the due time, so a stale cache cannot start a run twice. Returns the status for a failure. */
+/** The name follows from the previous run, so a stale cache cannot start a run twice. Returns the status for a failure. */
 async function startRun(
   { records }: RestoreDeps,
   { name, namespace, uid, spec: { schedule: _, ...spec } }: CachedRestore,
-  dueMs: number,
+  previousUid: string,
   signal: AbortSignal,
 ): Promise<DesiredRestoreStatus | undefined> {
   const { apiVersion, kind } = ETCD_RESTORE;
   const run = {
     metadata: {
-      name: uniqueNameEndingWith(name, `-${Math.floor(dueMs / 1_000)}`),
+      name: uniqueNameEndingWith(name, `-${previousUid.slice(0, 8)}`),
       namespace,
       ownerReferences: [{ apiVersion, kind, name, uid, controller: true }],
     },
@@ -98,7 +98,7 @@ async function startRun(
 }
 
 /** Returns undefined if the status should not change. */
-export function scheduleStatusOf(
+function scheduleStatusOf(
   { invalid, status }: CachedRestore,
   runs: readonly CachedRestore[],
   nowMs: number,
