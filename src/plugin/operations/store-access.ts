@@ -46,7 +46,9 @@ export async function resolveStoreAccess(
     );
   }
   const usesEnvironment = (options.credentialsSecret ?? options.serviceAccount) === undefined;
-  const ca = bucket.kind === 's3' ? await readText(env['AWS_CA_BUNDLE']) : undefined;
+  const isPrivate = bucket.kind === 's3' && bucket.endpoint?.startsWith('https:') === true;
+  const ca =
+    isPrivate && options.credentialsSecret === undefined ? await readText(env['AWS_CA_BUNDLE']) : undefined;
   const given = withoutEmpty({
     ...(usesEnvironment && (await credentialsOf(bucket))),
     'ca.crt': ca,
@@ -56,7 +58,9 @@ export async function resolveStoreAccess(
   const digest = createHash('sha256').update(JSON.stringify(given)).digest('hex').slice(0, 8);
   const own = nameEndingWith(cluster, `-store-${digest}`);
   const keySecret = options.keyFile === undefined ? options.keySecret : own;
-  const store = storeOf(bucket, usesEnvironment ? own : options.credentialsSecret, ca && own);
+  const named = options.credentialsSecret && (await findSecret(access, options.credentialsSecret, signal));
+  const caSecret = isPrivate && named && named.has('ca.crt') ? options.credentialsSecret : ca && own;
+  const store = storeOf(bucket, usesEnvironment ? own : options.credentialsSecret, caSecret);
   const encryption = keySecret === undefined ? undefined : { keySecret: { name: keySecret } };
   const existing = secretSourcesOf(store, encryption).filter(({ secret }) => secret !== own);
   const values: Secrets = { ...given, ...(await readValues(access, existing, signal)) };
@@ -134,17 +138,22 @@ async function readValues(
 ): Promise<Secrets> {
   const values: Record<string, string> = {};
   for (const [name, group] of Map.groupBy(sources, ({ secret }) => secret)) {
-    const secret = await checkedApi(access, signal).find(SECRET, { namespace: access.namespace, name });
+    const secret = await findSecret(access, name, signal);
     for (const { file, keys } of group) {
       Object.assign(
         values,
-        withoutEmpty({ [file]: keys.map((key) => secret && dataIn(secret).get(key)?.trim()).find(Boolean) }),
+        withoutEmpty({ [file]: keys.map((key) => secret?.get(key)?.trim()).find(Boolean) }),
       );
     }
   }
   // A missing value must not fall back to the credentials of this machine.
   requireSecrets(sources, values);
   return values;
+}
+
+async function findSecret(access: Access, name: string, signal: AbortSignal) {
+  const secret = await checkedApi(access, signal).find(SECRET, { namespace: access.namespace, name });
+  return secret && dataIn(secret);
 }
 
 async function readText(path: string | undefined): Promise<string | undefined> {

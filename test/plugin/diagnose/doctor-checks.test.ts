@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { type Finding, runDoctorChecks } from '../../../src/plugin/diagnose/doctor-checks.ts';
+import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 import { aCondition, anExamination, anInspectedPod, NOW_MS } from '../../support/examination-fixture.ts';
 
 const PROGRAMS = { program: 'kubectl etcd', kubectl: 'kubectl' };
@@ -64,6 +65,28 @@ describe('doctor', () => {
       assert.notEqual(finding(about, {})?.verdict, verdict);
     });
   }
+
+  it('lists the Secrets that the backups do not hold', () => {
+    const spec = { security: { tls: {}, auth: { enabled: true } } };
+    const backupsWith = (secrets: readonly string[]) => [
+      readBackup({
+        metadata: { name: 'nightly', uid: 'u', resourceVersion: '1' },
+        spec: {
+          clusterName: 'demo',
+          schedule: '@daily',
+          storageType: 'S3',
+          s3: { bucket: 'far', credentialsSecret: { name: 's3' } },
+          encryption: { keySecret: { name: 'key' } },
+        },
+        status: { storedSpec: { secrets } },
+      }),
+    ];
+    const exposed = finding('Secrets', { spec, backups: backupsWith([]) });
+    assert.match(`${exposed?.verdict} ${exposed?.message}`, /^warning .*: s3, key, demo-ca, demo-root$/);
+    assert.match(exposed?.remedy ?? '', /patch etcdbackup nightly .*"includeSecrets":true/);
+    const covered = finding('Secrets', { spec, backups: backupsWith(['demo-ca', 'demo-root']) });
+    assert.match(`${covered?.verdict} ${covered?.message}`, /^good .*: s3, key$/);
+  });
 
   it('finds a database that outgrows the memory limit, and suggests a sufficient limit', () => {
     for (const gibibytes of [0.8, 1, 7]) {
