@@ -46,9 +46,7 @@ export async function resolveStoreAccess(
     );
   }
   const usesEnvironment = (options.credentialsSecret ?? options.serviceAccount) === undefined;
-  const isPrivate = bucket.kind === 's3' && bucket.endpoint?.startsWith('https:') === true;
-  const ca =
-    isPrivate && options.credentialsSecret === undefined ? await readText(env['AWS_CA_BUNDLE']) : undefined;
+  const { ca, caSecret } = await findCa(access, bucket, options.credentialsSecret, signal);
   const given = withoutEmpty({
     ...(usesEnvironment && (await credentialsOf(bucket))),
     'ca.crt': ca,
@@ -58,9 +56,7 @@ export async function resolveStoreAccess(
   const digest = createHash('sha256').update(JSON.stringify(given)).digest('hex').slice(0, 8);
   const own = nameEndingWith(cluster, `-store-${digest}`);
   const keySecret = options.keyFile === undefined ? options.keySecret : own;
-  const named = options.credentialsSecret && (await findSecret(access, options.credentialsSecret, signal));
-  const caSecret = isPrivate && named && named.has('ca.crt') ? options.credentialsSecret : ca && own;
-  const store = storeOf(bucket, usesEnvironment ? own : options.credentialsSecret, caSecret);
+  const store = storeOf(bucket, usesEnvironment ? own : options.credentialsSecret, caSecret ?? (ca && own));
   const encryption = keySecret === undefined ? undefined : { keySecret: { name: keySecret } };
   const existing = secretSourcesOf(store, encryption).filter(({ secret }) => secret !== own);
   const values: Secrets = { ...given, ...(await readValues(access, existing, signal)) };
@@ -80,6 +76,22 @@ export async function resolveStoreAccess(
 }
 
 type Bucket = Exclude<StoreSettings, { readonly kind: 'folder' }>;
+
+/** Returns the CA of a private S3 endpoint, or the name of the existing Secret that has it. */
+async function findCa(
+  access: Access,
+  { kind, endpoint }: Bucket,
+  secret: string | undefined,
+  signal: AbortSignal,
+): Promise<{ readonly ca?: string | undefined; readonly caSecret?: string }> {
+  if (kind !== 's3' || !endpoint?.startsWith('https:')) {
+    return {};
+  }
+  if (secret === undefined) {
+    return { ca: await readText(process.env['AWS_CA_BUNDLE']) };
+  }
+  return (await findSecret(access, secret, signal))?.has('ca.crt') ? { caSecret: secret } : {};
+}
 
 async function credentialsOf(bucket: Bucket): Promise<Secrets> {
   const { env } = process;
