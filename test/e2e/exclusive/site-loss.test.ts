@@ -12,7 +12,7 @@ import { createRealApiClient, type RealApiClient, valueAt } from '../../support/
 import { e2eTest } from '../support/e2e-test.ts';
 import { createKubectl, type Kubectl } from '../support/kubectl.ts';
 import { openPage } from '../support/manual-page.ts';
-import { KUBE, startClientAddress, startCluster, startSharedStore } from '../support/second-site.ts';
+import { KUBE, startCluster, startForwarder, startSharedStore } from '../support/second-site.ts';
 import { manifestOf } from '../support/test-cluster.ts';
 import type { Testbed } from '../support/testbed.ts';
 
@@ -164,15 +164,16 @@ async function openSites(testbed: Testbed) {
   const [store, first, address] = [
     await startSharedStore(testbed),
     await startCluster(testbed),
-    await startClientAddress(testbed),
+    await startForwarder(testbed, '127.0.0.1', 2379),
   ];
   const facts = { ...testbed.facts, kubectl: join(kubernetesBinDirectory(), 'kubectl') };
   const page = openPage({ ...testbed, facts }, 'how-to/site-loss.md', 'Set the variables');
-  const siteOf = (kubectl: Kubectl, KUBECONFIG: string, storageClassName: string) => ({
+  const siteOf = (kubectl: Kubectl, KUBECONFIG: string, storageClassName: string, endpoint: string) => ({
     kubectl,
     run: async (heading: string, more = {}) => {
       const variables = {
         ...store.writer,
+        'export AWS_ENDPOINT_URL': endpoint,
         KUBECONFIG,
         OVERRIDES: JSON.stringify({ storage: { storageClassName } }),
         ...more,
@@ -181,13 +182,17 @@ async function openSites(testbed: Testbed) {
     },
     activate: async () => address.pointTo(await get(kubectl, `service/${NAME}-client`, '.spec.clusterIP')),
   });
-  const east = { ...first, ...siteOf(first.kubectl, first.kubeconfig, 'east') };
+  const east = {
+    ...first,
+    ...siteOf(first.kubectl, first.kubeconfig, 'east', await store.endpointFor(first.kubeconfig)),
+  };
+  const kubeconfig = process.env['KUBECONFIG'] ?? '';
   return {
     store,
     page,
     address,
     east,
-    west: siteOf(testbed.space.kubectl, process.env['KUBECONFIG'] ?? '', 'local'),
+    west: siteOf(testbed.space.kubectl, kubeconfig, 'local', await store.endpointFor(kubeconfig)),
   };
 }
 
@@ -216,7 +221,11 @@ e2eTest(
     const { signal, note, t } = testbed;
     const sites = await openSites(testbed);
     const { east, west, address, page } = sites;
-    const { etcdFlags, storedNames } = await createFirstCluster(testbed, east.kubectl, address.url);
+    const { etcdFlags, storedNames } = await createFirstCluster(
+      testbed,
+      east.kubectl,
+      `https://${address.address}`,
+    );
     await east.activate();
     await using server = await startRealApiServer(signal, process.env, { etcdFlags });
     await using api = createRealApiClient(server);

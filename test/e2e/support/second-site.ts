@@ -1,4 +1,4 @@
-/** A second Kubernetes cluster, an object store that both clusters reach, and one address for their clients. */
+/** A second Kubernetes cluster, an object store that both clusters reach, and an address that follows the active site. */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,6 +12,7 @@ import { installOperator } from '../../../scripts/e2e/install-operator.ts';
 import { provideEtcd, provideImage } from '../../../scripts/e2e/load-images.ts';
 import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { VERSITYGW } from '../../../scripts/tools/go-tools.ts';
+import { findFreePort } from '../../../src/jobs/restore/etcd-process.ts';
 import { untilAccepted } from '../../contract/until-accepted.ts';
 import { certificatesBinding } from './certificates-binding.ts';
 import { createKubectl } from './kubectl.ts';
@@ -57,26 +58,21 @@ export async function startCluster({ t, facts, folder, space, signal }: Testbed)
 
 const WRITER = { accessKeyId: 'tester', secretAccessKey: 'tester-secret' };
 const READER = { accessKeyId: 'reader', secretAccessKey: 'reader-secret' };
-const PORT = 7071;
 
-/** Starts an S3 server at the address of the API server of this run, which is an address of this machine. */
-export async function startSharedStore({ t, folder, signal }: Testbed) {
-  const address =
-    /server: https:\/\/([\d.]+)/.exec(readFileSync(process.env['KUBECONFIG'] ?? '', 'utf8'))?.[1] ?? '';
-  const [program, root, endpoint] = [
-    await ensureGoTool(VERSITYGW),
-    join(folder, 's3'),
-    `http://${address}:${PORT}`,
-  ];
+/** Starts an S3 server on loopback. */
+export async function startSharedStore(testbed: Testbed) {
+  const { t, folder, signal } = testbed;
+  const [program, root, port] = [await ensureGoTool(VERSITYGW), join(folder, 's3'), await findFreePort()];
+  const [address, endpoint] = ['127.0.0.1', `http://127.0.0.1:${port}`];
   mkdirSync(join(root, 'etcd-backups'), { recursive: true });
   const identity = ['--access', WRITER.accessKeyId, '--secret', WRITER.secretAccessKey];
   const server = spawn(
     program,
-    ['--port', `${address}:${PORT}`, ...identity, '--iam-dir', folder, 'posix', root],
+    ['--port', `${address}:${port}`, ...identity, '--iam-dir', folder, 'posix', root],
     { stdio: 'ignore' },
   );
   t.after(() => void server.kill('SIGKILL'));
-  await untilAccepted(address, PORT, signal);
+  await untilAccepted(address, port, signal);
   const reader = ['--access', READER.accessKeyId, '--secret', READER.secretAccessKey, '--role', 'user'];
   await run(program, ['admin', ...identity, '--endpoint-url', endpoint, 'create-user', ...reader]);
   const client = new S3Client({ endpoint, credentials: WRITER, region: 'us-east-1', forcePathStyle: true });
@@ -90,7 +86,6 @@ export async function startSharedStore({ t, folder, signal }: Testbed) {
   };
   await allowReading('etcd-backups');
   const variablesOf = ({ accessKeyId, secretAccessKey }: typeof WRITER) => ({
-    'export AWS_ENDPOINT_URL': endpoint,
     'export AWS_REGION': 'us-east-1',
     'export AWS_ACCESS_KEY_ID': accessKeyId,
     'export AWS_SECRET_ACCESS_KEY': secretAccessKey,
@@ -98,6 +93,14 @@ export async function startSharedStore({ t, folder, signal }: Testbed) {
   return {
     writer: variablesOf(WRITER),
     reader: variablesOf(READER),
+    /** Returns the URL of the store for a cluster. Its Pods reach this machine only at the address of its API server. */
+    endpointFor: async (kubeconfig: string) => {
+      const [, host = assert.fail()] =
+        /server: "?https:\/\/([\d.]+)/.exec(readFileSync(kubeconfig, 'utf8')) ?? [];
+      const forwarder = await startForwarder(testbed, host, port);
+      forwarder.pointTo(address);
+      return `http://${forwarder.address}`;
+    },
     /** Copies the objects that `filter` accepts into a new bucket. */
     replicate: (bucket: string, filter: (path: string) => boolean) => {
       cpSync(join(root, 'etcd-backups'), join(root, bucket), { recursive: true, filter });
@@ -107,12 +110,12 @@ export async function startSharedStore({ t, folder, signal }: Testbed) {
   };
 }
 
-/** Forwards one address to the active site. Like a lost region, it does not answer while there is none. */
-export async function startClientAddress({ t }: Testbed) {
+/** Forwards connections to `port` of another host. Like a lost region, it does not answer while there is no host. */
+export async function startForwarder({ t }: Testbed, listenHost: string, port: number) {
   let host: string | undefined;
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
-    const pair = host === undefined ? [socket] : [socket, socket.pipe(connect(2379, host))];
+    const pair = host === undefined ? [socket] : [socket, socket.pipe(connect(port, host))];
     pair[1]?.pipe(socket);
     for (const each of pair) {
       sockets.add(each);
@@ -120,7 +123,7 @@ export async function startClientAddress({ t }: Testbed) {
         .on('error', () => undefined)
         .on('close', () => sockets.delete(each) && pair.map((other) => other.destroy()));
     }
-  }).listen(0, '127.0.0.1');
+  }).listen(0, listenHost);
   const pointTo = (next: string | undefined): void => {
     host = next;
     for (const socket of sockets) {
@@ -132,5 +135,5 @@ export async function startClientAddress({ t }: Testbed) {
     server.close();
   });
   await once(server, 'listening');
-  return { url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, pointTo };
+  return { address: `${listenHost}:${(server.address() as AddressInfo).port}`, pointTo };
 }
