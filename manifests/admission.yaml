@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:6a9a1265fbe925a2dc6eadbb2726fce1c458b9530603513b89efa1c1fe72c9be
+# Sources: sha256:cedf79364c81d45870284e244ea23ba48661be15acb77524965449be9d56685e
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

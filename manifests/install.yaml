@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:6a9a1265fbe925a2dc6eadbb2726fce1c458b9530603513b89efa1c1fe72c9be
+# Sources: sha256:cedf79364c81d45870284e244ea23ba48661be15acb77524965449be9d56685e
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -5453,8 +5453,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 restoreSecrets:
                   description: "Creates the Secrets that `includeSecrets` of the EtcdBackup has stored, so that clients keep
-                    their certificates and passwords. Existing Secrets are not changed. Requires `restoreType:
-                    New`. When absent: false."
+                    their certificates and passwords. Existing Secrets are not changed, and the restore waits
+                    while one has other values. Requires `restoreType: New`. When absent: false."
                   type: boolean
                 takeOver:
                   description: "Declares that the new cluster replaces the cluster that was backed up. Once the data is

@@ -1996,8 +1996,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 restoreSecrets:
                   description: "Creates the Secrets that `includeSecrets` of the EtcdBackup has stored, so that clients keep
-                    their certificates and passwords. Existing Secrets are not changed. Requires `restoreType:
-                    New`. When absent: false."
+                    their certificates and passwords. Existing Secrets are not changed, and the restore waits
+                    while one has other values. Requires `restoreType: New`. When absent: false."
                   type: boolean
                 takeOver:
                   description: "Declares that the new cluster replaces the cluster that was backed up. Once the data is

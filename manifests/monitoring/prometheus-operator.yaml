@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:6a9a1265fbe925a2dc6eadbb2726fce1c458b9530603513b89efa1c1fe72c9be
+# Sources: sha256:cedf79364c81d45870284e244ea23ba48661be15acb77524965449be9d56685e
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

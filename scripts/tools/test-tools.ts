@@ -44,7 +44,7 @@ type TestTool = {
 const root = join(import.meta.dirname, '..', '..');
 
 const TOOLS: readonly TestTool[] = [
-  goTool(VERSITYGW, 'test/{contract/*,e2e/*,e2e/!(unit)/*}'),
+  goTool(VERSITYGW, 'test/{contract/*,integration/stored-cluster.test.ts,e2e/*,e2e/!(unit)/*}'),
   goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
   goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*,e2e/exclusive/migrating.test.ts}'),
   goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),

@@ -13,7 +13,7 @@ import { NoBackupError } from './read-backup-manifest.ts';
 import { SKEW_MS_MAX } from './segment-runs.ts';
 
 /** Several histories match the request. The message lists them. */
-class HistoryAmbiguousError extends Error {
+export class HistoryAmbiguousError extends Error {
   readonly code = 'HISTORY_AMBIGUOUS';
 }
 

@@ -29,6 +29,7 @@ export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
     size: Math.min(desiredSizeOf(observed), statefulSet?.replicas ?? 0),
     isEphemeral: isEphemeral(observed),
     ...(migration === undefined || mayReplaceSource(observed, migration) ? {} : { belongsToSource: true }),
+    ...(observed.takeover && { isSuperseded: true }),
     members: pods.filter(({ deleting }) => !deleting).map((pod) => memberFactsOf(observed, pod)),
     quorum: quorumStateOf(observed),
     // Without a member list, the largest size that the cluster is known to have had is the safe guess.

@@ -1,4 +1,5 @@
 import { REVOKE_TAKEOVER_ANNOTATION } from '../api/annotations.ts';
+import type { Takeover } from '../api/types/backup-catalog.ts';
 import type { ObservedCluster, ObservedSchedule, TypedCluster } from '../resources/read/observed-cluster.ts';
 
 /**
@@ -9,14 +10,19 @@ export function withTakeover(
   cluster: TypedCluster,
   schedules: readonly ObservedSchedule[],
 ): Pick<ObservedCluster, 'cluster' | 'takeover'> {
-  const { metadata, spec, status } = cluster;
+  const { spec, status } = cluster;
   const takeover = [status?.takeover, ...schedules.map((each) => each.takeover)]
     .flatMap((each) => (each !== undefined && each.clusterID === status?.clusterID ? [each] : []))
     .toSorted((a, b) => a.time.localeCompare(b.time))
     .at(-1);
-  if (takeover === undefined || metadata.annotations?.[REVOKE_TAKEOVER_ANNOTATION] === takeover.time) {
+  if (takeover === undefined || isRevoked(cluster, takeover)) {
     return { cluster };
   }
   const stops = spec.onSuperseded === 'Stop' && spec.storage?.medium !== 'Ephemeral';
   return { takeover, cluster: stops ? { ...cluster, spec: { ...spec, size: 0 } } : cluster };
+}
+
+/** A revocation cancels all marks up to its time. */
+export function isRevoked({ metadata }: TypedCluster, { time }: Takeover): boolean {
+  return Date.parse(metadata.annotations?.[REVOKE_TAKEOVER_ANNOTATION] ?? '') >= Date.parse(time);
 }

@@ -93,3 +93,16 @@ it('finds the newest complete state in a replica that lacks a segment', async (t
   assert.equal(found?.selection?.revision, complete);
   assert.ok(found.hasGap && found.newestMs <= completeAtMs, 'the age is that of the restorable write');
 });
+
+it('restores the latest state of a cluster that was taken over only if its history is named', async () => {
+  const world = new BackupWorld();
+  await backUp(world, 'a1');
+  await mark(world, 'a1');
+  const deps = { store: world.store, key: undefined, toleratesGaps: true };
+  await assert.rejects(inspectBackup(deps, { kind: 'named', name: FOLDER }, NEVER), {
+    code: 'HISTORY_AMBIGUOUS',
+    message: /took over from the backup history a1/,
+  });
+  const named = await inspectBackup(deps, { kind: 'named', name: FOLDER, history: 'a1' }, NEVER);
+  assert.equal(named?.selection?.history, 'a1');
+});

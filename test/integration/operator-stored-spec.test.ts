@@ -13,6 +13,7 @@ import { setUpOperatorTestbed, startOperator } from './operator-fixture.ts';
 const testbed = setUpOperatorTestbed();
 const KEY = Buffer.alloc(32, 'k');
 const BATCH = '/apis/batch/v1';
+const ANSWERED = 'etcd.etcd.io/authority-answered';
 const users = ['stored', 'existing'].map((name) => ({ name, passwordSecret: { name } }));
 const SECURED = { size: 1, security: { tls: {}, auth: { enabled: true, users } } };
 
@@ -20,7 +21,7 @@ const SECURED = { size: 1, security: { tls: {}, auth: { enabled: true, users } }
 async function restoreWith(
   t: TestContext,
   fields: Partial<EtcdRestoreSpec>,
-  clusterSpec: object,
+  clusterSpec: object | undefined,
   ids: readonly string[] = [],
 ) {
   const namespace = await testbed.namespace();
@@ -30,16 +31,19 @@ async function restoreWith(
   const secrets = `/api/v1/namespaces/${namespace}/secrets`;
   await client.send('POST', secrets, {
     metadata: { name: 'existing' },
-    stringData: { password: 'mine', key: KEY.toString('base64') },
+    stringData: { password: 'mine' },
   });
-  const encryption = { keySecret: { name: 'existing' } };
+  await client.send('POST', secrets, {
+    metadata: { name: 'key' },
+    stringData: { key: KEY.toString('base64') },
+  });
+  const encryption = { keySecret: { name: 'key' } };
   const source = { storageType: 'Local', local: { claimName: 'shelf' }, path: 'a/b/', encryption } as const;
   await driver.make('EtcdRestore', 'one', { clusterName: 'copy', source, ...fields });
   await driver.until(BATCH, 'jobs', 'one-restore');
-  const document = {
-    format: 1,
-    secrets: Object.fromEntries(ids.map((id) => [id, { password: btoa(`of ${id}`) }])),
-  };
+  const annotations = { [ANSWERED]: 'last year', 'example.com/replicate-to': 'kube-system' };
+  const entryOf = (id: string) => [id, { data: { password: btoa(`of ${id}`) }, annotations }];
+  const document = { format: 1, secrets: Object.fromEntries(ids.map(entryOf)) };
   const sealed = await buffer(encryptStream(streamOf([Buffer.from(JSON.stringify(document))]), KEY));
   await driver.setStatus('EtcdRestore', 'one', {
     backup: { clusterSpec, encryptedSecrets: sealed.toString('base64') },
@@ -47,6 +51,7 @@ async function restoreWith(
   return {
     driver,
     secret: async (name: string) => (await client.send('GET', `${secrets}/${name}`)).body,
+    removeSecret: (name: string) => client.send('DELETE', `${secrets}/${name}`),
     untilPhase: async (phase: string) => {
       await driver.until(API, 'etcdrestores', 'one', (each) => valueAt(each, 'status.phase') === phase);
       assert.equal(valueAt(await driver.read('EtcdCluster', 'copy'), 'code'), 404);
@@ -57,7 +62,7 @@ async function restoreWith(
 }
 
 it('creates the cluster from the stored spec, and only the Secrets that it needs and that do not exist', async (t) => {
-  const ids = ['root', 'secret/stored', 'secret/existing', 'secret/unrelated'];
+  const ids = ['root', 'secret/stored', 'secret/unrelated'];
   const { driver, secret } = await restoreWith(
     t,
     { restoreSecrets: true, clusterOverrides: { size: 3 } },
@@ -82,6 +87,33 @@ it('creates the cluster from the stored spec, and only the Secrets that it needs
   );
   assert.deepEqual(passwords, ['of root', 'of secret/stored', 'mine']);
   assert.equal(valueAt(await secret('unrelated'), 'code'), 404);
+  assert.deepEqual(valueAt(await secret('copy-root'), 'metadata.annotations'), { [ANSWERED]: 'last year' });
+});
+
+it('waits while a Secret has other values than the backup, and never changes it', async (t) => {
+  const { driver, secret, removeSecret } = await restoreWith(t, { restoreSecrets: true }, SECURED, [
+    'secret/existing',
+  ]);
+  await driver.until(API, 'etcdrestores', 'one', (each) =>
+    /other values than the backup: existing\./.test(JSON.stringify(each)),
+  );
+  assert.equal(valueAt(await secret('existing'), 'data.password'), btoa('mine'));
+  await removeSecret('existing');
+  await driver.until(API, 'etcdclusters', 'copy');
+  assert.equal(valueAt(await secret('existing'), 'data.password'), btoa('of secret/existing'));
+});
+
+it('does not take over with the default spec', async (t) => {
+  const { untilPhase } = await restoreWith(t, { takeOver: true }, undefined);
+  assert.match(await untilPhase('Failed'), /^SpecInvalid: No spec is stored/);
+});
+
+it('a rehearsal with restoreSecrets fails if the CA is not stored', async (t) => {
+  const { untilPhase } = await restoreWith(t, { dryRun: true, restoreSecrets: true }, SECURED, [
+    'root',
+    'secret/stored',
+  ]);
+  assert.match(await untilPhase('Failed'), /^SecretsUnusable: .*: copy-ca\./);
 });
 
 for (const dryRun of [false, true]) {
@@ -99,7 +131,7 @@ for (const dryRun of [false, true]) {
 
 it('a rehearsal names a Secret that the cluster would lack', async (t) => {
   const { untilPhase } = await restoreWith(t, { dryRun: true }, SECURED);
-  assert.match(await untilPhase('Failed'), /^SecretsUnusable: .* do not exist here: stored\./);
+  assert.match(await untilPhase('Failed'), /^SecretsUnusable: .* neither stored nor here: stored\./);
 });
 
 for (const [maxDataAge, phase] of [
@@ -111,7 +143,7 @@ for (const [maxDataAge, phase] of [
       t,
       { dryRun: true, restoreSecrets: true, maxDataAge },
       SECURED,
-      ['secret/stored'],
+      ['ca', 'root', 'secret/stored'],
     );
     await driver.until(BATCH, 'jobs', 'one-restore', (each) => JSON.stringify(each).includes('"rehearse"'));
     const rehearsal = { time: '2026-03-01T12:00:00Z', revision: 7, dataAgeSeconds: 90, durationSeconds: 12 };

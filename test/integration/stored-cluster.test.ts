@@ -23,6 +23,7 @@ import { NAMESPACE, setUpPluginTestbed } from './plugin-fixture.ts';
 
 const testbed = setUpPluginTestbed();
 const SECRETS = '/api/v1/namespaces/team/secrets';
+const ROTATION = { 'etcd.etcd.io/authority-answered': 'last year' };
 const SPEC = {
   size: 5,
   storage: { storageClassName: 'east' },
@@ -48,7 +49,10 @@ async function aBackedUpCluster(t: TestContext) {
   const labels = { [CLUSTER_LABEL]: 'demo', 'app.kubernetes.io/managed-by': MANAGED_BY };
   for (const secret of [
     { metadata: { name: 'demo-ca' }, stringData: { 'tls.key': 'of another owner' } },
-    { metadata: { name: 'demo-ca-quorate', labels }, stringData: { 'tls.key': 'own' } },
+    {
+      metadata: { name: 'demo-ca-quorate', labels, annotations: { ...ROTATION, other: 'x' } },
+      stringData: { 'tls.key': 'own' },
+    },
     { metadata: { name: 'shared' }, stringData: { password: 'app', unrelated: 'of another application' } },
   ]) {
     await client.send('POST', SECRETS, secret);
@@ -67,7 +71,7 @@ async function aBackedUpCluster(t: TestContext) {
   const { logger } = captureLog();
   const apiOf = (fieldManager: string) => createHttpObjectApi({ transport, fieldManager });
   const writerOf = (_: unknown, owner: string) =>
-    new StatusWriter({
+    new StatusWriter<object>({
       api: apiOf(owner),
       type: ETCD_BACKUP,
       object: { name: 'nightly', namespace: 'team', uid: backup.uid },
@@ -99,7 +103,10 @@ async function aBackedUpCluster(t: TestContext) {
 
 it('a bucket holds what the plugin needs to plan a restore', async (t) => {
   const { s3, store, key, sync, place } = await aBackedUpCluster(t);
-  const secrets = { ca: { 'tls.key': btoa('own') }, 'secret/shared': { password: btoa('app') } };
+  const secrets = {
+    ca: { data: { 'tls.key': btoa('own') }, annotations: ROTATION },
+    'secret/shared': { data: { password: btoa('app') } },
+  };
 
   await t.test(
     'only the values that the cluster uses are stored, and they outlive their Secret',
@@ -141,6 +148,7 @@ it('a bucket holds what the plugin needs to plan a restore', async (t) => {
       '--from=s3://backups',
       '--credentials-secret=access',
       '--dry-run',
+      '--history=a1',
       ...flags,
     );
 
@@ -168,12 +176,19 @@ it('a bucket holds what the plugin needs to plan a restore', async (t) => {
 
   await t.test('the plan lists the Secrets that are not restored', async () => {
     const { stdout } = await restore('--key-secret=access', '--no-secrets');
-    assert.match(stdout, /need new credentials: copy-ca, copy-root\.\n.*Create them first: shared\./);
+    assert.match(
+      stdout,
+      /need new credentials.*caSecret.*: copy-ca, copy-root\.\n.*Create them first: shared\./,
+    );
   });
 
   await t.test('a mistake is named before anything is created', async () => {
     for (const [flags, expected] of [
       [[], /is encrypted with key \w+, but no key was provided/],
+      [
+        ['--key-secret=access', '--take-over'],
+        /has no directory for a cluster named copy\. Select one with --backup: "team\/demo\/"/,
+      ],
       [['--key-secret=none'], /the Secret none does not exist/],
       [['--key-secret=access', '--overrides={sise: 3}'], /"spec.sise" is not a field/],
       [['--key-secret=access', '--overrides=size=3'], /--overrides must be a map/],

@@ -86,7 +86,7 @@ export interface EtcdRestoreSpec {
   readonly clusterOverrides?: PassThrough;
   /**
    * Creates the Secrets that `includeSecrets` of the EtcdBackup has stored, so that clients keep their certificates and
-   * passwords. Existing Secrets are not changed. Requires `restoreType: New`.
+   * passwords. Existing Secrets are not changed, and the restore waits while one has other values. Requires `restoreType: New`.
    * @assumed false
    */
   readonly restoreSecrets?: boolean;

@@ -22,8 +22,14 @@ const ENCRYPTION_BYTES_MAX = 1024;
 
 const SCHEMAS = {
   spec: v.record(v.string(), v.unknown()),
-  /** The data of each Secret, in base64, by the ID from `clientSecretsOf`. */
-  secrets: v.record(v.string(), v.record(v.string(), v.pipe(v.string(), v.base64()))),
+  /** The Secrets, by the ID from `clientSecretsOf`. */
+  secrets: v.record(
+    v.string(),
+    v.object({
+      data: v.record(v.string(), v.pipe(v.string(), v.base64())),
+      annotations: v.exactOptional(v.record(v.string(), v.string())),
+    }),
+  ),
 };
 
 type Kind = keyof typeof SCHEMAS;

@@ -3,12 +3,16 @@
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
-import { REVOKE_TAKEOVER_ANNOTATION } from '../../api/annotations.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus, StoredSpecStatus } from '../../api/types/etcd-backup.ts';
 import { findTakeover, writeTakeover } from '../../backup-catalog/takeover-marks.ts';
+import { isRevoked } from '../../cluster/takeover.ts';
 import { type BackupJobConfig, STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
-import { type ClientSecret, clientSecretsOf } from '../../resources/backup/client-secrets.ts';
+import {
+  type ClientSecret,
+  clientSecretsOf,
+  rotationAnnotationsOf,
+} from '../../resources/backup/client-secrets.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
 import { alternateSecretName } from '../../resources/object-names.ts';
@@ -94,8 +98,7 @@ export class ClusterSync {
     if (takeover === undefined) {
       return {};
     }
-    const revoked = (await this.#readCluster()).metadata.annotations?.[REVOKE_TAKEOVER_ANNOTATION];
-    if (revoked !== takeover.time) {
+    if (!isRevoked(await this.#readCluster(), takeover)) {
       return { takeover };
     }
     const author = `EtcdCluster ${backup.namespace}/${cluster.name}`;
@@ -144,7 +147,10 @@ export class ClusterSync {
           data.length > 0 &&
           (keys !== undefined || isManagedForCluster(secret, this.#deps.config.cluster.name))
         ) {
-          found[id] ??= Object.fromEntries(data);
+          found[id] ??= {
+            data: Object.fromEntries(data),
+            ...rotationAnnotationsOf(secret.metadata.annotations),
+          };
         }
       }
     }

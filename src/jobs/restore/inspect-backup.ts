@@ -1,11 +1,12 @@
 /** Finds out, without downloading the data, what a restore into a new cluster would get. The plugin uses this too. */
 
 import { BACKUP_EXTENSIONS, locateSnapshot, MANIFEST_EXTENSION } from '../../backup-catalog/backup-names.ts';
+import type { History } from '../../backup-catalog/backup-revision-history.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { readManifest } from '../../backup-catalog/read-backup-manifest.ts';
 import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
-import { selectHistory } from '../../backup-catalog/select-history-to-restore.ts';
+import { HistoryAmbiguousError, selectHistory } from '../../backup-catalog/select-history-to-restore.ts';
 import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { errorCode } from '../../runtime/error-text.ts';
@@ -76,23 +77,22 @@ async function findNewest(
   pick: Extract<BackupPick, { readonly kind: 'newest' }>,
   signal: AbortSignal,
 ): Promise<Found | undefined> {
+  const isLatest = (pick.untilMs ?? pick.untilRevision) === undefined;
   try {
     const { history, revision, routes, remark } = await planSource(deps, pick, Date.now(), signal);
     const { manifest } = routes[0]?.snapshot ?? {};
-    const { takeover } = history;
-    const takenOver =
-      takeover &&
-      `Another restore took over from this backup history at ${takeover.time}, so its cluster can have newer data.`;
+    if (isLatest) {
+      refuseSuperseded(history, pick);
+    }
     return (
       manifest && {
         manifest,
         selection: { history: history.id, snapshot: manifest.stored.name, revision: Number(revision) },
         newestMs: rangesOf(history).at(-1)?.last.timeMs ?? 0,
-        remarks: [remark ?? [], takenOver ?? []].flat(),
+        remarks: remark === undefined ? [] : [remark],
       }
     );
   } catch (error) {
-    const isLatest = (pick.untilMs ?? pick.untilRevision) === undefined;
     if (
       !deps.toleratesGaps ||
       !isLatest ||
@@ -106,6 +106,7 @@ async function findNewest(
       place: deps.store.place,
       target: { kind: 'latest' },
     });
+    refuseSuperseded(history, pick);
     const untilRevision = Number(rangesOf(history).at(-1)?.last.revision ?? 0);
     if (untilRevision === 0) {
       throw error;
@@ -113,5 +114,14 @@ async function findNewest(
     const found = await findNewest(deps, { ...pick, history: history.id, untilRevision }, signal);
     const gap = `Objects after revision ${untilRevision} are missing or damaged, so later writes cannot be restored. If the bucket is a replica, they may still arrive.`;
     return found && { ...found, hasGap: true, remarks: [...found.remarks, gap] };
+  }
+}
+
+/** The successor has newer data, but its backups can be in another directory or store. */
+function refuseSuperseded({ id, takeover }: History, { history }: BackupPick): void {
+  if (takeover !== undefined && history === undefined) {
+    throw new HistoryAmbiguousError(
+      `a restore took over from the backup history ${id} at ${takeover.time}, and this directory has no backups of the cluster that it created. Restore from the directory or bucket of that cluster, or accept the loss of its writes by selecting the history ${id}`,
+    );
   }
 }

@@ -9,7 +9,6 @@ import { takeoverDirectoryOf, writeTakeover } from '../../backup-catalog/takeove
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import { streamOf } from '../../runtime/byte-stream.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import { timestampOf } from '../../runtime/timestamp.ts';
 import { inspectBackup } from './inspect-backup.ts';
 import { openRestoreStore, type PreparedCopy } from './prepare-data-to-serve.ts';
 
@@ -41,7 +40,7 @@ export async function readBackupForCluster(
       'the backup has no Secrets that the encryption key can read; only an EtcdBackup with includeSecrets stores them',
     );
   }
-  if (config.takesOver) {
+  if (config.takeoverTime !== undefined) {
     if (found?.folder === undefined) {
       throw new TakeoverError(
         'the path names no backup in the directory of a backup history, so no cluster would find the mark',
@@ -84,6 +83,7 @@ async function checkWritable(store: BackupStore, name: string, signal: AbortSign
 export async function takeOver(
   config: RestoreJobConfig,
   { manifest, revision }: PreparedCopy,
+  time: string,
   signal: AbortSignal,
 ): Promise<void> {
   const { folder, id } = locateSnapshot(manifest?.stored.name ?? '') ?? {};
@@ -96,7 +96,6 @@ export async function takeOver(
     histories.some((each) => each.folder === folder && each.id === id),
   );
   const author = `EtcdRestore ${config.restore.namespace}/${config.restore.name}`;
-  const time = timestampOf(Date.now());
   for (const clusterID of new Set([manifest.cluster.id, lineage?.at(-1)?.clusterId ?? manifest.cluster.id])) {
     await writeTakeover(store, folder, { clusterID, time, revision }, author, signal);
   }

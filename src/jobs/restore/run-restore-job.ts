@@ -93,8 +93,8 @@ export async function runRestoreJob(
       await report({ job, rehearsal: dataAgeSeconds === undefined ? result : { ...result, dataAgeSeconds } });
       return;
     }
-    if (config.takesOver) {
-      await takeOver(config, copy, signal);
+    if (config.takeoverTime !== undefined) {
+      await takeOver(config, copy, config.takeoverTime, signal);
     }
     using served = await serve(config, copy, identity, environment);
     logger.info(

@@ -93,11 +93,16 @@ function objectionTo(
 function checkTarget(
   { expectedClusterId, isDryRun }: RestoreRequest,
   { isHistoryIncomplete }: RestoreRecord,
-  { stored: { formation }, cluster: { name, size, belongsToSource } }: RestoreFacts,
+  { stored: { formation }, cluster: { name, size, belongsToSource, isSuperseded } }: RestoreFacts,
 ): Objection | undefined {
   if (belongsToSource) {
     const message = `${name} is in a migration, and shares its data with the members of the source. Nothing was changed. Finish the migration first, or restore into a new cluster. If the quorum is lost, try again after a minute.`;
     return { reason: 'ClusterMigrating', message, isFinal: true };
+  }
+  if (isSuperseded && !isDryRun) {
+    // The restored data would have a new cluster ID, to which the mark does not apply.
+    const message = `Another cluster has taken over from ${name}. Nothing was changed. To fail back, delete ${name}, and restore into a new cluster with takeOver. To keep using ${name}, run the command in its condition Superseded first.`;
+    return { reason: 'ClusterSuperseded', message, isFinal: true };
   }
   if (formation.phase !== 'Formed') {
     return { reason: 'ClusterForming', message: `Waiting for ${name} to form before its data is replaced.` };

@@ -9,6 +9,7 @@ export const RESTORE_REASONS = [
   'ClusterForming',
   'ClusterHibernated',
   'ClusterMigrating',
+  'ClusterSuperseded',
   'BackupMissing',
   'MembersReady',
   'NobodyHeard',

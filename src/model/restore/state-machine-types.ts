@@ -69,6 +69,8 @@ export type ClusterFacts = {
   readonly isEphemeral: boolean;
   /** Set while the source of a live migration still serves the data, or has taken it back. */
   readonly belongsToSource?: true;
+  /** Set if a restore at another site has taken over. */
+  readonly isSuperseded?: true;
   /** Pods that are not being deleted. */
   readonly members: readonly MemberFacts[];
   /** `serving` and `lost` need evidence. `unclear` covers members that start, and Pods that may still serve. */

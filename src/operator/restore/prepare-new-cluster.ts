@@ -12,9 +12,9 @@ import { timeSpanMs } from '../../api/parse-duration.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { RehearsalResult } from '../../api/types/etcd-restore.ts';
 import type { RestoreReason } from '../../model/restore/restore-condition-reasons.ts';
-import { clientSecretsOf } from '../../resources/backup/client-secrets.ts';
+import { clientSecretsOf, GENERATED_SECRETS } from '../../resources/backup/client-secrets.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
-import { mergeTemplate } from '../../resources/restore/cluster-template.ts';
+import { mergeTemplate, NO_SPEC_FOR_TAKEOVER } from '../../resources/restore/cluster-template.ts';
 import type { ChosenBackup } from './choose-backup.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { type RestoreStage, resolveRestore } from './resolve-restore-job-inputs.ts';
@@ -52,6 +52,9 @@ export async function prepareNewCluster(context: Context): Promise<DesiredRestor
     const { podTemplate = null, jobPodTemplate = null } = clusterOverrides ?? {};
     const settings = clusterTemplate ?? mergeTemplate({}, { podTemplate, jobPodTemplate });
     return runJob(context, 'inspect', typeof settings === 'string' ? {} : settings);
+  }
+  if (spec.takeOver && (clusterTemplate ?? status.backup?.clusterSpec) === undefined) {
+    return failed('SpecInvalid', `${NO_SPEC_FOR_TAKEOVER} Set spec.clusterTemplate.`);
   }
   const template = clusterTemplate ?? mergeTemplate(status.backup?.clusterSpec, clusterOverrides);
   if (typeof template === 'string') {
@@ -165,7 +168,7 @@ function verdictOf(
 ): DesiredRestoreStatus {
   const age = dataAgeSeconds === undefined ? 'of unknown age' : `${dataAgeSeconds} s old`;
   const generated = clientSecretsOf(spec.clusterName, template).filter(({ keys }) => keys === undefined);
-  const lost = `Without restoreSecrets, clients need new credentials unless you create these Secrets first: ${generated.map(({ name }) => name).join(', ')}.`;
+  const lost = `restoreSecrets is not set. ${GENERATED_SECRETS}: ${generated.map(({ name }) => name).join(', ')}.`;
   const message = [
     `The newest restorable write was ${age}, and the restore took ${durationSeconds} s. No cluster was created.`,
     status.job?.message,

@@ -23,6 +23,7 @@ import {
   survivorPickOf,
 } from '../../resources/restore/restore-job-inputs.ts';
 import { specForVersion } from '../../resources/spec-for-version.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
 import type { ChosenBackup } from './choose-backup.ts';
@@ -114,7 +115,7 @@ function optionsOf({ spec, status, createdAtMs }: CachedRestore): ResolvedRestor
   return {
     ...(isRehearsal(spec) && { rehearsedSinceMs: createdAtMs }),
     ...(spec.restoreSecrets && { restoresSecrets: true }),
-    ...(spec.takeOver && { takesOver: true }),
+    ...(spec.takeOver && { takeoverTime: timestampOf(createdAtMs) }),
     ...(usesStoredSpec && { templateField: 'clusterOverrides' }),
   };
 }

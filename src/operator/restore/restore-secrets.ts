@@ -7,7 +7,11 @@ import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { type Content, openDocument } from '../../jobs/backup-format/cluster-documents.ts';
 import { parseBackupKey } from '../../jobs/backup-format/encryption-keys.ts';
-import { type ClientSecret, clientSecretsOf } from '../../resources/backup/client-secrets.ts';
+import {
+  type ClientSecret,
+  clientSecretsOf,
+  rotationAnnotationsOf,
+} from '../../resources/backup/client-secrets.ts';
 import { MANAGED_BY, selectorLabelsOf } from '../../resources/labels.ts';
 import { ownerReferenceOf } from '../../resources/object-metadata.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
@@ -24,47 +28,63 @@ type Context = {
 };
 
 /**
- * Creates the Secrets that do not exist. A rehearsal only checks that each Secret that the spec names exists or is
- * stored. Returns a sentence that describes a failure.
+ * Creates the Secrets that do not exist. A rehearsal only checks that each Secret exists or is stored. Returns a
+ * sentence that describes a failure.
  */
 export async function restoreSecrets(context: Context, spec: EtcdClusterSpec): Promise<string | undefined> {
-  const {
-    namespace,
-    spec: { clusterName, dryRun },
-  } = context.restore;
-  const missing: string[] = [];
+  const { namespace, spec: restore } = context.restore;
+  const names: Record<SecretState, string[]> = { available: [], missing: [], different: [] };
   try {
     const stored = await decrypt(context);
-    for (const secret of clientSecretsOf(clusterName, spec)) {
-      const isAvailable = await ensureSecret(context, secret, stored[secret.id]);
-      missing.push(...(isAvailable || secret.keys === undefined ? [] : [secret.name]));
+    for (const secret of clientSecretsOf(restore.clusterName, spec)) {
+      const state = await ensureSecret(context, secret, stored[secret.id]);
+      const isAccepted =
+        state === 'missing'
+          ? !restore.dryRun || (secret.keys === undefined && !restore.restoreSecrets)
+          : // Each site can have its own server certificate.
+            secret.name === spec.security?.tls?.certificateSecret;
+      names[isAccepted ? 'available' : state].push(secret.name);
     }
   } catch (error) {
     return error instanceof SecretsError && error.failure.kind === 'forbidden'
       ? `The operator may not manage Secrets in the namespace ${namespace}. Add it to the chart value certificateNamespaces.`
-      : `Failed to restore the Secrets of ${clusterName}: ${errorText(error)}.`;
+      : `Failed to restore the Secrets of ${restore.clusterName}: ${errorText(error)}.`;
   }
-  return dryRun && missing.length > 0
-    ? `The cluster needs Secrets that do not exist here: ${missing.join(', ')}. Create them, or use includeSecrets and restoreSecrets.`
+  if (names.different.length > 0) {
+    return `Clients could not connect, because Secrets here have other values than the backup: ${names.different.join(', ')}. Delete them to get the stored values. To use their values instead, restore with a spec that names copies of them.`;
+  }
+  return names.missing.length > 0
+    ? `The cluster needs Secrets that are neither stored nor here: ${names.missing.join(', ')}. Use includeSecrets and restoreSecrets, or create those that the spec names.`
     : undefined;
 }
 
-/** Returns whether the Secret exists or is stored. @throws SecretsError */
+type SecretState = 'available' | 'missing' | 'different';
+
+/** @throws SecretsError */
 async function ensureSecret(
   { deps: { records }, restore: { namespace, uid, spec }, signal }: Context,
   { name, keys }: ClientSecret,
-  data: Content<'secrets'>[string] | undefined,
-): Promise<boolean> {
+  stored: Content<'secrets'>[string] | undefined,
+): Promise<SecretState> {
   // No cluster has this UID, so the Secrets that a deleted cluster still owns count as absent.
   const own = new ClusterSecrets(records, { namespace, name: spec.clusterName, uid });
   const existing = await (keys ? readSecret(records, { namespace, name }, signal) : own.read(name, signal));
-  if (existing === undefined && data !== undefined && !spec.dryRun) {
+  if (stored === undefined) {
+    return existing === undefined ? 'missing' : 'available';
+  }
+  const { data, annotations } = stored;
+  if (existing !== undefined) {
+    const isSame = Object.entries(data).every(([key, value]) => Object(existing['data'])[key] === value);
+    return isSame ? 'available' : 'different';
+  }
+  if (!spec.dryRun) {
     const labels = keys
       ? {}
       : { ...selectorLabelsOf(spec.clusterName), 'app.kubernetes.io/managed-by': MANAGED_BY };
-    await own.write(undefined, { metadata: { namespace, name, labels }, type: 'Opaque', data }, signal);
+    const metadata = { namespace, name, labels, ...rotationAnnotationsOf(annotations) };
+    await own.write(undefined, { metadata, type: 'Opaque', data }, signal);
   }
-  return (existing ?? data) !== undefined;
+  return 'available';
 }
 
 async function decrypt({ deps, restore, backup, signal }: Context): Promise<Content<'secrets'>> {

@@ -18,6 +18,9 @@ export type DesiredRestoreStatus = Problem & {
   readonly rehearsal?: EtcdRestoreStatus['rehearsal'];
 };
 
+const MARK_REMAINS =
+  'If the takeover mark was written, it remains. The condition Superseded of the old cluster says how to revoke it.';
+
 /**
  * Returns the desired status, or undefined if the status should not change. `progress` belongs to the running restore.
  */
@@ -38,7 +41,14 @@ export function desiredRestoreStatusOf(
   const finished = record.history.find(({ uid }) => uid === restore.uid);
   if (finished !== undefined) {
     const { outcome, reason, message = 'The restore has finished.', data } = finished;
-    return { phase: outcome === 'Failed' ? 'Failed' : 'Completed', reason, message, data };
+    return outcome === 'Failed'
+      ? {
+          phase: 'Failed',
+          reason,
+          message: restore.spec.takeOver ? `${message} ${MARK_REMAINS}` : message,
+          data,
+        }
+      : { phase: 'Completed', reason, message, data };
   }
   const admission = admit(request, record, facts);
   if (admission.kind === 'repeated') {

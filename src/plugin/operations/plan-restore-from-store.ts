@@ -10,9 +10,9 @@ import { listHistories } from '../../backup-catalog/list-histories.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { summaryOf } from '../../backup-catalog/summarize-stored-backups.ts';
 import { inspectBackup } from '../../jobs/restore/inspect-backup.ts';
-import { clientSecretsOf } from '../../resources/backup/client-secrets.ts';
+import { clientSecretsOf, GENERATED_SECRETS } from '../../resources/backup/client-secrets.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
-import { mergeTemplate } from '../../resources/restore/cluster-template.ts';
+import { mergeTemplate, NO_SPEC_FOR_TAKEOVER } from '../../resources/restore/cluster-template.ts';
 import { pickOf } from '../../resources/restore/restore-job-config.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
@@ -49,7 +49,8 @@ export async function planRestoreFromStore(
   const store = await openStore(settings);
   await using _closing = { [Symbol.asyncDispose]: () => store.close() };
   const path =
-    options.backup ?? chooseFolder(await listHistories(store, '', signal), store.place, { namespace, name });
+    options.backup ??
+    chooseFolder(await listHistories(store, '', signal), store.place, { namespace, name }, options);
   const { histories } = await readCatalog(store, path.replace(store.place, ''), signal);
   if (histories.length > 0) {
     const listed = { location: store.place, time: timestampOf(Date.now()), histories: summaryOf(histories) };
@@ -63,6 +64,9 @@ export async function planRestoreFromStore(
     );
   }
   const stored = options.template === undefined ? await found.readSpec() : { ...options.template };
+  if (stored === undefined && options.takeOver) {
+    throw new CtlError('REQUEST_REFUSED', `${NO_SPEC_FOR_TAKEOVER} Pass the EtcdCluster with --template.`);
+  }
   const template = mergeTemplate(stored, options.overrides);
   if (typeof template === 'string') {
     throw new CtlError(
@@ -121,30 +125,32 @@ function rehearsalFieldsOf(
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
-/** Returns the directory of the cluster with this name, or of the only cluster in the store. */
+/** Returns the directory of the cluster with this name. A copy can also come from the only cluster in the store. */
 function chooseFolder(
   histories: readonly { readonly folder: string }[],
   place: string,
   cluster: { readonly namespace: string; readonly name: string },
+  { takeOver }: FromStoreOptions,
 ): string {
   const all = [...new Set(histories.map(({ folder }) => folder))];
-  const [only] =
-    [`/${folderOf(cluster)}`, `/${cluster.name}/`, '']
+  const [only, second] =
+    [`/${folderOf(cluster)}`, `/${cluster.name}/`, ...(takeOver ? [] : [''])]
       .map((end) => all.filter((folder) => `/${folder}`.endsWith(end)))
-      .find(({ length }) => length > 0)
-      ?.filter((_, _index, { length }) => length === 1) ?? [];
-  if (only === undefined) {
-    const listed = all
-      .slice(0, 20)
-      .map((folder) => JSON.stringify(folder))
-      .join(', ');
-    const why =
-      all.length === 0
-        ? 'holds no backups. Correct --from'
-        : `holds the backups of several clusters. Select one with --backup: ${listed}`;
-    throw new CtlError('BACKUP_PLACE_UNKNOWN', `${place} ${why}.`);
+      .find(({ length }) => length > 0) ?? [];
+  if (only !== undefined && second === undefined) {
+    return only;
   }
-  return only;
+  const problem =
+    only === undefined
+      ? `has no directory for a cluster named ${cluster.name}`
+      : 'holds the backups of several clusters';
+  const listed = all.slice(0, 20).map((folder) => JSON.stringify(folder));
+  throw new CtlError(
+    'BACKUP_PLACE_UNKNOWN',
+    all.length === 0
+      ? `${place} holds no backups. Correct --from.`
+      : `${place} ${problem}. Select one with --backup: ${listed.join(', ')}.`,
+  );
 }
 
 function describeData(
@@ -173,9 +179,8 @@ function describeSecrets(name: string, template: EtcdClusterSpec, stored: object
     id in stored ? 'stored' : keys === undefined ? 'generated' : 'missing',
   );
   const sentences = {
-    stored: 'These Secrets are restored from the backup, unless they exist',
-    generated:
-      'These Secrets are not restored. Unless you create them first, they are generated, and clients need new credentials',
+    stored: 'These Secrets are restored from the backup',
+    generated: GENERATED_SECRETS,
     missing: 'These Secrets are not restored, and the cluster needs them. Create them first',
   };
   return Object.entries(groups).map(

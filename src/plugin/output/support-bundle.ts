@@ -37,7 +37,11 @@ export function supportBundle(observation: Examination, programs: CommandPrefixe
     pods,
     claims: claims.map(({ pendingSpec: _, ...claim }) => claim),
     backups: backups.map((each) => ({ ...each, spec: withoutSecrets(each.spec) })),
-    restores: restores.map((each) => ({ ...each, spec: withoutSecrets(each.spec) })),
+    restores: restores.map(({ status: { backup: _, ...status }, ...each }) => ({
+      ...each,
+      spec: withoutSecrets(each.spec),
+      status,
+    })),
     operators,
     storageClasses,
     closingPolicies,

@@ -12,6 +12,18 @@ export type ClientSecret = {
   readonly keys: readonly string[] | undefined;
 };
 
+/** Introduces a list of names. The operator ignores a Secret that someone else has created under such a name. */
+export const GENERATED_SECRETS =
+  'These Secrets are generated again, so clients need new credentials, unless security.tls.caSecret and security.auth.rootPasswordSecret name copies of them';
+
+/** Returns the annotations that record the progress of CA rotations. Without them, an old request would run again. */
+export function rotationAnnotationsOf(annotations: Readonly<Record<string, string>> = {}) {
+  const kept = Object.entries(annotations).filter(([name]) =>
+    /^etcd\.etcd\.io\/(authority|given)-/.test(name),
+  );
+  return kept.length === 0 ? {} : { annotations: Object.fromEntries(kept) };
+}
+
 const CERTIFICATE_KEYS = ['ca.crt', 'tls.crt', 'tls.key'];
 
 export function clientSecretsOf(cluster: string, spec: EtcdClusterSpec): readonly ClientSecret[] {

@@ -5,6 +5,9 @@ import type { PassThrough } from '../../api/types/kubernetes.ts';
 import { findSchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
 import { findPatchFault, strategicMerge } from '../strategic-merge.ts';
 
+export const NO_SPEC_FOR_TAKEOVER =
+  'No spec is stored with the backup, or it has not been replicated yet. A cluster with the default spec has no TLS and no users, so it cannot take over.';
+
 /** Removes the fields that request an operation on the original, or that would keep a new cluster from starting. */
 export function templateOf(original: EtcdClusterSpec): EtcdClusterSpec {
   const { recovery: _recovery, migration: _migration, pause: _pause, size, ...spec } = original;

@@ -62,7 +62,8 @@ const configSchema = v.object({
   restoresSecrets: v.exactOptional(v.literal(true)),
   /** The field of the EtcdRestore that changes the spec of the new cluster, for remedies. */
   templateField: v.exactOptional(v.literal('clusterOverrides')),
-  takesOver: v.exactOptional(v.literal(true)),
+  /** The time of the takeover mark. It is the same for each Pod, so that a retry cannot undo a revocation. */
+  takeoverTime: v.exactOptional(text),
   /** The cluster whose data is replaced. Null for a new cluster. */
   replaces: v.nullable(v.object({ cluster: text, members: membersSchema })),
 });

@@ -34,7 +34,7 @@ export type ResolvedRestore = {
   readonly isReplacing: boolean;
   readonly options?: Pick<
     RestoreJobConfig,
-    'stage' | 'rehearsedSinceMs' | 'restoresSecrets' | 'takesOver' | 'templateField'
+    'stage' | 'rehearsedSinceMs' | 'restoresSecrets' | 'takeoverTime' | 'templateField'
   >;
   /** If not set, a ServiceAccount is created for the Job. */
   readonly serviceAccountName?: string | undefined;

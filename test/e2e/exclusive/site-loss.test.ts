@@ -241,7 +241,7 @@ e2eTest(
     address.pointTo(undefined);
     const acknowledged = await stopLoad();
     const killedMs = Date.now();
-    note(await west.run('Fail over'));
+    await west.run('Fail over');
     note(`the failover took ${Date.now() - killedMs} ms`);
     await west.activate();
     const agreedMs = await untilAgreed(api, 'failed-over', storedNames, signal);
@@ -256,6 +256,17 @@ e2eTest(
     const bootedMs = Date.now();
     await east.boot();
     const supersededMs = await untilSuperseded(east.kubectl, bootedMs, signal);
+    for (const [namespace, workload] of [
+      ['quorate-system', 'deployment/quorate-operator'],
+      [testbed.space.namespace, 'deployment/offsite-archive'],
+    ]) {
+      note(
+        await east.kubectl
+          .must(['logs', `--namespace=${namespace}`, `${workload}`, '--timestamps'])
+          .catch(String),
+      );
+    }
+    note(await east.kubectl.must(['get', 'pods', '-A']));
     assert.match(await east.run('Check the old cluster'), /took over from this cluster/);
     await east.kubectl.must(
       ['wait', `etcdcluster/${NAME}`, '--for=jsonpath={.status.phase}=Stopped', '--timeout=120s'],
@@ -264,9 +275,9 @@ e2eTest(
     await east.run('Remove the old cluster');
 
     const written = await stopWestLoad();
-    await west.run('Fail back, or move without losing a write');
+    const backup = await west.run('Fail back, or move without losing a write');
     const before = await storedNames();
-    note(await east.run('Fail over'));
+    await east.run('Finish the move', { REVISION: /Revision (\d+) is stored/.exec(backup)?.[1] });
     await east.activate();
     await untilAgreed(api, 'failed-back', storedNames, signal);
     const after = await storedNames();

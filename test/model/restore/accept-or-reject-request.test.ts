@@ -41,6 +41,15 @@ describe('a request for a restore', () => {
     assert.equal(verdictOn(run, aRequest('other')), 'decided');
   });
 
+  it('fails if another cluster has taken over, even if the members are stopped', () => {
+    for (const size of [0, 3]) {
+      assert.equal(
+        new RestoreRun(aRequest('back'), { isSuperseded: true, size }).settle(),
+        'Failed ClusterSuperseded',
+      );
+    }
+  });
+
   it('fails if it names another cluster ID', () => {
     assert.equal(
       new RestoreRun(aRequest('back', { expectedClusterId: 'ff' })).settle(),

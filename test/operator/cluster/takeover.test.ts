@@ -31,9 +31,15 @@ it('stops a cluster only on request, for a mark with its cluster ID, and never a
   assert.deepEqual(observe({ ...STOP, storage: { medium: 'Ephemeral' } }, MARK), [true, 3]);
 });
 
-it('stays stopped without a schedule, until the mark is revoked or the data is replaced', () => {
+it('stays stopped without a schedule, until the mark is revoked', () => {
   assert.deepEqual(observe(STOP, undefined, { takeover: MARK }), [true, 0]);
   assert.deepEqual(observe(STOP, MARK, { takeover: MARK }, MARK.time), [false, 3]);
+  assert.deepEqual(
+    observe(STOP, MARK, {}, '2026-04-01T12:00:00Z'),
+    [false, 3],
+    'an older mark in another bucket',
+  );
+  assert.deepEqual(observe(STOP, MARK, {}, 'yes'), [true, 0]);
   assert.deepEqual(observe(STOP, { ...MARK, time: '2026-04-01T12:00:00Z' }, {}, MARK.time), [true, 0]);
   assert.deepEqual(observe(STOP, MARK, { takeover: MARK, clusterID: 'c3' }), [false, 3]);
 });

@@ -41,16 +41,16 @@ export function predecessorVerdict({ schedules = [] }: ObservedCluster): Verdict
 }
 
 /** Returns a verdict only if a restore has replaced this cluster. */
-export function supersededVerdict({ takeover, cluster }: ObservedCluster): Verdict | undefined {
+export function supersededVerdict({ takeover, cluster, pods }: ObservedCluster): Verdict | undefined {
   if (takeover === undefined) {
     return undefined;
   }
   const { name, namespace } = cluster.metadata;
   const message = [
     `A restore of revision ${takeover.revision} took over from this cluster at ${takeover.time}. The new cluster lacks later writes.`,
-    desiredSizeOf({ cluster }) === 0
-      ? 'The members must stay stopped, and their volumes are retained.'
-      : 'This cluster still accepts writes, so move its clients to the new cluster.',
+    desiredSizeOf({ cluster }) === 0 && pods.length === 0
+      ? 'The members are stopped, and their volumes are retained.'
+      : 'This cluster can still accept writes, so move its clients to the new cluster.',
     `To keep using this cluster instead, run: kubectl -n ${namespace} annotate --overwrite etcdcluster ${name} ${REVOKE_TAKEOVER_ANNOTATION}=${takeover.time}`,
   ].join(' ');
   return { status: 'True', reason: 'TakenOver', message };
