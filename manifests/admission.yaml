@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:cedf79364c81d45870284e244ea23ba48661be15acb77524965449be9d56685e
+# Sources: sha256:8f0f80d2016fe64ca100e42fef51d579b1c48c45c03aa8a08be33502854c9545
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

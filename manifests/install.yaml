@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:cedf79364c81d45870284e244ea23ba48661be15acb77524965449be9d56685e
+# Sources: sha256:8f0f80d2016fe64ca100e42fef51d579b1c48c45c03aa8a08be33502854c9545
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -6399,6 +6399,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            # A restarted container resumes the Lease of its Pod.
+            - name: QUORATE_POD_UID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.uid
             - name: POD_SERVICE_ACCOUNT
               valueFrom:
                 fieldRef:

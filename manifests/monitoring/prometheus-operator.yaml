@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:cedf79364c81d45870284e244ea23ba48661be15acb77524965449be9d56685e
+# Sources: sha256:8f0f80d2016fe64ca100e42fef51d579b1c48c45c03aa8a08be33502854c9545
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

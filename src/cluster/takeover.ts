@@ -1,6 +1,5 @@
-import { REVOKE_TAKEOVER_ANNOTATION } from '../api/annotations.ts';
-import type { Takeover } from '../api/types/backup-catalog.ts';
 import type { ObservedCluster, ObservedSchedule, TypedCluster } from '../resources/read/observed-cluster.ts';
+import { isRevoked } from '../resources/read/parse-cluster-resource.ts';
 
 /**
  * Returns the takeover mark that applies to a cluster. A cluster that must stop is treated as hibernated. Its own status
@@ -20,9 +19,4 @@ export function withTakeover(
   }
   const stops = spec.onSuperseded === 'Stop' && spec.storage?.medium !== 'Ephemeral';
   return { takeover, cluster: stops ? { ...cluster, spec: { ...spec, size: 0 } } : cluster };
-}
-
-/** A revocation cancels all marks up to its time. */
-export function isRevoked({ metadata }: TypedCluster, { time }: Takeover): boolean {
-  return Date.parse(metadata.annotations?.[REVOKE_TAKEOVER_ANNOTATION] ?? '') >= Date.parse(time);
 }

@@ -126,7 +126,8 @@ async function runAsLeader(
   signal: AbortSignal,
 ): Promise<LeadershipOutcome> {
   const { api, metrics, logger, settings, advice, state } = parts;
-  const instance = `${hostname()}_${crypto.randomUUID()}`;
+  // The kubelet restarts a container only after it has exited, so the new process need not wait for its own Lease.
+  const instance = `${hostname()}_${config.podUid ?? crypto.randomUUID()}`;
   const http = createHttpClient();
   const work = async (workSignal: AbortSignal): Promise<void> => {
     metrics.leading.set(1);

@@ -16,6 +16,7 @@ export type OperatorConfig = {
   readonly kubeconfig: string | undefined;
   /** The namespace of the operator's own Pod. Undefined outside a cluster. */
   readonly podNamespace: string | undefined;
+  readonly podUid?: string | undefined;
   /**
    * The names for the command that grants the operator access to Secrets in a namespace. Undefined if the names are
    * unknown, or if the operator's roles already grant that access.

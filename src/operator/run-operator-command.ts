@@ -56,6 +56,7 @@ function configOf(options: OperatorArguments): OperatorConfig {
     namespaces: options.namespaces,
     kubeconfig: options.kubeconfig,
     podNamespace: process.env['POD_NAMESPACE'],
+    podUid: process.env['QUORATE_POD_UID'] || undefined,
     secretsAccess: secretsAccessOf(options),
     leaderElection: leaderElect ? { namespace: leaseNamespace, name: leaseName } : undefined,
     agentImage: options.agentImage,

@@ -6,7 +6,6 @@ import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus, StoredSpecStatus } from '../../api/types/etcd-backup.ts';
 import { findTakeover, writeTakeover } from '../../backup-catalog/takeover-marks.ts';
-import { isRevoked } from '../../cluster/takeover.ts';
 import { type BackupJobConfig, STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
 import {
   type ClientSecret,
@@ -16,7 +15,7 @@ import {
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
 import { alternateSecretName } from '../../resources/object-names.ts';
-import { readCluster } from '../../resources/read/parse-cluster-resource.ts';
+import { isRevoked, readCluster } from '../../resources/read/parse-cluster-resource.ts';
 import { templateOf } from '../../resources/restore/cluster-template.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';

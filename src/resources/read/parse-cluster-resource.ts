@@ -1,5 +1,7 @@
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { REVOKE_TAKEOVER_ANNOTATION } from '../../api/annotations.ts';
 import { ETCD_CLUSTER_SCHEMA } from '../../api/generated/etcd-cluster-schema.ts';
+import type { Takeover } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import { pickValidFields } from '../../api/validation/validate-against-crd-schema.ts';
 import type { TypedCluster } from './observed-cluster.ts';
@@ -22,4 +24,9 @@ export function readCluster({ metadata, spec = {}, status }: LiveObject): TypedC
     ...(status === undefined ? {} : { status: validStatus.fields as NonNullable<EtcdCluster['status']> }),
     ...(validSpec.fault === undefined ? {} : { fault: validSpec.fault }),
   };
+}
+
+/** A revocation cancels all takeover marks up to its time. */
+export function isRevoked({ metadata }: TypedCluster, { time }: Takeover): boolean {
+  return Date.parse(metadata.annotations?.[REVOKE_TAKEOVER_ANNOTATION] ?? '') >= Date.parse(time);
 }

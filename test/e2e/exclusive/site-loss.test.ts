@@ -256,17 +256,6 @@ e2eTest(
     const bootedMs = Date.now();
     await east.boot();
     const supersededMs = await untilSuperseded(east.kubectl, bootedMs, signal);
-    for (const [namespace, workload] of [
-      ['quorate-system', 'deployment/quorate-operator'],
-      [testbed.space.namespace, 'deployment/offsite-archive'],
-    ]) {
-      note(
-        await east.kubectl
-          .must(['logs', `--namespace=${namespace}`, `${workload}`, '--timestamps'])
-          .catch(String),
-      );
-    }
-    note(await east.kubectl.must(['get', 'pods', '-A']));
     assert.match(await east.run('Check the old cluster'), /took over from this cluster/);
     await east.kubectl.must(
       ['wait', `etcdcluster/${NAME}`, '--for=jsonpath={.status.phase}=Stopped', '--timeout=120s'],

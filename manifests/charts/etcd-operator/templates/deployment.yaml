@@ -74,6 +74,11 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             {{- end }}
+            # A restarted container resumes the Lease of its Pod.
+            - name: QUORATE_POD_UID
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.uid
             {{- if not (hasKey $env "POD_SERVICE_ACCOUNT") }}
             - name: POD_SERVICE_ACCOUNT
               valueFrom:

@@ -9,7 +9,7 @@ export type LeaseLockOptions = {
   readonly leases: RecordClient;
   readonly namespace: string;
   readonly name: string;
-  /** Must be unique to each process, even among successive processes in the same Pod. */
+  /** No two processes that can run at the same time may share an identity. */
   readonly identity: string;
   readonly durationMs: number;
   readonly clock: Clock;

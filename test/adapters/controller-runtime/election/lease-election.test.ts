@@ -81,6 +81,15 @@ describe('a lease election', () => {
     assert.equal(b.term()?.signal.aborted, false);
   });
 
+  it('lets a restarted process resume the Lease of its identity immediately', async (t) => {
+    const [leases, frozen, time] = [fakeRecords(), aManualTime(), aManualTime()];
+    aCandidate(t, 'a', leases, frozen);
+    await frozen.advance(0);
+    const restarted = aCandidate(t, 'a', leases, time);
+    await time.advance(0);
+    assert.deepEqual(restarted.notifications, [{ kind: 'leading' }]);
+  });
+
   it('ends when the work fails, and rethrows the error', async (t) => {
     const [leases, time] = [fakeRecords(), aManualTime()];
     const a = aCandidate(t, 'a', leases, time);
