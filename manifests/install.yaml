@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:8f0f80d2016fe64ca100e42fef51d579b1c48c45c03aa8a08be33502854c9545
+# Sources: sha256:68d70c7e8134fbbdc4cac4080cab76a96b2c0567d5e69edbd765b97c8a4b0dcb
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -5447,8 +5447,9 @@ spec:
                         remove these options from etcd.extraArgs, or upgrade etcd first"
                 clusterOverrides:
                   description: "Changes to the spec that is stored with the backup, such as `{storage: {storageClassName:
-                    fast}}`. Maps are merged, other values are replaced, and `null` removes a field. Cannot be
-                    combined with `clusterTemplate`."
+                    fast}}`. Maps are merged, and other values are replaced. `{$patch: delete}` empties a map.
+                    `null` removes a field, but `kubectl apply` drops it. Cannot be combined with
+                    `clusterTemplate`."
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 restoreSecrets:

@@ -81,7 +81,8 @@ export interface EtcdRestoreSpec {
   readonly clusterTemplate?: EtcdClusterSpec;
   /**
    * Changes to the spec that is stored with the backup, such as `{storage: {storageClassName: fast}}`. Maps are merged,
-   * other values are replaced, and `null` removes a field. Cannot be combined with `clusterTemplate`.
+   * and other values are replaced. `{$patch: delete}` empties a map. `null` removes a field, but `kubectl apply` drops it.
+   * Cannot be combined with `clusterTemplate`.
    */
   readonly clusterOverrides?: PassThrough;
   /**

@@ -28,8 +28,7 @@ e2eTest(
     await space.kubectl.must(['apply', '-f', '-'], { input: JSON.stringify(KEY) });
     const source = { ...store, path: `${lost.namespace}/demo/`, encryption: { keySecret: KEY.metadata } };
     const clusterTemplate = await templateOf(testbed, space, 'demo', { size: 3 });
-    const pointInTime = { time: '2099-01-01T00:00:00Z' };
-    await restore(space, 'from-the-bucket', { clusterName: 'demo', source, pointInTime, clusterTemplate });
+    await restore(space, 'from-the-bucket', { clusterName: 'demo', source, clusterTemplate });
     const back = clusterOf(testbed, space, 'demo');
     await back.untilSettled({ size: 3 });
     assert.deepEqual(await keysOf(back, 'shop/'), { 'shop/kept': 'yes' });

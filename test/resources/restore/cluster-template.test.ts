@@ -21,6 +21,13 @@ it('merges the fields of a site into the stored spec, and drops the operations o
   });
 });
 
+it('empties a map without null, which kubectl apply drops', () => {
+  const stored = { podTemplate: { nodeSelector: { zone: 'east' } } };
+  assert.deepEqual(mergeTemplate(stored, { podTemplate: { nodeSelector: { $patch: 'delete' } } }), {
+    podTemplate: { nodeSelector: {} },
+  });
+});
+
 it('names a field that is unknown or invalid', () => {
   for (const [stored, overrides, expected] of [
     [{}, { storage: { storageClass: 'west' } }, /"spec.storage.storageClass" is not a field/],

@@ -1990,8 +1990,9 @@ spec:
                         remove these options from etcd.extraArgs, or upgrade etcd first"
                 clusterOverrides:
                   description: "Changes to the spec that is stored with the backup, such as `{storage: {storageClassName:
-                    fast}}`. Maps are merged, other values are replaced, and `null` removes a field. Cannot be
-                    combined with `clusterTemplate`."
+                    fast}}`. Maps are merged, and other values are replaced. `{$patch: delete}` empties a map.
+                    `null` removes a field, but `kubectl apply` drops it. Cannot be combined with
+                    `clusterTemplate`."
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                 restoreSecrets:
