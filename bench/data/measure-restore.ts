@@ -39,9 +39,20 @@ export async function restoreWithEtcdutl(
   await run(
     environment.programs.etcdutl,
     [
-      ...['snapshot', 'restore', file, '--data-dir', data, '--name', 'm0'],
-      ...['--initial-cluster', `m0=${peerUrl}`, '--initial-advertise-peer-urls', peerUrl],
-      ...['--bump-revision', '1000000000', '--mark-compacted'],
+      'snapshot',
+      'restore',
+      file,
+      '--data-dir',
+      data,
+      '--name',
+      'm0',
+      '--initial-cluster',
+      `m0=${peerUrl}`,
+      '--initial-advertise-peer-urls',
+      peerUrl,
+      '--bump-revision',
+      '1000000000',
+      '--mark-compacted',
     ],
     signal,
   );

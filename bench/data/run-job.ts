@@ -84,7 +84,8 @@ export async function startArchive(
   };
   await untilStored(0);
   return {
-    ...{ reports, untilStored },
+    reports,
+    untilStored,
     [Symbol.dispose]: () => void child.kill('SIGKILL'),
     stop: async () => {
       child.kill('SIGTERM');

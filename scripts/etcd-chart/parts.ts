@@ -106,12 +106,21 @@ function withoutTrustDigests({ metadata, spec }: PodTemplate): PodTemplate {
 
 function jobsOf({ settings, image }: ResolvedSpec): Readonly<Record<string, JobSpec>> {
   const plain: JobPod = {
-    ...{ task: 'backup', labels: {}, serviceAccount: '', environment: [], volumes: [API_VOLUME], settings },
-    ...{ defaultResources: BACKUP_RESOURCES, configuredResources: { own: undefined, etcd: undefined } },
-    ...{ podTemplate: undefined, templates: [] },
+    task: 'backup',
+    labels: {},
+    serviceAccount: '',
+    environment: [],
+    volumes: [API_VOLUME],
+    settings,
+    defaultResources: BACKUP_RESOURCES,
+    configuredResources: { own: undefined, etcd: undefined },
+    podTemplate: undefined,
+    templates: [],
   };
   const restore: JobPod = {
-    ...{ ...plain, defaultResources: RESTORE_RESOURCES, etcdImage: image },
+    ...plain,
+    defaultResources: RESTORE_RESOURCES,
+    etcdImage: image,
     environment: [{ name: POD_ADDRESS_VARIABLE, valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }],
     ports: [{ name: 'data', containerPort: RESTORE_PORT, protocol: 'TCP' }],
     volumes: [API_VOLUME, workVolume({ volumeSize: '', storageClassName: undefined })],
@@ -179,8 +188,10 @@ function chartRules(): object {
     // The agents get this rule unless the release has neither a password nor TLS.
     password: [rule('secrets', [NAME, connectionSecret], 'get', 'update')],
     prepare: [
-      ...[...common, rule('jobs', [], 'list', 'delete')],
-      ...[rule('statefulsets', [NAME], 'get', 'update', 'delete'), rule('pods', pods, 'get', 'patch')],
+      ...common,
+      rule('jobs', [], 'list', 'delete'),
+      rule('statefulsets', [NAME], 'get', 'update', 'delete'),
+      rule('pods', pods, 'get', 'patch'),
     ],
     setup: [...common, rule('statefulsets', [NAME], 'get'), rule('pods', pods, 'get', 'delete')],
     backup: [rule('configmaps', [NAMES.formation], 'get')],

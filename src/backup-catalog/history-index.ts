@@ -62,8 +62,13 @@ export async function readIndex(
       return {
         after: eachDirectory((kind) => `${directory}${after[kind]}`),
         runs: runs.map(([file, first, last, lastSeenAtMs, count, isLate, keyId]) => ({
-          ...{ name: `${directory}${file}`, first: BigInt(first), last: BigInt(last) },
-          ...{ lastSeenAtMs, isLate, keyId, ...(count > 1 ? { count } : {}) },
+          name: `${directory}${file}`,
+          first: BigInt(first),
+          last: BigInt(last),
+          lastSeenAtMs,
+          isLate,
+          keyId,
+          ...(count > 1 ? { count } : {}),
         })),
         manifests: manifests.map((manifest) => locateManifest(manifest, `${directory}snapshots/`)),
       };

@@ -250,7 +250,13 @@ function historyOf(
   const hasSegments = directories.length > 0;
   const indexed = hasSegments ? (index?.runs ?? []) : [];
   return {
-    ...{ id, folder, clusterId, timeline, snapshots, index, indexNames },
+    id,
+    folder,
+    clusterId,
+    timeline,
+    snapshots,
+    index,
+    indexNames,
     segments: [...indexed, ...folded.flatMap(({ segments }) => segments)].toSorted((a, b) =>
       Number(a.first - b.first),
     ),

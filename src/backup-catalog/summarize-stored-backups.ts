@@ -67,14 +67,18 @@ function summarize(history: History, entriesMax: number): StoredHistory {
   const errors = snapshots.flatMap(({ manifest }) => (manifest instanceof Error ? [manifest.message] : []));
   const unusableReason = errors.at(-1);
   return {
-    ...{ id, path: folder, clusterID: clusterId, snapshots: snapshots.length },
+    id,
+    path: folder,
+    clusterID: clusterId,
+    snapshots: snapshots.length,
     ...(clusterUID === undefined ? {} : { clusterUID }),
     ...(parent === undefined ? {} : { parent }),
     ...(takeover === undefined ? {} : { takeoverTime: takeover.time }),
     ...(unusableReason === undefined ? {} : { unusableSnapshots: errors.length, unusableReason }),
     ...(omitted === 0 ? {} : { omitted }),
     ranges: ranges.slice(-entriesMax).map(({ first, last, keyId }) => ({
-      ...{ from: storedPoint(first), to: storedPoint(last) },
+      from: storedPoint(first),
+      to: storedPoint(last),
       ...(keyId === null ? {} : { keyID: keyId }),
     })),
     gaps: gaps

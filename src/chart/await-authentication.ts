@@ -71,7 +71,11 @@ export async function disableAuthentication(
   using api = open(password);
   const outcome = await syncAuth(
     {
-      ...{ api, clientUrls, auth: undefined, mayEnable: false, onChange: () => {} },
+      api,
+      clientUrls,
+      auth: undefined,
+      mayEnable: false,
+      onChange: () => {},
       passwords: { byUser: new Map(), problems: [] },
       cache: new AuthCache(clusterIdOf(observed) ?? ''),
     },

@@ -42,7 +42,12 @@ export function openChartContext(environment: Environment, logger: Logger): Char
   let identity: TlsMaterial | undefined;
   const http = createHttpClient({ identity: () => identity });
   return {
-    ...{ config, environment, api, http, logger, nowMs: Date.now },
+    config,
+    environment,
+    api,
+    http,
+    logger,
+    nowMs: Date.now,
     loadIdentity: async (signal) => {
       const name = chartNamesOf(config.name).agentSecret;
       identity ??= materialOf(await readObject({ api, config }, SECRET, name, signal));

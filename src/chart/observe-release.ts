@@ -85,7 +85,9 @@ export async function observeRelease(
     annotation: readChartAnnotation(liveSet),
     recorded: readRecordedState(data),
     restores: readRestores(data),
-    ...{ liveSet, liveRecord, data },
+    liveSet,
+    liveRecord,
+    data,
   };
 }
 

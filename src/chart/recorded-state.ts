@@ -71,7 +71,9 @@ export function servedStateOf(observed: Served, security: ChartSecurity): Record
   const policy = Object(observed.liveSet?.['spec']).persistentVolumeClaimRetentionPolicy;
   return {
     ...(observed.annotation ?? observed.recorded),
-    ...{ size, version: formatEtcdVersion(version), security },
+    size,
+    version: formatEtcdVersion(version),
+    security,
     ...(policy?.whenDeleted === 'Delete' ? { deletesClaims: true } : {}),
   };
 }

@@ -105,7 +105,10 @@ export class RestoreDataServer {
     ].join(' ');
     this.#context.logger.info(summary);
     this.#facts = {
-      ...{ kind: 'serving', listSha256, summary, selection },
+      kind: 'serving',
+      listSha256,
+      summary,
+      selection,
       url: `${identity === undefined ? 'http' : 'https'}://${host}:${RESTORE_PORT}`,
       data: { ...copy, bytes, ...(manifest && { parent: historyIdOf(manifest.cluster) }) },
     };
@@ -121,7 +124,9 @@ function jobConfigOf(
   const { name, namespace, backup, security, volumeSize } = config;
   const quotaBytes = Object(config.options)['quotaBackendBytes'] ?? QUOTA_BYTES_DEFAULT;
   const target: RestoreTarget = {
-    ...{ ...config, names: chartNamesOf(name), tls: tlsModeOf(security) },
+    ...config,
+    names: chartNamesOf(name),
+    tls: tlsModeOf(security),
     quotaBytes: Math.min(quotaFitting(parseQuantity(volumeSize) ?? 0), quotaBytes),
     missingAuth: config.rootPasswordSecret === null ? 'set auth.rbac.create=true' : undefined,
   };
@@ -147,7 +152,9 @@ function pickOf(config: ChartConfig, { path, time, history }: RestoreValues): Ba
   const own = folderOf(config);
   const folder = path || own;
   return {
-    ...{ kind: 'newest', folder, ...selected },
+    kind: 'newest',
+    folder,
+    ...selected,
     ...(folder === own ? { schedule: config.name } : {}),
     ...(time === '' ? {} : { untilMs: Date.parse(time) }),
   };

@@ -22,7 +22,10 @@ export function requestOf(values: RestoreValues, isNew: boolean, createdAtMs: nu
   const { survivor } = values;
   const fromBackup = isNew ? 'New' : 'Replace';
   return {
-    ...{ ...identityOf(values), createdAtMs, isDryRun: false, isCancelled: false },
+    ...identityOf(values),
+    createdAtMs,
+    isDryRun: false,
+    isCancelled: false,
     ...(survivor === ''
       ? { kind: fromBackup, requiresQuorumLoss: false }
       : { kind: 'Survivor', survivor, requiresQuorumLoss: true }),

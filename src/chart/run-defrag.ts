@@ -16,8 +16,12 @@ export async function runChartDefrag(
 ): Promise<void> {
   const config = parseChartConfig(environment[CHART_CONFIG_VARIABLE]);
   const job: DefragJobConfig = {
-    ...{ cluster: config.name, namespace: config.namespace, freeRatio: FREE_RATIO_DEFAULT, restarts: false },
-    ...{ members: chartMembersOf(config), metricsPort: portsOf(config).metrics },
+    cluster: config.name,
+    namespace: config.namespace,
+    freeRatio: FREE_RATIO_DEFAULT,
+    restarts: false,
+    members: chartMembersOf(config),
+    metricsPort: portsOf(config).metrics,
   };
   await runDefrag({ ...environment, [DEFRAG_CONFIG_VARIABLE]: JSON.stringify(job) }, logger, signal);
 }

@@ -98,7 +98,8 @@ export async function takeChartBackup(
   const { maxBackups, maxAge, compression } = backup;
   const retention = { ...(maxBackups && { maxBackups }), ...(maxAge && { maxAgeMs: timeSpanMs(maxAge) }) };
   const job: BackupJobConfig = {
-    ...{ ...storeFieldsOf(backup), compression },
+    ...storeFieldsOf(backup),
+    compression,
     backup: { name, namespace, uid, generation: 1 },
     cluster: { name, uid, generation, id, version, ...(parent === undefined ? {} : { parent }) },
     members: chartMembersOf(config),

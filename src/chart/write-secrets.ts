@@ -61,7 +61,10 @@ export async function writeSecrets(
   const isNew = isUnformed(release);
   const password = (isNew ? desired.password : undefined) ?? published;
   const connection: Connection = {
-    ...{ ...config, names, size: Math.max(1, config.size), scheme: hasTls(config) ? 'https' : 'http' },
+    ...config,
+    names,
+    size: Math.max(1, config.size),
+    scheme: hasTls(config) ? 'https' : 'http',
     ...(password === undefined ? {} : { username: ROOT, password }),
     tlsFiles: client && dataIn(client),
   };

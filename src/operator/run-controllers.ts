@@ -113,19 +113,19 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
   const observe = (key: string) => observeCluster(reconcile, key);
   const clusterOf = (key: string) => clusterToBackUp(observe(key), deps.settings);
   const restores = createRestoreController({
-    ...{ ...common, records: api, observe },
+    ...common,
+    records: api,
+    observe,
     signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
     onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   const backups = createBackupController({
-    ...{
-      ...common,
-      clusterOf,
-      events,
-      childOf: views.child,
-      schedules: reconcile.schedules,
-      logger: deps.logger,
-    },
+    ...common,
+    clusterOf,
+    events,
+    childOf: views.child,
+    schedules: reconcile.schedules,
+    logger: deps.logger,
     onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   deps.metrics.followRehearsals(() => (signal.aborted ? [] : restores.rehearsals()));

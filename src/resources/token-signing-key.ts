@@ -40,7 +40,8 @@ export function etcdOptionsOf(spec: EtcdClusterSpec): EtcdOptionsSpec | undefine
     return etcd;
   }
   const flag = [
-    ...['jwt', `priv-key=${SIGNING_KEY_DIRECTORY}/${SIGNING_KEY_FILE}`],
+    'jwt',
+    `priv-key=${SIGNING_KEY_DIRECTORY}/${SIGNING_KEY_FILE}`,
     `sign-method=${signingKeyOf(jwt).signMethod}`,
     ...(jwt.ttl === undefined ? [] : [`ttl=${jwt.ttl}`]),
   ];

@@ -80,7 +80,10 @@ export function readVolumeCheck(cluster: string, claim: LiveObject): ObservedVol
   }
   const { storageClassName, volumeName } = Object(claim['spec']);
   return {
-    ...{ name, uid, subject, storageClassName },
+    name,
+    uid,
+    subject,
+    storageClassName,
     createdAtMs: Date.parse(creationTimestamp),
     deleting: deletionTimestamp !== undefined,
     hasVolume: Boolean(volumeName),

@@ -64,8 +64,21 @@ function describeRules<Spec>(
 
     it('use only CEL functions that Kubernetes 1.25 supports', () => {
       const known = [
-        ...['all', 'contains', 'double', 'exists', 'filter', 'find', 'findAll', 'getHours', 'has', 'matches'],
-        ...['size', 'startsWith', 'substring', 'timestamp', 'type'],
+        'all',
+        'contains',
+        'double',
+        'exists',
+        'filter',
+        'find',
+        'findAll',
+        'getHours',
+        'has',
+        'matches',
+        'size',
+        'startsWith',
+        'substring',
+        'timestamp',
+        'type',
       ];
       const used = [...rules, ...transitions].flatMap(({ cel = '' }) =>
         [...withoutStrings(cel).matchAll(/([a-zA-Z_]+)\(/g)].map((match) => match[1] ?? ''),

@@ -59,6 +59,14 @@ describe('a source file', () => {
     assert.deepEqual(unused, []);
   });
 
+  it('has no spread that only packs lines', () => {
+    const packed = SOURCES.filter(({ code }) => /^\s*\.\.\.(\{.*\}|\[[^\]]*\]),$/m.test(code));
+    assert.deepEqual(
+      packed.map(({ path }) => path),
+      [],
+    );
+  });
+
   it('does not import tests', () => {
     const wrong = SOURCES.filter(({ imports }) =>
       imports.some((each) => each.file?.startsWith('test/') === true),

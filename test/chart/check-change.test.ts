@@ -10,7 +10,10 @@ import { CHART_CONFIG } from './chart-config-fixture.ts';
 
 const LIVE = { ...CHART_CONFIG, setupJob: 'demo-setup-000001', revision: 1 };
 const release = (cluster: AnObservedCluster, size = 3, fields: Partial<ReleaseFacts> = {}): ReleaseFacts => ({
-  ...{ ...cluster.observed, annotation: LIVE, recorded: { ...CHART_CONFIG, size }, restores: NO_RESTORES },
+  ...cluster.observed,
+  annotation: LIVE,
+  recorded: { ...CHART_CONFIG, size },
+  restores: NO_RESTORES,
   ...fields,
 });
 const [ONE, THREE, FIVE] = [anObservedCluster(1), anObservedCluster(3), anObservedCluster(5)];

@@ -53,7 +53,13 @@ export async function aSource(t: TestContext, version: string, extraConfig: Etcd
   const programs = { etcdutl, etcd: join(dirname(etcdutl), 'etcd') };
   const target = { store, key: undefined, compression: 'zstd' } as const;
   return {
-    ...{ etcd, client, store, apis, clients, etcdutl, dataDirectory },
+    etcd,
+    client,
+    store,
+    apis,
+    clients,
+    etcdutl,
+    dataDirectory,
     put: async (key: string, value: Buffer | string = 'x', lease = '0') =>
       BigInt(
         (await client.kv.put({ key: Buffer.from(key), value: Buffer.from(value), lease })).header.revision,

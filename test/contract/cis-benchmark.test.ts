@@ -24,15 +24,21 @@ const SIDES = [
 
 /** etcd flags that could override the settings checked here. */
 const FLAGS = [
-  ...['cert-file', 'key-file', 'client-cert-auth', 'auto-tls', 'trusted-ca-file'],
-  ...['peer-cert-file', 'peer-key-file', 'peer-client-cert-auth', 'peer-auto-tls', 'peer-trusted-ca-file'],
-  ...[
-    'listen-client-urls',
-    'listen-peer-urls',
-    'client-transport-security',
-    'peer-transport-security',
-    'data-dir',
-  ],
+  'cert-file',
+  'key-file',
+  'client-cert-auth',
+  'auto-tls',
+  'trusted-ca-file',
+  'peer-cert-file',
+  'peer-key-file',
+  'peer-client-cert-auth',
+  'peer-auto-tls',
+  'peer-trusted-ca-file',
+  'listen-client-urls',
+  'listen-peer-urls',
+  'client-transport-security',
+  'peer-transport-security',
+  'data-dir',
 ];
 
 const permissionsOf = async (path: string): Promise<number> => (await stat(path)).mode & 0o777;

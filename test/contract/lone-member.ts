@@ -50,7 +50,10 @@ export async function startLoneMember(t: TestContext, version: string) {
     }
   };
   return {
-    ...{ url, clients, apis, call },
+    url,
+    clients,
+    apis,
+    call,
     put: (key: string, lease = 0) => call('kv/put', { key: btoa(key), value: btoa('x'), lease }),
     compact: (revision: bigint) => call('kv/compaction', { revision: String(revision), physical: true }),
     copy: async () => {

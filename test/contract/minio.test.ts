@@ -61,8 +61,14 @@ async function startMinio(t: TestContext, ...bucketFlags: readonly string[]) {
   mc('admin', 'policy', 'create', 'm', 'documented', join(folder, 'policy.json'));
   mc('admin', 'policy', 'attach', 'm', 'documented', '--user', USER.accessKeyId);
   const settings: S3Settings = {
-    ...{ kind: 's3', bucket: Bucket, path: '', region: undefined, ca: undefined },
-    ...{ endpoint: `http://${address}:${PORT}`, forcePathStyle: true, credentials: USER },
+    kind: 's3',
+    bucket: Bucket,
+    path: '',
+    region: undefined,
+    ca: undefined,
+    endpoint: `http://${address}:${PORT}`,
+    forcePathStyle: true,
+    credentials: USER,
   };
   const open = (changed: Partial<S3Settings> = {}): BackupStore => {
     const store = createS3Store({ ...settings, ...changed });

@@ -74,8 +74,17 @@ describe('a history that is replayed through the WAL', () => {
       const data = join(folder, 'replayed');
       const peerUrl = `http://${addresses.of(1)}:2380`;
       await promisify(execFile)(join(dirname(await installedEtcd(version, SIGNAL)), 'etcdutl'), [
-        ...['snapshot', 'restore', file, '--data-dir', data, '--name', 'm0'],
-        ...['--initial-cluster', `m0=${peerUrl}`, '--initial-advertise-peer-urls', peerUrl],
+        'snapshot',
+        'restore',
+        file,
+        '--data-dir',
+        data,
+        '--name',
+        'm0',
+        '--initial-cluster',
+        `m0=${peerUrl}`,
+        '--initial-advertise-peer-urls',
+        peerUrl,
       ]);
       const log = await openWalAppender(data);
       const ledger = new LeaseLedger();

@@ -52,7 +52,11 @@ async function recoverLearner(t: TestContext, version: string): Promise<void> {
   const peerUrl = (member: number) => `http://${addresses.of(member)}:2380`;
   const start = (member: number, extraConfig = {}) =>
     startEtcd({
-      ...{ version, extraConfig, name: `m${member}`, address: addresses.of(member), signal: t.signal },
+      version,
+      extraConfig,
+      name: `m${member}`,
+      address: addresses.of(member),
+      signal: t.signal,
       dataDirectory: join(folder, `m${member}`),
       until: member === 1 ? 'live' : 'ready',
     });

@@ -57,8 +57,12 @@ for (const version of TRIED_ETCD_VERSIONS) {
       const restore = {
         file: join(directory, String(generation - 1), 'member', 'snap', 'db'),
         dataDirectory: join(directory, String(generation)),
-        ...{ memberName: 'm0', peerUrl: etcd.peerUrl, token: `restore-${generation}` },
-        ...{ revision, bumpsRevision: true, skipsHashCheck: true },
+        memberName: 'm0',
+        peerUrl: etcd.peerUrl,
+        token: `restore-${generation}`,
+        revision,
+        bumpsRevision: true,
+        skipsHashCheck: true,
       };
       await restoreSnapshot(await etcdutlOf(version, t.signal), restore, t.signal);
       etcd = await start(String(generation));

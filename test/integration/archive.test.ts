@@ -94,12 +94,10 @@ function runController(
 ): void {
   const stop = new AbortController();
   const running = createBackupController({
-    ...{
-      childOf: () => undefined,
-      events: { record: () => {} },
-      logger: createLogger('silent', {}),
-      onQueueNotification: () => {},
-    },
+    childOf: () => undefined,
+    events: { record: () => {} },
+    logger: createLogger('silent', {}),
+    onQueueNotification: () => {},
     reader: api,
     writer: api,
     settings: someSettings(),

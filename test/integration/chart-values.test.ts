@@ -211,8 +211,12 @@ describe('the chart', () => {
       const labels = { 'app.kubernetes.io/name': 'mine', 'app.kubernetes.io/version': '9', team: 'a' };
       const more = { ...labels, team: 'b' };
       const installed = await install({
-        ...{ ...MONITOR, ...RULE, commonLabels: labels, podLabels: more },
-        ...{ 'metrics.serviceMonitor.labels': more, 'metrics.prometheusRule.labels': more },
+        ...MONITOR,
+        ...RULE,
+        commonLabels: labels,
+        podLabels: more,
+        'metrics.serviceMonitor.labels': more,
+        'metrics.prometheusRule.labels': more,
         podAnnotations: { 'kubectl.kubernetes.io/default-container': 'other' },
         env: { POD_NAMESPACE: 'one', QUORATE_AGENT_IMAGE_PULL_POLICY: 'Never' },
       });

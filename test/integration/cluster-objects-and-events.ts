@@ -107,7 +107,12 @@ export async function emitWarning(
   const event = {
     metadata: { name: `${name}.warning`, namespace },
     involvedObject: { apiVersion, kind, namespace, name, uid },
-    ...{ type: 'Warning', reason, message, count: 1, firstTimestamp: now, lastTimestamp: now },
+    type: 'Warning',
+    reason,
+    message,
+    count: 1,
+    firstTimestamp: now,
+    lastTimestamp: now,
     source: { component: `${kind.toLowerCase()}-controller` },
   };
   const path = `/api/v1/namespaces/${namespace}/events`;

@@ -27,16 +27,27 @@ function fill(
 }
 
 const ODD_VALUES = [
-  ...[null, '', 'text', '%s "\n', '{{ secret }}', 0, -1, 1.5, 1e21, true, false],
-  ...[
-    [],
-    [null],
-    ['text'],
-    [[1]],
-    [{}],
-    [{ name: 1, value: {}, volumeMounts: [1], metadata: 1, mountPath: [] }],
-  ],
-  ...[{}, { a: null }, { a: { b: 1 } }, { httpGet: 1, limits: 1 }],
+  null,
+  '',
+  'text',
+  '%s "\n',
+  '{{ secret }}',
+  0,
+  -1,
+  1.5,
+  1e21,
+  true,
+  false,
+  [],
+  [null],
+  ['text'],
+  [[1]],
+  [{}],
+  [{ name: 1, value: {}, volumeMounts: [1], metadata: 1, mountPath: [] }],
+  {},
+  { a: null },
+  { a: { b: 1 } },
+  { httpGet: 1, limits: 1 },
 ];
 
 for (const value of ODD_VALUES) {

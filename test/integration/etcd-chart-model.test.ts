@@ -17,17 +17,26 @@ import type { Json } from '../simulation/operator/object-store.ts';
 const helm = await ensureGoTool(HELM);
 const RESTORE = { name: 'a', path: '', time: '', history: '', survivor: 'Newest' };
 const CHANGES: readonly Partial<Values>[] = [
-  ...[{}, { size: 1 }, { version: '3.5.35' }, { cpu: 2 }, { hasOwnTls: true }],
+  {},
+  { size: 1 },
+  { version: '3.5.35' },
+  { cpu: 2 },
+  { hasOwnTls: true },
   ...([{ auth: 'generated' }, { auth: 'existingSecret' }] as const),
-  ...[{ auth: { rootPassword: 'a' } }, { auth: { rootPassword: 'b' } }],
-  ...[{ restore: RESTORE }, { restore: { ...RESTORE, name: 'b' } }],
+  { auth: { rootPassword: 'a' } },
+  { auth: { rootPassword: 'b' } },
+  { restore: RESTORE },
+  { restore: { ...RESTORE, name: 'b' } },
 ];
 
 /** Returns the hook, and the objects of the kinds that the fake has. */
 function renderWithHelm({ size, version, cpu, auth, hasOwnTls, restore }: Values): Json[] {
   const source = typeof auth === 'string' ? { existingSecret: auth === 'existingSecret' ? VAULT : '' } : auth;
   const values = {
-    ...{ fullnameOverride: 'sim', replicaCount: size, version, resources: { requests: { cpu } } },
+    fullnameOverride: 'sim',
+    replicaCount: size,
+    version,
+    resources: { requests: { cpu } },
     auth: { rbac: { create: auth !== 'none', ...source } },
     tls: { enabled: hasOwnTls, existingSecret: hasOwnTls ? OWN_TLS : '' },
     restore: restore ?? {},

@@ -39,14 +39,20 @@ it('has the names of the Bitnami chart, compacts, and renders no state', () => {
 
 it('accepts the values of APISIX', () => {
   const { pod, version } = render({
-    ...{ enabled: true, prefix: '/apisix', timeout: 30, replicaCount: 3, service: { port: 2379 } },
+    enabled: true,
+    prefix: '/apisix',
+    timeout: 30,
+    replicaCount: 3,
+    service: { port: 2379 },
     image: { registry: 'docker.io', repository: 'bitnamilegacy/etcd', tag: 'latest' },
     auth: {
       rbac: { create: false, rootPassword: '' },
       tls: { enabled: false, existingSecret: '', verify: true, sni: '' },
     },
     containerSecurityContext: { enabled: false },
-    ...{ autoCompactionRetention: '1h', autoCompactionMode: 'periodic', global: { imagePullSecrets: [] } },
+    autoCompactionRetention: '1h',
+    autoCompactionMode: 'periodic',
+    global: { imagePullSecrets: [] },
   });
   assert.deepEqual([pod.containers[0].image, version], ['docker.io/bitnamilegacy/etcd:latest', '3.6.4']);
   assert.equal(pod.securityContext.runAsUser, 1001);
@@ -54,14 +60,18 @@ it('accepts the values of APISIX', () => {
 
 it('accepts the values of Milvus', () => {
   const { all, pod, version, options } = render({
-    ...{ enabled: true, name: 'etcd', replicaCount: 3, pdb: { create: false } },
+    enabled: true,
+    name: 'etcd',
+    replicaCount: 3,
+    pdb: { create: false },
     image: { repository: 'milvusdb/etcd', tag: '3.5.25-r1', pullPolicy: 'IfNotPresent' },
     service: { type: 'ClusterIP', port: 2379, peerPort: 2380 },
     auth: { rbac: { enabled: false, create: false }, token: { enabled: false } },
     persistence: { enabled: true, storageClass: null, accessMode: 'ReadWriteOnce', size: '10Gi' },
     livenessProbe: { enabled: true, timeoutSeconds: 10 },
     readinessProbe: { enabled: true, periodSeconds: 20, timeoutSeconds: 10 },
-    ...{ autoCompactionMode: 'revision', autoCompactionRetention: '1000' },
+    autoCompactionMode: 'revision',
+    autoCompactionRetention: '1000',
     extraEnvVars: [
       quota('4294967296'),
       { name: 'ETCD_HEARTBEAT_INTERVAL', value: '500' },
@@ -73,33 +83,45 @@ it('accepts the values of Milvus', () => {
     ['3.5.25', 20, []],
   );
   assert.deepEqual(options, {
-    ...{ autoCompactionMode: 'revision', autoCompactionRetention: '1000', extraArgs: {} },
-    ...{ quotaBackendBytes: 4 * 2 ** 30, heartbeatIntervalMs: 500, electionTimeoutMs: 2_500 },
+    autoCompactionMode: 'revision',
+    autoCompactionRetention: '1000',
+    extraArgs: {},
+    quotaBackendBytes: 4 * 2 ** 30,
+    heartbeatIntervalMs: 500,
+    electionTimeoutMs: 2_500,
   });
 });
 
 it('accepts the values of Mayastor', () => {
   const { set, pod, options } = render({
-    ...{ enabled: true, externalUrl: '', localpvScConfig: { basePath: '/var/local/{{ .Release.Name }}' } },
-    ...{ podLabels: { app: 'etcd' }, replicaCount: 3, clusterDomain: 'cluster.local', debug: false },
-    ...{
-      client: { secureTransport: false },
-      peer: { secureTransport: false },
-      removeMemberOnContainerTermination: false,
-    },
+    enabled: true,
+    externalUrl: '',
+    localpvScConfig: { basePath: '/var/local/{{ .Release.Name }}' },
+    podLabels: { app: 'etcd' },
+    replicaCount: 3,
+    clusterDomain: 'cluster.local',
+    debug: false,
+    client: { secureTransport: false },
+    peer: { secureTransport: false },
+    removeMemberOnContainerTermination: false,
     persistence: {
       enabled: true,
       storageClass: 'mayastor-etcd-localpv',
       size: '2Gi',
       reclaimPolicy: 'Delete',
     },
-    ...{ autoCompactionMode: 'revision', autoCompactionRetention: 100, extraEnvVars: [quota('8589934592')] },
+    autoCompactionMode: 'revision',
+    autoCompactionRetention: 100,
+    extraEnvVars: [quota('8589934592')],
     auth: { rbac: { create: false, enabled: false, allowNoneAuthentication: true } },
     volumePermissions: {
       enabled: true,
       image: { registry: 'docker.io', repository: 'openebs/alpine-bash', tag: '4.1.0', pullSecrets: [] },
     },
-    ...{ podAntiAffinityPreset: 'hard', nodeSelector: {}, tolerations: [], priorityClassName: '' },
+    podAntiAffinityPreset: 'hard',
+    nodeSelector: {},
+    tolerations: [],
+    priorityClassName: '',
     service: { type: 'ClusterIP', port: 2379, nodePorts: { clientPort: 31_379, peerPort: '' } },
   });
   assert.deepEqual([options.autoCompactionRetention, options.quotaBackendBytes], ['100', 8 * 2 ** 30]);

@@ -48,16 +48,16 @@ type Situation = {
 const AT = new Date(NOW_MS).toISOString();
 const RUNNING_RECORD = formatRestoreRecord({
   active: {
-    ...{
-      name: 'one',
-      uid: 'one',
-      specDigest: '',
-      kind: 'Replace',
-      state: 'Preparing',
-      startedAt: AT,
-      since: AT,
-    },
-    ...{ revisionFloor: 0, offered: [], from: { clusterId: CLUSTER, generation: 1 } },
+    name: 'one',
+    uid: 'one',
+    specDigest: '',
+    kind: 'Replace',
+    state: 'Preparing',
+    startedAt: AT,
+    since: AT,
+    revisionFloor: 0,
+    offered: [],
+    from: { clusterId: CLUSTER, generation: 1 },
   },
   history: [],
   revisionFloor: 0,

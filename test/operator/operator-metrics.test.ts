@@ -84,8 +84,16 @@ describe('the metrics of the operator', () => {
     const metrics = createOperatorMetrics(() => 0);
     const member = { name: 'demo-0', isLearner: false, serves: true, agentAnswers: undefined };
     const stats = (observedAtMs: number, isLearner: boolean): ClusterStats => ({
-      ...{ observedAtMs, desiredSize: 2, listed: 2, voting: 1, serving: 1, spareVoters: 0 },
-      ...{ needsHuman: false, hasKnownBugs: false, isSuperseded: false, database: undefined },
+      observedAtMs,
+      desiredSize: 2,
+      listed: 2,
+      voting: 1,
+      serving: 1,
+      spareVoters: 0,
+      needsHuman: false,
+      hasKnownBugs: false,
+      isSuperseded: false,
+      database: undefined,
       members: [member, { ...member, name: 'demo-1', isLearner, serves: !isLearner, agentAnswers: true }],
     });
     metrics.setStats('a', 'demo', stats(60_000, true));

@@ -79,11 +79,21 @@ export function buildFakePodStatus(
     lastTransitionTime: now,
   });
   const running = ({ name, image }: Image, ready: boolean): object => ({
-    ...{ name, image, ready, imageID: image, restartCount: 0, started: true },
+    name,
+    image,
+    ready,
+    imageID: image,
+    restartCount: 0,
+    started: true,
     state: { running: { startedAt: now } },
   });
   const missing = ({ name, image }: Image): object => ({
-    ...{ name, image, ready: false, imageID: '', restartCount: 0, started: false },
+    name,
+    image,
+    ready: false,
+    imageID: '',
+    restartCount: 0,
+    started: false,
     state: { waiting: { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` } }, // prose-check: allow
   });
   return {

@@ -65,6 +65,9 @@ export function azureErrorOf(
     ...address,
     url: `azure://${settings.account}/${settings.container}/${name}`,
     errorName: names.find((each) => each in byErrorName) ?? '',
-    ...{ isBucketCall, status: statusCode, body: response?.bodyAsText, byErrorName },
+    isBucketCall,
+    status: statusCode,
+    body: response?.bodyAsText,
+    byErrorName,
   });
 }

@@ -46,6 +46,10 @@ export function gcsErrorOf(
   // If an upload is rejected, the library throws the bare response.
   return remoteErrorOf(error instanceof Error ? error : new Error(message, { cause: error }), {
     ...address,
-    ...{ url: `gs://${bucket}/${name}`, isBucketCall, status: httpStatus, errorName, byErrorName },
+    url: `gs://${bucket}/${name}`,
+    isBucketCall,
+    status: httpStatus,
+    errorName,
+    byErrorName,
   });
 }

@@ -20,7 +20,10 @@ export function parseStoreUrl(text: string, environment: Environment): StoreSett
     case 'azure': {
       const [container = '', ...rest] = path.split('/');
       return {
-        ...{ kind: 'azure', account: host, container, path: rest.join('/') },
+        kind: 'azure',
+        account: host,
+        container,
+        path: rest.join('/'),
         endpoint: environment['AZURE_STORAGE_SERVICE_ENDPOINT'],
         accountKey: environment['AZURE_STORAGE_KEY'],
         sasToken: environment['AZURE_STORAGE_SAS_TOKEN'],
@@ -34,7 +37,11 @@ export function parseStoreUrl(text: string, environment: Environment): StoreSett
 export function s3SettingsOf(bucket: string, path: string, environment: Environment): StoreSettings {
   const endpoint = environment['AWS_ENDPOINT_URL_S3'] ?? environment['AWS_ENDPOINT_URL'];
   return {
-    ...{ kind: 's3', bucket, path, region: environment['AWS_REGION'], endpoint },
+    kind: 's3',
+    bucket,
+    path,
+    region: environment['AWS_REGION'],
+    endpoint,
     // Stores other than AWS rarely have a host name for each bucket.
     forcePathStyle: endpoint !== undefined,
     credentials: undefined,

@@ -65,8 +65,14 @@ export function s3ErrorOf(error: unknown, settings: S3Settings, name: string, is
   const errorName = error instanceof Error && error.name !== 'Error' ? error.name : '';
   const special = error instanceof Error ? mapErrorMessage(error, settings) : undefined;
   return remoteErrorOf(error, {
-    ...{ url: `s3://${bucket}/${name}`, field: 's3', endpoint, errorName, status: statusOf(error) },
-    ...{ bucket, isBucketCall, body: Object(error).$responseBodyText },
+    url: `s3://${bucket}/${name}`,
+    field: 's3',
+    endpoint,
+    errorName,
+    status: statusOf(error),
+    bucket,
+    isBucketCall,
+    body: Object(error).$responseBodyText,
     byErrorName: special === undefined ? BY_ERROR_NAME : { [errorName]: special },
   });
 }

@@ -46,7 +46,9 @@ export function createS3Store(settings: S3Settings, idleMsMax = IDLE_MS_MAX): Ba
       const { Body, ETag, ContentLength } = await get({});
       return resumableRead(
         {
-          ...{ body: Body as Readable, bytes: ContentLength, idleMs: idleMsMax },
+          body: Body as Readable,
+          bytes: ContentLength,
+          idleMs: idleMsMax,
           reopen: async (offset) =>
             (await get({ IfMatch: ETag, Range: `bytes=${offset}-` })).Body as Readable,
           errorOf: (error) => s3ErrorOf(error, settings, name),

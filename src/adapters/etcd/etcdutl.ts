@@ -54,9 +54,19 @@ export async function restoreSnapshot(
   const revision = Number(options.revision ?? 0);
   const added = startRevisionOf(revision, options.revisionFloor ?? 0) - revision;
   const args = [
-    ...['snapshot', 'restore', file, '--data-dir', dataDirectory, '--name', memberName],
-    ...['--initial-cluster', `${memberName}=${peerUrl}${absent}`, '--initial-advertise-peer-urls', peerUrl],
-    ...['--initial-cluster-token', token],
+    'snapshot',
+    'restore',
+    file,
+    '--data-dir',
+    dataDirectory,
+    '--name',
+    memberName,
+    '--initial-cluster',
+    `${memberName}=${peerUrl}${absent}`,
+    '--initial-advertise-peer-urls',
+    peerUrl,
+    '--initial-cluster-token',
+    token,
     ...(options.bumpsRevision ? ['--bump-revision', String(added), '--mark-compacted'] : []),
     ...(options.skipsHashCheck ? ['--skip-hash-check'] : []),
   ];

@@ -38,7 +38,9 @@ export function runPasswordSync(
   const { names, ordinal } = deps.config;
   const { api, transport } = openObjectApi(deps.config);
   const sync = new RootPasswordSync({
-    ...{ ...deps, cluster: names.cluster, namespace: names.namespace },
+    ...deps,
+    cluster: names.cluster,
+    namespace: names.namespace,
     api,
     clientUrl: clientUrlOf(names, ordinal),
     nowMs: () => systemClock.nowMs(),

@@ -169,7 +169,10 @@ export class RootPasswordSync {
     this.#cache = this.#cache.clusterId === clusterId ? this.#cache : new AuthCache(clusterId);
     const outcome = await syncAuth(
       {
-        ...{ api: { ...auth, change }, clientUrls: [clientUrl], mayEnable: true, cache: this.#cache },
+        api: { ...auth, change },
+        clientUrls: [clientUrl],
+        mayEnable: true,
+        cache: this.#cache,
         auth: password === undefined ? undefined : { enabled: true, unmanaged: 'Keep' },
         passwords: { byUser: new Map(password === undefined ? [] : [[ROOT, password]]), problems: [] },
         onChange: ({ kind }) => logger.info({ change: kind }, 'changed the authentication of etcd'),

@@ -31,7 +31,9 @@ export function confirmedMembersOf(observed: ObservedCluster): readonly Confirme
     const reports = lists.flat().filter(({ id }) => id === member.id);
     const probes = reports.flatMap(({ responds }) => responds ?? []);
     return {
-      ...{ name: withoutSourceMark(name), peerUrl: peerURL, clientUrl: clientURL },
+      name: withoutSourceMark(name),
+      peerUrl: peerURL,
+      clientUrl: clientURL,
       ordinal: serviceOf(peerURL) === undefined || peerURL.includes(ownHosts) ? ordinal : undefined,
       isLearner: isLearner(member.role),
       isLeader: reports.some(({ role }) => role === 'Leader'),

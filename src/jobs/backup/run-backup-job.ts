@@ -129,7 +129,10 @@ export async function backUp(
   try {
     return await takeCatalogedBackup(
       {
-        ...{ ...cluster, store, key, nowMs: Date.now },
+        ...cluster,
+        store,
+        key,
+        nowMs: Date.now,
         compression: config.compression ? 'zstd' : 'none',
         onMember: ({ status }) => {
           member = status.memberId;
@@ -137,7 +140,9 @@ export async function backUp(
         onProgress: (bytes) => onProgress(member, bytes),
       },
       {
-        ...{ ...config.cluster, namespace: backup.namespace, clientUrls: cluster.clientUrls },
+        ...config.cluster,
+        namespace: backup.namespace,
+        clientUrls: cluster.clientUrls,
         schedule: schedule === null ? null : backup.name,
         isContinuous: schedule?.maxLagMs !== undefined,
         purpose: config.precedes === 'Restore' ? 'Safety' : 'OnDemand',

@@ -42,7 +42,10 @@ export function applyArchiveNotification(
         history.snapshots.findLast(({ revision }) => BigInt(revision) === from)?.takenAtMs;
       return {
         ...state,
-        ...{ history: history.id, segments: countOf(history.segments), newestRevision: from, newestAtMs },
+        history: history.id,
+        segments: countOf(history.segments),
+        newestRevision: from,
+        newestAtMs,
         confirmedAtMs: state.history === history.id ? state.confirmedAtMs : undefined,
         problem: undefined,
         isSnapshotting: false,

@@ -118,7 +118,10 @@ async function archiveUntilSecretsChange(
   try {
     await archiveCluster(
       {
-        ...{ ...cluster, store: opened.store, key: opened.key, maxLagMs: config.schedule?.maxLagMs ?? 0 },
+        ...cluster,
+        store: opened.store,
+        key: opened.key,
+        maxLagMs: config.schedule?.maxLagMs ?? 0,
         compression: config.compression ? 'zstd' : 'none',
         quotaBytes: config.cluster.quotaBytes,
         recordsHashes: config.schedule?.isTested === true,

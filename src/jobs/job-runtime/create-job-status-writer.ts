@@ -27,8 +27,11 @@ export function openJobStatus(environment: Environment, logger: Logger): JobStat
     api: apiOf(STATUS_OWNERS.backup),
     writerOf: ({ name, namespace, uid }, owner) =>
       new StatusWriter({
-        ...{ api: apiOf(owner), type: ETCD_BACKUP, object: { name, namespace, uid } },
-        ...{ logger, nowMs: () => performance.now() },
+        api: apiOf(owner),
+        type: ETCD_BACKUP,
+        object: { name, namespace, uid },
+        logger,
+        nowMs: () => performance.now(),
       }),
     [Symbol.asyncDispose]: () => transport.close(),
   };

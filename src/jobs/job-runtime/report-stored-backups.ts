@@ -34,7 +34,10 @@ export function catalogStatusOf({ backup, cluster }: BackupJobConfig, listing: L
     .findLast(({ schedule, manifest }) => schedule === backup.name && manifest.cluster.uid === cluster.uid);
   const predecessor = predecessorOf(histories, ownerOf({ cluster }))?.id;
   return {
-    ...{ time: timestampOf(atMs), location, observedGeneration: backup.generation, clusterUID: cluster.uid },
+    time: timestampOf(atMs),
+    location,
+    observedGeneration: backup.generation,
+    clusterUID: cluster.uid,
     ...(newest === undefined
       ? {}
       : { lastBackupTime: timestampOf(newest.takenAtMs > atMs ? newest.storedAtMs : newest.takenAtMs) }),

@@ -12,7 +12,13 @@ export function storeSettingsOf(store: StoreConfig, secrets: Secrets): StoreSett
       const { serverSideEncryption: algorithm = kmsKeyID === undefined ? undefined : 'aws:kms' } = store.s3;
       const { accessKey: accessKeyId, secretKey: secretAccessKey, sessionToken } = secrets;
       return {
-        ...{ kind: 's3', bucket, path, region, endpoint, forcePathStyle, ca: secrets['ca.crt'] },
+        kind: 's3',
+        bucket,
+        path,
+        region,
+        endpoint,
+        forcePathStyle,
+        ca: secrets['ca.crt'],
         credentials:
           accessKeyId === undefined || secretAccessKey === undefined
             ? undefined

@@ -130,7 +130,13 @@ function transactionOf(request: RestoreRequest, record: RestoreRecord, facts: Re
   const { formation } = stored;
   const now = new Date(nowMs).toISOString();
   return {
-    ...{ name, uid, specDigest, kind, startedAt: now, since: now, offered: [] },
+    name,
+    uid,
+    specDigest,
+    kind,
+    startedAt: now,
+    since: now,
+    offered: [],
     ...(isDryRun ? { isDryRun } : {}),
     // A raft entry raises the revision by at most one, so the second term is an upper bound even if no member responds.
     revisionFloor: Math.max(cluster.revision, record.revisionFloor + cluster.appliedIndex),

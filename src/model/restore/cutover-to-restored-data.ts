@@ -54,7 +54,9 @@ export function cutOver(running: Running, job: ServingJob): RestoreAction {
     offered: [job.data],
   };
   const source: RestoreSource = {
-    ...{ generation, by: active.uid, ...locationOf(job) },
+    generation,
+    by: active.uid,
+    ...locationOf(job),
     ...(survivor === undefined ? {} : { seed: survivor.ordinal }),
     ...(from === undefined ? {} : { replaces: { ...from, at: new Date(nowMs).toISOString() } }),
   };

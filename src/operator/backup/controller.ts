@@ -44,6 +44,7 @@ const MANAGED_SELECTOR = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_L
 
 export function createBackupController(options: BackupControllerOptions): BackupController {
   const { reader, namespaces, clock, random, onNotification } = options;
+  const source = { reader, namespaces, clock, random };
   const { deps, forget, reconcile } = createReconciler(options);
   const watch = <T extends OfCluster>(
     type: ResourceType,
@@ -52,16 +53,7 @@ export function createBackupController(options: BackupControllerOptions): Backup
     onChange: (change: Change<T>, value: T) => void,
   ) =>
     new ClusterIndex<T>(
-      {
-        reader,
-        namespaces,
-        clock,
-        random,
-        type,
-        transform,
-        labelSelector,
-        onNotification: (notification) => onNotification(type, notification),
-      },
+      { ...source, type, transform, labelSelector, onNotification: (each) => onNotification(type, each) },
       onChange,
     );
   const enqueue = (cluster: string): void => {
@@ -93,7 +85,9 @@ export function createBackupController(options: BackupControllerOptions): Backup
     }
     const cluster = clusterKeyOf(backup);
     const workloads: Workloads = {
-      ...{ backups: backups.of(cluster), jobs: jobs.of(cluster), pods: pods.of(cluster) },
+      backups: backups.of(cluster),
+      jobs: jobs.of(cluster),
+      pods: pods.of(cluster),
       deploymentOf: (name) => deployments.get(`${backup.namespace}/${name}`),
     };
     // If the backup is deleted meanwhile, this reconcile records its state again.

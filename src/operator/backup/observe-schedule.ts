@@ -79,7 +79,10 @@ export async function observeSchedule(
     cache.report = { time, seenAtMs: nowMs };
   }
   return {
-    ...{ ...times, nowMs, status, previous: cache.problems },
+    ...times,
+    nowMs,
+    status,
+    previous: cache.problems,
     isSettling: nowMs - (cache.desired?.sinceMs ?? nowMs) < START_MS_MAX,
     backups: backups.map(runOf('The backup Job')),
     drills: drills.map(runOf('The restore test')),

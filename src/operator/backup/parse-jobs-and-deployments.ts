@@ -68,19 +68,15 @@ export function readJob(object: LiveObject): CachedJob {
     creationTimestamp,
   } = object.metadata;
   return {
-    ...{
-      name,
-      namespace,
-      uid,
-      cluster: labels?.[CLUSTER_LABEL] ?? '',
-      owner: `${owner?.kind}/${owner?.name}`,
-      ownerUid: owner?.uid,
-    },
-    ...{
-      failure: failureOf(object),
-      isComplete: isComplete(object),
-      checked: annotations?.[CHECKED_ANNOTATION],
-    },
+    name,
+    namespace,
+    uid,
+    cluster: labels?.[CLUSTER_LABEL] ?? '',
+    owner: `${owner?.kind}/${owner?.name}`,
+    ownerUid: owner?.uid,
+    failure: failureOf(object),
+    isComplete: isComplete(object),
+    checked: annotations?.[CHECKED_ANNOTATION],
     createdAtMs: Date.parse(creationTimestamp ?? ''),
   };
 }
@@ -137,7 +133,10 @@ export function readJobPod(object: LiveObject): CachedJobPod {
   const status = statusOfPod(object);
   const job = ownerReferences?.find(({ kind }) => kind === JOB.kind);
   return {
-    ...{ name, namespace, uid, job: job && { name: job.name, uid: job.uid } },
+    name,
+    namespace,
+    uid,
+    job: job && { name: job.name, uid: job.uid },
     cluster: labels[TARGET_CLUSTER_LABEL] ?? '',
     instance: labels['app.kubernetes.io/instance'] ?? '',
     createdAtMs: Date.parse(creationTimestamp ?? ''),

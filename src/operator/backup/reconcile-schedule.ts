@@ -60,7 +60,9 @@ export async function reconcileSchedule(
   } else {
     const predecessor = predecessorText(backup, cluster);
     deps.schedules.record(clusterKey, {
-      ...{ name, createdAtMs, isContinuous: spec.continuous !== undefined && cluster?.isHibernated !== true },
+      name,
+      createdAtMs,
+      isContinuous: spec.continuous !== undefined && cluster?.isHibernated !== true,
       lastSuccessMs: lastSuccessMsOf(backup, cluster),
       lastVerifiedMs: Date.parse(backup.status.lastVerifiedTime ?? '') || undefined,
       takeover: backup.status.takeover,

@@ -76,12 +76,10 @@ export function scheduleStatusOf(
   const lastSuccessMs = lastSuccessMsOf(backup, cluster);
   const predecessor = predecessorText(backup, cluster);
   const condition = (type: string, verdict: BackupProblem & Pick<Condition, 'status'>): Condition => ({
-    ...{
-      type,
-      ...verdict,
-      message: verdict.message.slice(0, MESSAGE_CHARS_MAX),
-      observedGeneration: generation,
-    },
+    type,
+    ...verdict,
+    message: verdict.message.slice(0, MESSAGE_CHARS_MAX),
+    observedGeneration: generation,
     lastTransitionTime: transitionTime(
       status.conditions,
       { type, status: verdict.status },
@@ -153,7 +151,9 @@ function healthyVerdict(
 /** Returns whether applying `next` would leave the status as it is. */
 export function isWritten(status: EtcdBackupStatus, next: EtcdBackupStatus): boolean {
   const own = (each: EtcdBackupStatus): unknown => [
-    ...[each.phase, each.observedGeneration, each.recoveryPoint],
+    each.phase,
+    each.observedGeneration,
+    each.recoveryPoint,
     ...['Ready', 'PredecessorFound'].map((type) =>
       each.conditions?.find((condition) => condition.type === type),
     ),

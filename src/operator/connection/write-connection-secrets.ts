@@ -54,7 +54,9 @@ export async function writeConnectionSecrets(
     const connection: Connection = {
       ...request,
       scheme: usesTls ? 'https' : 'http',
-      ...{ username: user?.name, password, tlsFiles: leaf && dataIn(leaf) },
+      username: user?.name,
+      password,
+      tlsFiles: leaf && dataIn(leaf),
     };
     const desired = connectionSecret(metadataOf(secret), connection, settings?.keys);
     const before = await secrets.read(secret, signal);

@@ -40,7 +40,10 @@ export function createRestoreController(options: RestoreControllerOptions): Rest
   const clusterOf = ({ namespace, spec }: CachedRestore): string =>
     `${namespace}/${spec.clusterName}${isRehearsal(spec) ? REHEARSALS : ''}`;
   const restores = createReflector<CachedRestore>({
-    ...{ reader, namespaces, clock, random },
+    reader,
+    namespaces,
+    clock,
+    random,
     type: ETCD_RESTORE,
     transform: readRestore,
     onChange: (change) =>
@@ -54,7 +57,10 @@ export function createRestoreController(options: RestoreControllerOptions): Rest
       .filter((restore) => clusterOf(restore) === key)
       .toSorted((a, b) => a.createdAtMs - b.createdAtMs || a.name.localeCompare(b.name));
   const queue = createWorkQueue({
-    ...{ workers: WORKERS, clock, random, onNotification: options.onQueueNotification },
+    workers: WORKERS,
+    clock,
+    random,
+    onNotification: options.onQueueNotification,
     work: (key, signal) =>
       key.split('/').length > 2
         ? reconcileRehearsals(options, restoresOf(key), signal)

@@ -47,8 +47,12 @@ export async function gatherFacts(
     return requestOf(restore, conflict ?? unusable);
   });
   const facts: RestoreFacts = {
-    ...{ nowMs: observed.nowMs, stored, requests, cluster: clusterFactsOf(observed) },
-    ...{ job: { kind: 'absent' }, isSafetyBackupRunning: false },
+    nowMs: observed.nowMs,
+    stored,
+    requests,
+    cluster: clusterFactsOf(observed),
+    job: { kind: 'absent' },
+    isSafetyBackupRunning: false,
   };
   const index = restores.findIndex(({ uid }) => uid === active?.uid);
   const restore = restores[index];

@@ -74,7 +74,10 @@ export function resolveRestore({
     return resolved.message;
   }
   const target: RestoreTarget = {
-    ...{ names: objectNamesOf(name), namespace, clusterDomain: settings.clusterDomain, tls },
+    names: objectNamesOf(name),
+    namespace,
+    clusterDomain: settings.clusterDomain,
+    tls,
     version: targetVersion,
     volumeSize: String(volumeSizeOf(storage)),
     quotaBytes: Math.max(quotaBytesOf(cluster.spec), 'stage' in observed ? 0 : retainedQuotaOf(observed)),

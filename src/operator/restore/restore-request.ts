@@ -10,7 +10,11 @@ export function requestOf(restore: CachedRestore, objection: Objection | undefin
   const { name, uid, spec, status, createdAtMs, isDeleted, isOwnedByCluster } = restore;
   const { survivor } = spec;
   return {
-    ...{ name, uid, createdAtMs, survivor, specDigest: specDigestOf(spec) },
+    name,
+    uid,
+    createdAtMs,
+    survivor,
+    specDigest: specDigestOf(spec),
     kind: survivor === undefined ? (spec.restoreType ?? 'New') : 'Survivor',
     isDryRun: spec.dryRun === true,
     isCancelled: isDeleted,

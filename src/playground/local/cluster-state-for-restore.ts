@@ -49,7 +49,11 @@ export async function localClusterFacts(
     isEphemeral: false,
     // The volumes are directories without a size limit.
     members: volumes.map(({ name, clusterId }) => ({
-      ...{ name, uid: name, canStopEtcd: false, canRestore: true, spareBytes: Infinity },
+      name,
+      uid: name,
+      canStopEtcd: false,
+      canRestore: true,
+      spareBytes: Infinity,
       runs: members === 'old' ? { clusterId, generation } : 'nothing',
     })),
     quorum: 'unclear',
@@ -107,7 +111,9 @@ async function readVolumes(folder: string): Promise<readonly MemberVolume[]> {
 function survivorsOn(volumes: readonly MemberVolume[], isFenced: boolean): Promise<readonly Survivor[]> {
   return Promise.all(
     volumes.map(async ({ name, ordinal, directory }) => ({
-      ...{ name, ordinal, isFenced },
+      name,
+      ordinal,
+      isFenced,
       last: await readLastEntry(directory, AbortSignal.timeout(READ_MS_MAX)),
     })),
   );

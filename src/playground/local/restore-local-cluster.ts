@@ -151,8 +151,13 @@ class LocalRestore implements AsyncDisposable {
     const { kind } = this.#deps;
     const { formation } = stored;
     const request: RestoreRequest = {
-      ...{ name: JSON.stringify(identityOf(process.pid)), uid: this.#uid, specDigest: this.#uid, kind },
-      ...{ createdAtMs: this.#createdAtMs, isDryRun: false, requiresQuorumLoss: false },
+      name: JSON.stringify(identityOf(process.pid)),
+      uid: this.#uid,
+      specDigest: this.#uid,
+      kind,
+      createdAtMs: this.#createdAtMs,
+      isDryRun: false,
+      requiresQuorumLoss: false,
       isCancelled: this.#signal.aborted || (this.#error !== undefined && this.#job.kind !== 'failed'),
       survivor: kind === 'Survivor' ? NEWEST : undefined,
       expectedClusterId: formation.phase === 'Formed' ? formation.clusterId : undefined,

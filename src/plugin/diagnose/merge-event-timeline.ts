@@ -28,9 +28,20 @@ export function timelineOf(observation: Observation, member?: string): readonly 
  * terminations are taken from the Pod's status.
  */
 const ROUTINE_REASONS: ReadonlySet<string> = new Set([
-  ...['Scheduled', 'Pulling', 'Pulled', 'Created', 'Started', 'SuccessfulCreate', 'SuccessfulDelete'],
-  ...['Provisioning', 'ProvisioningSucceeded', 'ExternalProvisioning', 'WaitForFirstConsumer'],
-  ...['Unhealthy', 'BackOff', 'ProbeWarning'],
+  'Scheduled',
+  'Pulling',
+  'Pulled',
+  'Created',
+  'Started',
+  'SuccessfulCreate',
+  'SuccessfulDelete',
+  'Provisioning',
+  'ProvisioningSucceeded',
+  'ExternalProvisioning',
+  'WaitForFirstConsumer',
+  'Unhealthy',
+  'BackOff',
+  'ProbeWarning',
 ]);
 
 function collapseRepeats(entries: readonly TimelineEntry[]): readonly CountedEntry[] {

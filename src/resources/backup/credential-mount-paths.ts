@@ -7,7 +7,14 @@ export const SECRETS_PATH = '/etc/quorate/store';
 export const BACKUPS_PATH = '/backups';
 
 export const SECRET_FILES = [
-  ...['accessKey', 'secretKey', 'sessionToken', 'serviceAccount', 'accountKey', 'sasToken', 'ca.crt', 'key'],
+  'accessKey',
+  'secretKey',
+  'sessionToken',
+  'serviceAccount',
+  'accountKey',
+  'sasToken',
+  'ca.crt',
+  'key',
 ] as const;
 
 export type SecretFile = (typeof SECRET_FILES)[number];

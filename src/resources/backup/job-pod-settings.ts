@@ -18,8 +18,16 @@ const MAIN_CONTAINER = 'job';
 
 /** The fields of the member Pod spec that control where Pods run and as which user. */
 const INHERITED_FIELDS = [
-  ...['nodeSelector', 'tolerations', 'priorityClassName', 'imagePullSecrets', 'securityContext'],
-  ...['runtimeClassName', 'schedulerName', 'dnsPolicy', 'dnsConfig', 'hostAliases'],
+  'nodeSelector',
+  'tolerations',
+  'priorityClassName',
+  'imagePullSecrets',
+  'securityContext',
+  'runtimeClassName',
+  'schedulerName',
+  'dnsPolicy',
+  'dnsConfig',
+  'hostAliases',
 ];
 
 /** Only service mesh settings are inherited. Other labels would make Job Pods match the selectors of members. */

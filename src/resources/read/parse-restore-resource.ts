@@ -80,8 +80,14 @@ export function specDigestOf({
   history,
 }: EtcdRestoreSpec): string {
   const parts = [
-    ...[restoreType ?? 'New', backupName, source?.path, survivor],
-    ...[pointInTime?.time, pointInTime?.revision, clusterID, dryRun === true],
+    restoreType ?? 'New',
+    backupName,
+    source?.path,
+    survivor,
+    pointInTime?.time,
+    pointInTime?.revision,
+    clusterID,
+    dryRun === true,
     ...(history === undefined ? [] : [history]),
   ];
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, DIGEST_CHARS);

@@ -108,7 +108,12 @@ export async function aMisissuedLeaf(leaf: KeyPair, ca: KeyPair): Promise<KeyPai
   const der = key.export({ type: 'pkcs8', format: 'der' });
   const certificate = await X509CertificateGenerator.create(
     {
-      ...{ subject: subjectName, issuer: signer.subject, notBefore, notAfter, publicKey, signingAlgorithm },
+      subject: subjectName,
+      issuer: signer.subject,
+      notBefore,
+      notAfter,
+      publicKey,
+      signingAlgorithm,
       signingKey: await webcrypto.subtle.importKey('pkcs8', der, signingAlgorithm, false, ['sign']),
       extensions: [
         ...extensions.filter((each) => !(each instanceof AuthorityKeyIdentifierExtension)),

@@ -24,14 +24,12 @@ async function sync({ provided, actual, published }: Passwords): Promise<readonl
   auth.store.enabled = true;
   auth.store.users.set('root', { roles: ['root'], password: actual });
   await new RootPasswordSync({
-    ...{
-      auth,
-      cluster: 'demo',
-      namespace: 'shop',
-      clientUrl: '',
-      nowMs: () => 0,
-      logger: { info: () => {} },
-    },
+    auth,
+    cluster: 'demo',
+    namespace: 'shop',
+    clientUrl: '',
+    nowMs: () => 0,
+    logger: { info: () => {} },
     api: {
       read: async ({ kind }, { name }) =>
         objects.has(`${kind} ${name}`)

@@ -35,12 +35,10 @@ e2eTest(
     const program = join(dirname(await installedEtcd(DEFAULT_ETCD_VERSION, signal)), 'etcdctl');
     const etcdctlOf = ({ folder, values }: MountedConnection, files = ['ca.crt', 'tls.crt', 'tls.key']) => {
       const flags = [
-        ...[
-          `--endpoints=${values['endpoint']}`,
-          `--cacert=${files[0]}`,
-          `--cert=${files[1]}`,
-          `--key=${files[2]}`,
-        ],
+        `--endpoints=${values['endpoint']}`,
+        `--cacert=${files[0]}`,
+        `--cert=${files[1]}`,
+        `--key=${files[2]}`,
         ...(values['password'] === undefined ? [] : [`--user=${values['username']}:${values['password']}`]),
       ];
       return async (...args: string[]) =>

@@ -63,15 +63,19 @@ export async function startApiServer(testbed: Testbed, connection: MountedConnec
   writeFileSync(join(folder, 'tokens'), 'token,admin,1,system:masters\n');
   start(testbed, 'kube-apiserver', connection, [
     join(kubernetesBinDirectory(), 'kube-apiserver'),
-    ...[
-      `--etcd-servers=${values['endpoint']}`,
-      '--etcd-cafile=ca.crt',
-      '--etcd-certfile=tls.crt',
-      '--etcd-keyfile=tls.key',
-    ],
-    ...['--bind-address=127.0.0.1', `--secure-port=${port}`, '--cert-dir=.', '--token-auth-file=tokens'],
-    ...['--service-account-key-file=accounts.key', '--service-account-signing-key-file=accounts.key'],
-    ...['--service-account-issuer=test', '--endpoint-reconciler-type=none', '--advertise-address=127.0.0.1'],
+    `--etcd-servers=${values['endpoint']}`,
+    '--etcd-cafile=ca.crt',
+    '--etcd-certfile=tls.crt',
+    '--etcd-keyfile=tls.key',
+    '--bind-address=127.0.0.1',
+    `--secure-port=${port}`,
+    '--cert-dir=.',
+    '--token-auth-file=tokens',
+    '--service-account-key-file=accounts.key',
+    '--service-account-signing-key-file=accounts.key',
+    '--service-account-issuer=test',
+    '--endpoint-reconciler-type=none',
+    '--advertise-address=127.0.0.1',
   ]);
   const flags = [
     '--kubeconfig=/dev/null',
@@ -90,7 +94,10 @@ export async function startPatroni(testbed: Testbed, connection: MountedConnecti
   const { address, username, password } = connection.values;
   const [api, database] = [`127.0.0.1:${await findFreePort()}`, `127.0.0.1:${await findFreePort()}`];
   const config = {
-    ...{ scope: 'shop', name: 'one', restapi: { listen: api, connect_address: api }, bootstrap: { dcs: {} } },
+    scope: 'shop',
+    name: 'one',
+    restapi: { listen: api, connect_address: api },
+    bootstrap: { dcs: {} },
     etcd3: {
       hosts: address,
       protocol: 'https',
@@ -102,13 +109,11 @@ export async function startPatroni(testbed: Testbed, connection: MountedConnecti
       key: 'tls.key',
     },
     postgresql: {
-      ...{
-        listen: database,
-        connect_address: database,
-        data_dir: join(connection.folder, 'data'),
-        bin_dir: bin,
-        pgpass: 'pgpass',
-      },
+      listen: database,
+      connect_address: database,
+      data_dir: join(connection.folder, 'data'),
+      bin_dir: bin,
+      pgpass: 'pgpass',
       authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator' } },
       parameters: { unix_socket_directories: '' },
     },

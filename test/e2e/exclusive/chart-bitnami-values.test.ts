@@ -37,7 +37,8 @@ async function saveOldSnapshot(testbed: Testbed, flags: readonly string[]): Prom
   const command = ['etcdctl', ...flags, 'snapshot', 'save', `/snapshots/${OLD_SNAPSHOT}`];
   const volumeMounts = [{ name: CLAIM, mountPath: '/snapshots' }];
   await create(testbed, 'Pod', 'snapshotter', {
-    ...{ restartPolicy: 'OnFailure', securityContext: member.securityContext },
+    restartPolicy: 'OnFailure',
+    securityContext: member.securityContext,
     containers: [{ name, image, imagePullPolicy, securityContext, command, volumeMounts }],
     volumes: [{ name: CLAIM, persistentVolumeClaim: { claimName: CLAIM } }],
   });
@@ -58,7 +59,9 @@ e2eTest(
     const resources = { requests: { storage: '1Gi' } };
     await create(testbed, 'PersistentVolumeClaim', CLAIM, { accessModes: ['ReadWriteOnce'], resources });
     await release.apply({
-      ...{ replicaCount: 2, containerPorts: PORTS, service: { ports: { client: SERVICE_PORT } } },
+      replicaCount: 2,
+      containerPorts: PORTS,
+      service: { ports: { client: SERVICE_PORT } },
       metrics: { useSeparateEndpoint: true },
       defrag: { enabled: true, cronjob: { schedule: schedule() } },
       disasterRecovery: { enabled: true, pvc: { existingClaim: CLAIM }, cronjob: { schedule: schedule() } },

@@ -51,7 +51,8 @@ e2eTest('a release goes through six incidents without losing a write', { minutes
   const release = await openRelease(testbed);
   await applySecret(space, 'vault', { 'etcd-root-password': 'first-pear' });
   await release.apply({
-    ...{ backup: await backupValues(testbed), auth: { rbac: { existingSecret: 'vault' } } },
+    backup: await backupValues(testbed),
+    auth: { rbac: { existingSecret: 'vault' } },
     extraArgs: { 'quota-backend-bytes': 64 * 2 ** 20 },
   });
   const writer = await startOwnWriter(testbed, release);

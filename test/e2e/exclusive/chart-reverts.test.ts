@@ -64,11 +64,9 @@ e2eTest(
       secret('registry', { '.dockerconfigjson': '{"auths":{}}' }, 'kubernetes.io/dockerconfigjson'),
     );
     const installed = release.apply({
-      ...{
-        replicaCount: 1,
-        image: { pullSecrets: ['registry'] },
-        tls: { enabled: true, existingSecret: 'late' },
-      },
+      replicaCount: 1,
+      image: { pullSecrets: ['registry'] },
+      tls: { enabled: true, existingSecret: 'late' },
       auth: { rbac: { existingSecret: 'passwords', existingSecretPasswordKey: 'etcd' } },
     });
     const ca = await newCa('provided');

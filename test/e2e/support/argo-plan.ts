@@ -36,15 +36,19 @@ const HELM_POLICIES: Readonly<Record<string, DeletePolicy>> = {
 };
 /** The kinds that the chart can render. Other kinds, such as custom resources, come last. */
 const KIND_ORDER = [
-  ...[
-    'NetworkPolicy',
-    'PodDisruptionBudget',
-    'ServiceAccount',
-    'Secret',
-    'ConfigMap',
-    'PersistentVolumeClaim',
-  ],
-  ...['Role', 'RoleBinding', 'Service', 'Pod', 'StatefulSet', 'Job', 'CronJob'],
+  'NetworkPolicy',
+  'PodDisruptionBudget',
+  'ServiceAccount',
+  'Secret',
+  'ConfigMap',
+  'PersistentVolumeClaim',
+  'Role',
+  'RoleBinding',
+  'Service',
+  'Pod',
+  'StatefulSet',
+  'Job',
+  'CronJob',
 ];
 
 /** Returns the steps of a sync for the output of `helm template`. @throws Error for a feature that is not reproduced */

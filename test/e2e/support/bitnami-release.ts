@@ -90,7 +90,9 @@ export async function installBitnami(testbed: Testbed, old: OldRelease) {
     );
   };
   return {
-    ...{ image, HELM_PATH, ...podStepsOf(testbed, old.values.replicaCount) },
+    image,
+    HELM_PATH,
+    ...podStepsOf(testbed, old.values.replicaCount),
     /** Runs a section of the page. `values` are added to those that the page names. */
     run: async (heading: string, values: object = {}) => {
       writeValues(values);
@@ -174,7 +176,8 @@ export async function startReleaseClients(testbed: Testbed, { image }: BitnamiRe
   ];
   const user = password === '' ? [] : [`--user=root:${password}`];
   const source = {
-    ...{ image, hasBash: true as const },
+    image,
+    hasBash: true as const,
     rootAccess: { variables, volumes: [], volumeMounts: [] },
     etcdctl: (...args: string[]) => kubectl.must([...etcdctl, ...user, ...args]),
   };

@@ -25,7 +25,8 @@ export async function migrateWithTls(testbed: Testbed): Promise<void> {
   const flags = Object.entries(FILES).map(([flag, path]) => `--${flag.toLowerCase()}=${path}`);
   const exec = ['exec', `${NAME}-0`, '--', 'etcdctl', `--endpoints=https://${NAME}:2379`, ...flags];
   const source = {
-    ...{ image: release.image, hasBash: true as const },
+    image: release.image,
+    hasBash: true as const,
     etcdctl: (...args: string[]) =>
       space.kubectl.must([...exec, '--command-timeout=30s', '--dial-timeout=30s', ...args]),
     rootAccess: {

@@ -44,8 +44,15 @@ export async function assertRootPassword(
   });
   const logIn = (text: string) =>
     testbed.space.kubectl.run([
-      ...['exec', `${NAME}-0`, '-c', 'etcd', '--'],
-      ...['etcdctl', `--user=root:${text}`, 'auth', 'status'],
+      'exec',
+      `${NAME}-0`,
+      '-c',
+      'etcd',
+      '--',
+      'etcdctl',
+      `--user=root:${text}`,
+      'auth',
+      'status',
     ]);
   const { stdout, stderr } = await logIn(password);
   assert.match(stdout, /Status: true/, `etcd must require and accept the published password: ${stderr}`);

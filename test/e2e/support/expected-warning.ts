@@ -12,15 +12,30 @@ export type WarningPattern = {
 /** Reasons of Kubernetes Warnings that point to a defect in an object that quorate wrote, or in a container. */
 const FAULT_REASONS = [
   // A controller cannot use one of our objects.
-  ...['FailedCreate', 'FailedValidation', 'OwnerRefInvalidNamespace'],
-  ...['InvalidSchedule', 'UnparseableSchedule', 'UnknownTimeZone', 'UnsupportedSchedule'],
-  ...['CalculateExpectedPodCountFailed', 'UnmanagedPods'],
+  'FailedCreate',
+  'FailedValidation',
+  'OwnerRefInvalidNamespace',
+  'InvalidSchedule',
+  'UnparseableSchedule',
+  'UnknownTimeZone',
+  'UnsupportedSchedule',
+  'CalculateExpectedPodCountFailed',
+  'UnmanagedPods',
   // A Pod refers to something that is missing or invalid.
-  ...['Failed', 'FailedMount', 'InspectFailed', 'ErrImageNeverPull', 'FailedToRetrieveImagePullSecret'],
+  'Failed',
+  'FailedMount',
+  'InspectFailed',
+  'ErrImageNeverPull',
+  'FailedToRetrieveImagePullSecret',
   'InvalidEnvironmentVariableNames',
   // A container, a hook or a Job failed, or a Pod exceeded its limits.
-  ...['BackOff', 'FailedPostStartHook', 'FailedPreStopHook', 'Evicted'],
-  ...['BackoffLimitExceeded', 'DeadlineExceeded', 'PodFailurePolicy'],
+  'BackOff',
+  'FailedPostStartHook',
+  'FailedPreStopHook',
+  'Evicted',
+  'BackoffLimitExceeded',
+  'DeadlineExceeded',
+  'PodFailurePolicy',
 ];
 
 const CACHE_LATE = /failed to sync (configmap|secret) cache: timed out/;

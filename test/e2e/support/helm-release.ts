@@ -44,7 +44,10 @@ export async function openRelease(testbed: Testbed) {
   };
   const steps = clusterStepsOf(testbed);
   return {
-    ...{ ...steps, helm, run, change },
+    ...steps,
+    helm,
+    run,
+    change,
     /** Makes later upgrades use the chart and the image of another release of quorate. */
     use: (release: Release) => change(writeParentChart(chart, release)),
     /** Adds objects to the parent chart. */

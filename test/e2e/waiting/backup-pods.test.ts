@@ -63,8 +63,13 @@ e2eTest(
     const s3 = { ...(await startS3Store(testbed)), credentialsSecret: undefined };
     await cluster.untilSettled({ size: 1 });
     await applyBackup(cluster, 'nightly', {
-      ...{ storageType: 'S3', local: undefined, s3, serviceAccountName: 'cloud' },
-      ...{ schedule: '@yearly', continuous: { maxLag: '1s' }, drill: { schedule: '@yearly' } },
+      storageType: 'S3',
+      local: undefined,
+      s3,
+      serviceAccountName: 'cloud',
+      schedule: '@yearly',
+      continuous: { maxLag: '1s' },
+      drill: { schedule: '@yearly' },
       podTemplate: { spec: await startTokenEndpoint(cluster) },
     });
     await cluster.waitFor('condition=BackupReady', 120);

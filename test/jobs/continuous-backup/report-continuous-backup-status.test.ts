@@ -31,14 +31,13 @@ describe('the status of an archive', () => {
     const state = stateAfter(STORED, { kind: 'confirmed', wallMs: START_MS + 59_500 });
     const { archive, conditions } = archiveStatusOf(state, undefined, 1, START_MS + 60_000);
     assert.deepEqual(archive, {
-      ...{
-        history: 'a1',
-        newestRevision: 12,
-        newestTime: '2026-03-01T12:00:01.500Z',
-        segments: 1,
-        lagSeconds: 0,
-      },
-      ...{ reportTime: '2026-03-01T12:01:00Z', confirmedTime: '2026-03-01T12:00:59Z' },
+      history: 'a1',
+      newestRevision: 12,
+      newestTime: '2026-03-01T12:00:01.500Z',
+      segments: 1,
+      lagSeconds: 0,
+      reportTime: '2026-03-01T12:01:00Z',
+      confirmedTime: '2026-03-01T12:00:59Z',
     });
     assert.equal(conditions[0].status, 'True');
   });

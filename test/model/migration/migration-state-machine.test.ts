@@ -28,13 +28,20 @@ type Situation = Partial<MigrationFacts> & { readonly record?: Partial<Migration
 /** `source` says whether each listed source member responds. The first new member leads if it is a voter. */
 function cluster(states: readonly NewMember['state'][], source = [true, true, true]) {
   const members = states.map((state, ordinal) => ({
-    ...{ name: `new-${ordinal}`, state, report: '', isAgentOutdated: false },
+    name: `new-${ordinal}`,
+    state,
+    report: '',
+    isAgentOutdated: false,
     hasData: !['unreported', 'empty', 'out'].includes(state),
     mayHaveVoted: state === 'voter',
   }));
   const listed: ConfirmedMember[] = [
     ...SOURCE.slice(0, source.length).map((member, at) => ({
-      ...{ ...member, ordinal: undefined, isLearner: false, isLeader: false, responds: source[at] },
+      ...member,
+      ordinal: undefined,
+      isLearner: false,
+      isLeader: false,
+      responds: source[at],
     })),
     ...members.flatMap(({ name, state, hasData }, ordinal) =>
       hasData
@@ -69,16 +76,16 @@ function stepFrom(state: MigrationState, { record, ...facts }: Situation): Migra
       ...record,
     },
     {
-      ...{
-        nowMs: 1_000,
-        request: 'Join',
-        isDeleting: false,
-        released: [],
-        endpoints: ENDPOINTS,
-        minor: 6,
-        revision: 0,
-      },
-      ...{ formation: isChecked ? formed() : unformed(), source: { passed: aSource() }, backup: undefined },
+      nowMs: 1_000,
+      request: 'Join',
+      isDeleting: false,
+      released: [],
+      endpoints: ENDPOINTS,
+      minor: 6,
+      revision: 0,
+      formation: isChecked ? formed() : unformed(),
+      source: { passed: aSource() },
+      backup: undefined,
       ...cluster(['empty', 'empty', 'empty']),
       ...facts,
     },
@@ -269,16 +276,17 @@ describe('a migration', () => {
     const record = parseMigrationRecord(JSON.stringify(first));
     assert.ok(!('invalid' in record));
     const step = nextMigrationStep(record, {
-      ...{
-        nowMs: 0,
-        request: 'Join',
-        isDeleting: false,
-        released: [],
-        endpoints: ENDPOINTS,
-        minor: 6,
-        revision: 0,
-      },
-      ...{ ...JOINED, ...UNFIT, formation: formed(), backup: undefined },
+      nowMs: 0,
+      request: 'Join',
+      isDeleting: false,
+      released: [],
+      endpoints: ENDPOINTS,
+      minor: 6,
+      revision: 0,
+      ...JOINED,
+      ...UNFIT,
+      formation: formed(),
+      backup: undefined,
     });
     assert.deepEqual(step.kind === 'write' && step.migration, { ...first, size: 3, clusterId: CLUSTER });
   });

@@ -66,21 +66,17 @@ export class RestoreRun {
   constructor(request: RestoreRequest, cluster: Partial<ClusterFacts> = {}) {
     this.requests = [request];
     this.cluster = {
-      ...{
-        name: 'demo',
-        size: 3,
-        isEphemeral: false,
-        members: someMembers(),
-        quorum: 'serving',
-        quorumSize: 2,
-      },
-      ...{
-        survivors: [],
-        servedClusterIds: [CLUSTER],
-        incomplete: undefined,
-        revision: 500,
-        appliedIndex: 0,
-      },
+      name: 'demo',
+      size: 3,
+      isEphemeral: false,
+      members: someMembers(),
+      quorum: 'serving',
+      quorumSize: 2,
+      survivors: [],
+      servedClusterIds: [CLUSTER],
+      incomplete: undefined,
+      revision: 500,
+      appliedIndex: 0,
       ...cluster,
     };
   }

@@ -28,15 +28,20 @@ const run = (more: Partial<ObservedRun> = {}): ObservedRun => ({
 /** Returns the reasons of all problems. By default, yesterday's backup succeeded, and today's is due. */
 function reasons(changes: Partial<ScheduleFacts>): string {
   const facts: ScheduleFacts = {
-    ...{
-      nowMs: DUE_MS,
-      spec: SPEC,
-      status: {},
-      sinceMs: DUE_MS - 3 * DAY_MS,
-      lastSuccessMs: DUE_MS - DAY_MS + MINUTE_MS,
-    },
-    ...{ isSettling: false, backups: [], drills: [], check: undefined, cronWarning: undefined },
-    ...{ archivePod: undefined, archiveSilentMs: 0, previous: {}, ...changes },
+    nowMs: DUE_MS,
+    spec: SPEC,
+    status: {},
+    sinceMs: DUE_MS - 3 * DAY_MS,
+    lastSuccessMs: DUE_MS - DAY_MS + MINUTE_MS,
+    isSettling: false,
+    backups: [],
+    drills: [],
+    check: undefined,
+    cronWarning: undefined,
+    archivePod: undefined,
+    archiveSilentMs: 0,
+    previous: {},
+    ...changes,
   };
   return Object.values(scheduleProblems(facts))
     .flatMap((problem) => problem?.reason ?? [])

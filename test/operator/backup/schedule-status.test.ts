@@ -82,7 +82,13 @@ describe('the status of a schedule', () => {
 
   it('stops pointing to a predecessor as soon as the cluster is restored from any of its histories', () => {
     const history = (id: string, clusterUID: string) => ({
-      ...{ id, clusterID: id, clusterUID, path: 'team/demo/', snapshots: 1, ranges: [], gaps: [] },
+      id,
+      clusterID: id,
+      clusterUID,
+      path: 'team/demo/',
+      snapshots: 1,
+      ranges: [],
+      gaps: [],
     });
     const histories = [history('a1', 'lost'), history('a0', 'lost'), history('b2', 'another')];
     const backup = aSchedule({ catalog: { ...CATALOG, predecessor: 'a1', histories } });

@@ -37,17 +37,18 @@ function setUp(t: TestContext) {
   put('app-password', { password: 'app secret' });
   const reconciler = new ConnectionReconciler({ secrets, nowMs: () => 0 });
   const request = {
-    ...{
-      names: objectNamesOf('demo'),
-      namespace: 'shop',
-      uid: 'uid',
-      clusterDomain: 'cluster.local',
-      metadataOf,
-    },
-    ...{ size: 1, requiresTls: true, spec: { security: { auth: AUTH } } },
+    names: objectNamesOf('demo'),
+    namespace: 'shop',
+    uid: 'uid',
+    clusterDomain: 'cluster.local',
+    metadataOf,
+    size: 1,
+    requiresTls: true,
+    spec: { security: { auth: AUTH } },
   };
   return {
-    ...{ secrets, put },
+    secrets,
+    put,
     reconcile: (changes: Partial<ConnectionSecretsRequest> = {}, certificates = 1) =>
       reconciler.reconcile('shop/demo', { ...request, ...changes }, certificates, t.signal),
     read: (name: string) => Object.fromEntries(dataIn(secrets.get(name) ?? assert.fail(`no Secret ${name}`))),

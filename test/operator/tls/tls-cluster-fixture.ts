@@ -137,7 +137,9 @@ export function aTlsCluster(
           isInUse: members.length > 0,
           isRenewOnly,
           metadataOf: (name) => ({
-            ...{ name, namespace: 'shop', labels: LABELS },
+            name,
+            namespace: 'shop',
+            labels: LABELS,
             ...(uid === undefined ? {} : { ownerReferences: [ownerReferenceOf('demo', uid)] }),
           }),
         },

@@ -134,7 +134,11 @@ describe('the first line names the cause and the next command', () => {
         replicas: undefined,
         operators: [
           {
-            ...{ namespace: 'etcd', name: 'op', isAvailable: true, isWanted: true, sinceMs: undefined },
+            namespace: 'etcd',
+            name: 'op',
+            isAvailable: true,
+            isWanted: true,
+            sinceMs: undefined,
             secretsAccess: { clusterRole: 'x', serviceAccount: 'etcd:operator' },
           },
         ],

@@ -5,7 +5,10 @@ import type { CachedBackup } from '../../../src/resources/read/parse-backup-reso
 
 function aBackup(name: string, spec: object, status: object = {}): CachedBackup {
   const common = {
-    ...{ resourceVersion: '1', cluster: 'demo', isSchedule: false, ignoredPredecessor: undefined },
+    resourceVersion: '1',
+    cluster: 'demo',
+    isSchedule: false,
+    ignoredPredecessor: undefined,
     namespace: 'prod',
     uid: name,
     generation: 1,

@@ -91,12 +91,12 @@ describe('the Pods of Jobs', () => {
 
   it('reject a template that would break them', () => {
     const specs = [
-      ...[{ restartPolicy: 'Always' }, { serviceAccountName: 'other' }, { shareProcessNamespace: false }],
-      ...[
-        { containers: [{ name: 'job', command: ['true'] }] },
-        { containers: [{ name: 'drill', $patch: 'delete' }] },
-        { volumes: [{}] },
-      ],
+      { restartPolicy: 'Always' },
+      { serviceAccountName: 'other' },
+      { shareProcessNamespace: false },
+      { containers: [{ name: 'job', command: ['true'] }] },
+      { containers: [{ name: 'drill', $patch: 'delete' }] },
+      { volumes: [{}] },
     ];
     for (const template of [
       ...specs.map((spec) => ({ spec })),

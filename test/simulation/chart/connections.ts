@@ -70,7 +70,10 @@ export function authApiOf(release: Release, process: Process, password?: string)
           : Reflect.apply(Object.assign(fakeAuthApi(store), { clusterId })[name], undefined, [url, ...args]);
       });
   return {
-    ...{ status: method('status'), roles: method('roles'), users: method('users') },
-    ...{ checkPassword: method('checkPassword'), change: method('change') },
+    status: method('status'),
+    roles: method('roles'),
+    users: method('users'),
+    checkPassword: method('checkPassword'),
+    change: method('change'),
   };
 }

@@ -7,18 +7,26 @@ import { STORIES } from './stories.ts';
 const FACTOR = Number(process.env['SIM_CHART_FACTOR'] ?? 1);
 
 const EXPECTED = [
-  ...[
-    'Fencing',
-    'BackingUp',
-    'Seeding',
-    'Joining',
-    'restore Completed',
-    'restore Cancelled',
-    'restore withdrawn',
-  ],
-  ...['timed-out', 'hook-timed-out', 'automatic rollback', 'reverted', 'uninstall', 'rescue'],
-  ...['Job evicted', 'password replaced', 'refused for usedNameIsRefused', 'refused for versionFitsData'],
-  ...['refused for certificateIsUsable', 'superseded Job exits', 'started empty'],
+  'Fencing',
+  'BackingUp',
+  'Seeding',
+  'Joining',
+  'restore Completed',
+  'restore Cancelled',
+  'restore withdrawn',
+  'timed-out',
+  'hook-timed-out',
+  'automatic rollback',
+  'reverted',
+  'uninstall',
+  'rescue',
+  'Job evicted',
+  'password replaced',
+  'refused for usedNameIsRefused',
+  'refused for versionFitsData',
+  'refused for certificateIsUsable',
+  'superseded Job exits',
+  'started empty',
 ];
 
 describe('simulated releases of the etcd chart', { concurrency: 2 }, () => {

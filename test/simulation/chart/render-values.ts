@@ -29,8 +29,12 @@ export type Values = {
 };
 
 export const DEFAULT_VALUES: Values = {
-  ...{ size: 3, version: '3.6.16', cpu: 1 },
-  ...{ auth: 'none', hasOwnTls: false, restore: null },
+  size: 3,
+  version: '3.6.16',
+  cpu: 1,
+  auth: 'none',
+  hasOwnTls: false,
+  restore: null,
 };
 
 export const FIRST_RESTORE = { name: 'first', path: '', time: '', history: '', survivor: '' };
@@ -54,12 +58,22 @@ export function render(values: Values, revision: number): Manifest {
   const { security, templateDigest, claimDigest, rootPasswordSecret, desiredPassword, restore, setupJob } =
     config;
   const annotation = {
-    ...{ security, templateDigest, claimDigest, rootPasswordSecret, desiredPassword, restore, setupJob },
-    ...{ revision, connectionKeys: {}, flags: {}, isEphemeral: values.isEphemeral },
+    security,
+    templateDigest,
+    claimDigest,
+    rootPasswordSecret,
+    desiredPassword,
+    restore,
+    setupJob,
+    revision,
+    connectionKeys: {},
+    flags: {},
+    isEphemeral: values.isEphemeral,
   };
   const labels = { [CLUSTER_LABEL]: CLUSTER };
   const job = (name: string, environment = {}): Json => ({
-    ...{ kind: 'Job', metadata: { name, labels } },
+    kind: 'Job',
+    metadata: { name, labels },
     spec: { config, environment },
   });
   const set = {
@@ -96,15 +110,31 @@ function configOf(
   const rootPasswordSecret =
     auth === 'none' ? null : { name: isPasswordProvided ? VAULT : CLUSTER, key: ROOT_PASSWORD_KEY };
   const config = {
-    ...{ name: CLUSTER, namespace: CLUSTER, clusterDomain: 'cluster.local', volumeSize: '8Gi' },
-    ...{ size, version, security, restore, revision, rootPasswordSecret, isPasswordProvided },
+    name: CLUSTER,
+    namespace: CLUSTER,
+    clusterDomain: 'cluster.local',
+    volumeSize: '8Gi',
+    size,
+    version,
+    security,
+    restore,
+    revision,
+    rootPasswordSecret,
+    isPasswordProvided,
     desiredPassword:
       typeof auth === 'string'
         ? rootPasswordSecret
         : { name: `${CLUSTER}-desired-password`, key: 'password' },
-    ...{ templateDigest: digestOf([version, cpu, security]).slice(0, 16), claimDigest: 'claim' },
-    ...{ tlsSecret: hasOwnTls ? OWN_TLS : '', extraSANs: [], skipsHealthChecks: false, backup: null },
-    ...{ options: {}, flags: {}, connectionKeys: {}, ...(isEphemeral && { isEphemeral }) },
+    templateDigest: digestOf([version, cpu, security]).slice(0, 16),
+    claimDigest: 'claim',
+    tlsSecret: hasOwnTls ? OWN_TLS : '',
+    extraSANs: [],
+    skipsHealthChecks: false,
+    backup: null,
+    options: {},
+    flags: {},
+    connectionKeys: {},
+    ...(isEphemeral && { isEphemeral }),
   };
   return { ...config, security, setupJob: `${CLUSTER}-setup-${digestOf(config).slice(0, 6)}` };
 }

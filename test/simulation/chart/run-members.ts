@@ -85,8 +85,12 @@ async function syncPassword(release: Release, agent: Agent, started: WeakSet<Pod
   const address = addressOf(agent.pod);
   const log = (text: string): void => traceLine(release, `CHART m${agent.pod.ordinal} ${text}`);
   const sync = new RootPasswordSync({
-    ...{ api: apiOf(release, process), auth: authApiOf(release, process), clientUrl: `https://${address}` },
-    ...{ cluster: CLUSTER, namespace: CLUSTER, nowMs: () => release.world.nowMs },
+    api: apiOf(release, process),
+    auth: authApiOf(release, process),
+    clientUrl: `https://${address}`,
+    cluster: CLUSTER,
+    namespace: CLUSTER,
+    nowMs: () => release.world.nowMs,
     logger: { info: (fields: unknown) => log(JSON.stringify(fields)) },
   });
   const probe = async (): Promise<void> => {

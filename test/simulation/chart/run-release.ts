@@ -52,19 +52,17 @@ export async function runRelease(
   const { random } = world;
   const story = given ?? drawStory(random);
   const release: Release = Object.assign(stage, {
-    ...{
-      tool: story.tool ?? random.pick(TOOLS),
-      values: { ...DEFAULT_VALUES, ...story.values, ...(isEphemeral && { isEphemeral }) },
-    },
-    ...{
-      history: [],
-      applied: [],
-      withdrawn: new Set<string>(),
-      obstacles: new Set<never>(),
-      authStores: new Map(),
-      faults: NO_FAULTS,
-    },
-    ...{ faultRate: random.pick([0, 0.03, 0.1]), rechecks: new Set<string>(), seen: new Set<string>() },
+    tool: story.tool ?? random.pick(TOOLS),
+    values: { ...DEFAULT_VALUES, ...story.values, ...(isEphemeral && { isEphemeral }) },
+    history: [],
+    applied: [],
+    withdrawn: new Set<string>(),
+    obstacles: new Set<never>(),
+    authStores: new Map(),
+    faults: NO_FAULTS,
+    faultRate: random.pick([0, 0.03, 0.1]),
+    rechecks: new Set<string>(),
+    seen: new Set<string>(),
     ignores: story.ignores,
   });
   Object.assign(lazyIssuer, issuerOf(stage));

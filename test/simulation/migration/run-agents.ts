@@ -42,14 +42,12 @@ export async function runAgentMigration(
   trace?: (line: string) => void,
 ): Promise<MigrationResult> {
   const world = createWorld({
-    ...{
-      seed,
-      version: { major: 3, minor: seed % 2 === 0 ? 5 : 6, patch: 35 },
-      replicas: 3,
-      writeWeight: 1,
-      writeEveryMs: 700,
-      code: RULES,
-    },
+    seed,
+    version: { major: 3, minor: seed % 2 === 0 ? 5 : 6, patch: 35 },
+    replicas: 3,
+    writeWeight: 1,
+    writeEveryMs: 700,
+    code: RULES,
     wrapAdapters: (ports) => ports,
     onFact: (fact) => checker.onFact(fact),
     checkedInvariants: ['newOnlyBySeed', 'noEmptyUnderOldId', 'writesSurvive', 'oneClusterId'],
@@ -124,7 +122,8 @@ function operate(world: World, source: SourceCluster, checker: MigrationChecker)
       return;
     }
     const facts = factsOf(world, record, {
-      ...{ released, endpoints: source.endpoints },
+      released,
+      endpoints: source.endpoints,
       request: requestFor(migration.lost),
       backup: world.nowMs < backedUpAtMs ? { reason: 'BackingUp', message: '' } : undefined,
     });
@@ -168,15 +167,13 @@ function factsOf(
     (each) => each !== undefined && checkSource(each, target).every(({ isPassed }) => isPassed),
   );
   return {
-    ...{
-      ...user,
-      formation,
-      members,
-      nowMs: world.nowMs,
-      minor: world.version.minor,
-      isDeleting: false,
-      revision: 0,
-    },
+    ...user,
+    formation,
+    members,
+    nowMs: world.nowMs,
+    minor: world.version.minor,
+    isDeleting: false,
+    revision: 0,
     source:
       isFit && report?.kind === 'surveyed' ? { passed: report } : { reason: 'SourceUnchecked', message: '' },
     listed: listedBy(agents),
@@ -192,11 +189,9 @@ function listedBy(agents: readonly (Agent | undefined)[]): MigrationFacts['liste
     .toSorted((a, b) => b.observedAtMs - a.observedAtMs);
   return newest?.members.map((member) => ({
     name: withoutSourceMark(member.name),
-    ...{
-      peerUrl: member.peerUrls[0] ?? '',
-      clientUrl: member.clientUrls[0] ?? '',
-      isLearner: member.isLearner,
-    },
+    peerUrl: member.peerUrls[0] ?? '',
+    clientUrl: member.clientUrls[0] ?? '',
+    isLearner: member.isLearner,
     ordinal: ordinalListed(NAMES, member),
     isLeader: member.id === newest.leader?.id,
     responds: member.contact.kind === 'answers',

@@ -35,7 +35,13 @@ function openStory(seed: number, size: 1 | 3) {
       migration: { endpoints: source.endpoints, skipBackup: true },
     });
   return {
-    ...{ world, source, annotate, expect, create, wait: run.until, status },
+    world,
+    source,
+    annotate,
+    expect,
+    create,
+    wait: run.until,
+    status,
     emptySource: source.takeDiskSnapshot(),
     editMigration: (fields: object) => edit(({ spec }) => Object.assign(spec.migration, fields)),
     remove: () => store.remove('EtcdCluster', CLUSTER),

@@ -57,15 +57,13 @@ export function createRun(seed: number, focus: Focus, trace: Trace): Run {
 export function createStage(seed: number, focus: Focus, trace: Trace): Stage {
   const { isEphemeral = seed % 4 === 0 } = focus;
   const world = createWorld({
-    ...{
-      seed,
-      version: { major: 3, minor: 6, patch: 16 },
-      replicas: 0,
-      writeWeight: 1,
-      writeEveryMs: 1_500,
-      code: RULES,
-      canStopEtcd: isEphemeral,
-    },
+    seed,
+    version: { major: 3, minor: 6, patch: 16 },
+    replicas: 0,
+    writeWeight: 1,
+    writeEveryMs: 1_500,
+    code: RULES,
+    canStopEtcd: isEphemeral,
     wrapAdapters: (ports, _world, agent) => connectAgent(stage, ports, agent),
     onFact: (fact) => focus.onFact?.(fact),
     // The other invariants of the agents assume that no restore replaces the cluster.
@@ -75,16 +73,20 @@ export function createStage(seed: number, focus: Focus, trace: Trace): Stage {
   changeApi(world, { record: null, isSetDeleting: true });
   useVirtualTimers(world);
   const stage: Stage = {
-    ...{
-      world,
-      isEphemeral,
-      store: new ObjectStore(() => world.nowMs),
-      // Volumes never shrink, so the agents' first reports already have this size.
-      faults: { ...NO_FAULTS, areVolumesSmall: true },
-      mayLoseQuorum: false,
-    },
-    ...{ publishers: new WeakMap(), copies: new Map(), copiedData: new Set(), downSinceMs: new Map() },
-    ...{ hasTls: focus.hasTls === true, withAuth: new Set(), chartData: new Set(), realWork: undefined },
+    world,
+    isEphemeral,
+    store: new ObjectStore(() => world.nowMs),
+    // Volumes never shrink, so the agents' first reports already have this size.
+    faults: { ...NO_FAULTS, areVolumesSmall: true },
+    mayLoseQuorum: false,
+    publishers: new WeakMap(),
+    copies: new Map(),
+    copiedData: new Set(),
+    downSinceMs: new Map(),
+    hasTls: focus.hasTls === true,
+    withAuth: new Set(),
+    chartData: new Set(),
+    realWork: undefined,
     killOperator: () => undefined,
   };
   return stage;

@@ -42,17 +42,23 @@ export function startOperator(stage: Stage): void {
   };
   const logger: Json = { info: () => undefined, warn: log, error: log };
   const deps = {
-    ...{ clock, logger, metrics, random: world.random.next, settings: someSettings() },
+    clock,
+    logger,
+    metrics,
+    random: world.random.next,
+    settings: someSettings(),
     api: objectApiOf(stage.store, connectionOf(stage, stop.signal)),
     http: agentClientOf(stage, stop.signal),
     openSecureHttp: () => agentClientOf(stage, stop.signal),
-    ...{ agentPort: 2382, agentTlsPort: 2383, workers: 2, instance: 'sim', onReady: () => undefined },
-    ...{
-      namespaces: undefined,
-      secretsAccess: undefined,
-      issuer: issuerOf(stage),
-      openAuthClient: authClientOf(stage),
-    },
+    agentPort: 2382,
+    agentTlsPort: 2383,
+    workers: 2,
+    instance: 'sim',
+    onReady: () => undefined,
+    namespaces: undefined,
+    secretsAccess: undefined,
+    issuer: issuerOf(stage),
+    openAuthClient: authClientOf(stage),
   };
   runControllers(deps, stop.signal).catch((error: unknown) => {
     world.failure ??= error;

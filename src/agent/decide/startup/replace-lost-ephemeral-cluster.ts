@@ -41,7 +41,10 @@ export function replaceLostCluster(view: MemberView, marker: Marker): Decision |
     message: `All data of cluster ${clusterId} was lost, because all Pods were replaced and persistence is disabled. Creating an empty cluster.`,
     resourceVersion,
     record: {
-      ...{ phase: 'Forming', clusterUid, generation: generation + 1, maxLearners },
+      phase: 'Forming',
+      clusterUid,
+      generation: generation + 1,
+      maxLearners,
       seed: { ordinal, podUid, volumeId: marker.volumeId, attempt: 1 },
     },
   };

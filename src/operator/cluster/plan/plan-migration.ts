@@ -78,7 +78,12 @@ function inputOf(
   const size = isFrozenForMigration(observed) ? migrationSizeOf(observed) : desiredSizeOf(observed);
   const pods = ordinalsOf(size).map((ordinal) => observed.pods.find((pod) => pod.ordinal === ordinal));
   const facts: MigrationFacts = {
-    ...{ nowMs, endpoints, backup, formation: record.record, request: action, released: releasedMembers },
+    nowMs,
+    endpoints,
+    backup,
+    formation: record.record,
+    request: action,
+    released: releasedMembers,
     isDeleting: cluster.metadata.deletionTimestamp !== undefined,
     members: pods.map((pod, ordinal) => newMemberOf(observed, pod, ordinal)),
     listed: confirmedMembersOf(observed),

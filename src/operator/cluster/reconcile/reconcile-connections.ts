@@ -36,7 +36,10 @@ export async function reconcileConnections(
     connections.forget(key);
   }
   const request: ConnectionSecretsRequest = {
-    ...{ names: resolved.names, namespace, uid, clusterDomain },
+    names: resolved.names,
+    namespace,
+    uid,
+    clusterDomain,
     // A hibernated cluster keeps one member in the list, because clients reject an empty list.
     size: Math.max(1, plan.size.replicas),
     requiresTls: requiresTls(tls.result.goal, [statefulSet, ...observed.pods]),

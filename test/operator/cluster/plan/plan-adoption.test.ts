@@ -18,7 +18,10 @@ function holding(volumes: readonly Volume[], urls: 'own' | 'foreign' = 'own'): A
   return volumes.reduce((cluster, volume, ordinal) => {
     const [members = [], term, index] = volume ?? [];
     const data = {
-      ...{ clusterId: 'c7', memberId: `a${ordinal}`, generation: null, maxLearners: null },
+      clusterId: 'c7',
+      memberId: `a${ordinal}`,
+      generation: null,
+      maxLearners: null,
       members: members.map((each) => `a${each}`),
       ...(urls === 'foreign' && members.length > 1 ? { foreignPeers: members.length } : {}),
     };

@@ -30,12 +30,14 @@ function stepOf(
 ): string {
   const claims = observed.claims.map((claim) => ({ ...claim, ...changes[claim.ordinal] }));
   const volumeCheck = check && {
-    ...{ name: 'demo-volume-check', uid: 'check', deleting: false, createdAtMs: NOW_MS, hasVolume: true },
-    ...{
-      subject: volumeCheckSubjectOf({ ...observed, claims }),
-      storageClassName: undefined,
-      hasPassed: true,
-    },
+    name: 'demo-volume-check',
+    uid: 'check',
+    deleting: false,
+    createdAtMs: NOW_MS,
+    hasVolume: true,
+    subject: volumeCheckSubjectOf({ ...observed, claims }),
+    storageClassName: undefined,
+    hasPassed: true,
     ...check,
   };
   const claimTemplate = template && {
