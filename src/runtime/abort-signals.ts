@@ -14,6 +14,17 @@ export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   }
 }
 
+/** Waits for `promise`, but rejects as soon as `signal` aborts. The underlying operation is not canceled. */
+export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  const { promise: aborted, reject } = Promise.withResolvers<never>();
+  const onAbort = (): void => reject(signal.reason);
+  if (signal.aborted) {
+    onAbort();
+  }
+  signal.addEventListener('abort', onAbort, { once: true });
+  return Promise.race([aborted, promise]).finally(() => signal.removeEventListener('abort', onAbort));
+}
+
 /** Shared by all scopes, because creating an error costs more than the rest of a scope. */
 const CANCELED = new DOMException('the operation was canceled', 'AbortError');
 

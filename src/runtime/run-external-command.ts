@@ -53,14 +53,15 @@ export async function runCommand(command: Command, signal: AbortSignal): Promise
   return timeout.aborted ? { kind: 'timed-out', output } : result;
 }
 
-function killGroup(pid: number | undefined): void {
+/** Sends SIGKILL to the process group that `pid` leads, if the group still exists. */
+export function killGroup(pid: number | undefined): void {
   if (pid === undefined) {
     return;
   }
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // The process has just exited (ESRCH); its 'close' event follows.
+    // ESRCH: all processes of the group have exited.
   }
 }
 

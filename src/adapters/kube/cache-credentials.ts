@@ -1,3 +1,4 @@
+import { unlessAborted } from '../../runtime/abort-signals.ts';
 import type { ApiCredentials, Credentials } from './api-credentials.ts';
 
 type CacheOptions<Config> = {
@@ -52,24 +53,9 @@ export function cacheCredentials<Config>(options: CacheOptions<Config>): ApiCred
     if (latest === undefined || nowMs() >= latest.untilMs) {
       latest = start();
     }
+    // A hanging plugin keeps running after `signal` fires, and the next caller waits for the same run.
     return unlessAborted(latest.credentials, signal);
   };
 }
 
 type Reading = { readonly credentials: Promise<Credentials>; untilMs: number };
-
-/**
- * Stops waiting for a hanging plugin when `signal` fires. The plugin keeps running, and the next caller waits for the
- * same run.
- */
-function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason);
-    if (signal.aborted) {
-      onAbort();
-      return;
-    }
-    signal.addEventListener('abort', onAbort, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
-}

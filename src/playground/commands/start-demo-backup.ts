@@ -11,7 +11,7 @@ import {
   NO_ARCHIVE,
 } from '../../jobs/continuous-backup/continuous-backup-state.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import { unlessAborted } from '../demo/abortable-promise.ts';
+import { unlessAborted } from '../../runtime/abort-signals.ts';
 import type { DemoBackup } from '../demo/demo-backup.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { fetchSnapshot } from '../local/control-client.ts';

@@ -2,9 +2,9 @@
  * The demo steps that replace the cluster's data: back up, delete keys and restore; or lose quorum and recover from the
  * surviving member.
  */
+import { unlessAborted } from '../../runtime/abort-signals.ts';
 import type { SupervisedCluster } from '../local/local-cluster.ts';
 import type { RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
-import { unlessAborted } from './abortable-promise.ts';
 import type { Writer } from './continuous-write-client.ts';
 import type { DemoBackup } from './demo-backup.ts';
 import type { BackupStep } from './demo-step-types.ts';

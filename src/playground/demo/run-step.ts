@@ -1,9 +1,9 @@
 /** Applies one step to the cluster. The caller then checks whether the cluster has recovered. */
+
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf } from '../../model/member-names-and-urls.ts';
-import { pause } from '../../runtime/abort-signals.ts';
+import { pause, unlessAborted } from '../../runtime/abort-signals.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
-import { unlessAborted } from './abortable-promise.ts';
 import { chooseMember, findLeader, type MemberAddress } from './choose-member.ts';
 import type { Writer } from './continuous-write-client.ts';
 import type { BackupStep, MemberStep, Step } from './demo-step-types.ts';

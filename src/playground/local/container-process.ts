@@ -5,8 +5,10 @@
  *                           │                 │
  *                           └──stop or kill───┴──▶ ended (final)
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
+import { killGroup } from '../../runtime/run-external-command.ts';
 import type { ContainerLog } from './container-log.ts';
 import { afterRestart, type BackOff, type BackOffRule, restartDelayMs } from './restart-backoff.ts';
 
@@ -168,7 +170,8 @@ export class Container {
     this.#child = undefined;
     clearInterval(this.#trimming);
     this.#lastExit = exit;
-    killProcessGroup(pid);
+    // The kernel does the same when the first process of a container exits.
+    killGroup(pid);
     this.#state = 'waiting';
     this.#options.onExited(pid ?? null, exit);
     if (!this.#mayRestart) {
@@ -186,17 +189,5 @@ export class Container {
   #end(): void {
     this.#state = 'ended';
     this.#ended.resolve();
-  }
-}
-
-/** Kills the rest of the process group, as the kernel does when the first process of a container exits. */
-function killProcessGroup(pid: number | undefined): void {
-  if (pid === undefined) {
-    return;
-  }
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // ESRCH: the process had no children, which is the usual case.
   }
 }
