@@ -1,39 +1,60 @@
 /**
  * Bundles the programs into `dist/bin`, because one file starts faster and uses less memory than hundreds of files.
- * `quorate.cjs` and `backup.cjs` go into the image. `playground.cjs` runs on the user's machine, and `kubectl-etcd.cjs`
- * is the kubectl plugin. For each bundle, a file in `dist` holds the license texts of its third-party packages.
+ * `quorate.cjs`, `operator.cjs` and `backup.cjs` go into the image. `playground.cjs` runs on the user's machine, and
+ * `kubectl-etcd.cjs` is the kubectl plugin. For each program, a file in `dist` holds the license texts of its
+ * third-party packages.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { build, type Plugin } from 'esbuild';
+import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { parsedProtosPlugin } from './slim/parsed-protos-plugin.ts';
+import { separateBundlePlugin } from './slim/separate-bundle-plugin.ts';
 import { versionOnlyPlugin } from './slim/version-only-plugin.ts';
 import { readLockFile } from './supply/lock-file.ts';
 import { noticesOf } from './supply/notices.ts';
 
 /**
- * The operator uses only the kubeconfig loader of client-node. The other imports (API models, OIDC, proxies) cost 20 MB
- * and 80 ms, so they are replaced by a stub that throws a descriptive error.
+ * Only the credential handling of client-node is used. Its API models, connection pools and authentication providers
+ * that kubectl implements differently or no longer has are replaced by a stub that throws a descriptive error.
  */
 const CLIENT_NODE_UNUSED =
   /^(undici|socks|socks-proxy-agent|hpagent|openid-client|jsonpath-plus|rfc4648)$|gen\/index|middleware/;
 
 const root = join(import.meta.dirname, '..');
 
+const OPERATOR = 'src/operator/run-operator-command.ts';
+/** Only the playground needs all of undici, to download etcd. */
+const SLIM_UNDICI = { alias: { undici: join(root, 'scripts', 'slim', 'undici.cjs') } };
+
 await Promise.all([
-  // The package `long` would load V8's WebAssembly compiler into every agent. It also works without WebAssembly.
-  bundle('src/main.ts', 'quorate.cjs', 'THIRD_PARTY_LICENSES', { WebAssembly: 'undefined' }),
-  bundle('src/job-main.ts', 'backup.cjs', 'THIRD_PARTY_LICENSES-BACKUP'),
-  bundle('src/playground/main.ts', 'playground.cjs', 'THIRD_PARTY_LICENSES-PLAYGROUND'),
-  bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', 'THIRD_PARTY_LICENSES-KUBECTL-ETCD'),
+  writeNotices(
+    'THIRD_PARTY_LICENSES',
+    bundle('src/main.ts', 'quorate.cjs', {
+      // The package `long` would load V8's WebAssembly compiler into every agent. It also works without WebAssembly.
+      define: { WebAssembly: 'undefined' },
+      plugins: [separateBundlePlugin(join(root, OPERATOR), 'operator.cjs')],
+    }),
+    bundle(OPERATOR, 'operator.cjs', SLIM_UNDICI),
+  ),
+  writeNotices('THIRD_PARTY_LICENSES-BACKUP', bundle('src/job-main.ts', 'backup.cjs', SLIM_UNDICI)),
+  writeNotices('THIRD_PARTY_LICENSES-PLAYGROUND', bundle('src/playground/main.ts', 'playground.cjs', {})),
+  writeNotices(
+    'THIRD_PARTY_LICENSES-KUBECTL-ETCD',
+    bundle('src/plugin/main.ts', 'kubectl-etcd.cjs', SLIM_UNDICI),
+  ),
 ]);
 
+async function writeNotices(file: string, ...bundles: readonly Promise<readonly string[]>[]): Promise<void> {
+  const inputs = (await Promise.all(bundles)).flat();
+  writeFileSync(join(root, 'dist', file), noticesOf(root, inputs, readLockFile(root)));
+}
+
+/** Writes a bundle, and returns the paths of the files that it contains. */
 async function bundle(
   entry: string,
   program: string,
-  notices: string,
-  globals: Readonly<Record<string, string>> = {},
-): Promise<void> {
+  { alias, define, plugins = [] }: Pick<BuildOptions, 'alias' | 'define' | 'plugins'>,
+): Promise<readonly string[]> {
   const { metafile } = await build({
     absWorkingDir: root,
     metafile: true,
@@ -50,19 +71,19 @@ async function bundle(
     charset: 'ascii',
     logLevel: 'error',
     alias: {
+      ...alias,
       assert: join(root, 'scripts', 'slim', 'assert.cjs'),
       'prom-client': join(root, 'scripts', 'slim', 'prom-client.cjs'),
       '@grpc/proto-loader': join(root, 'scripts', 'slim', 'proto-loader.cjs'),
     },
-    define: { ...globals, 'import.meta.dirname': '__dirname', 'import.meta.url': 'ownUrl' },
+    define: { ...define, 'import.meta.dirname': '__dirname', 'import.meta.url': 'ownUrl' },
     // The Azure SDK creates its own `require` from `import.meta.url`.
     banner: { js: "const ownUrl = require('node:url').pathToFileURL(__filename).href;" },
-    plugins: [parsedProtosPlugin, versionOnlyPlugin(root), stubImports(CLIENT_NODE_UNUSED)],
+    plugins: [parsedProtosPlugin, versionOnlyPlugin(root), stubImports(CLIENT_NODE_UNUSED), ...plugins],
   });
-  const inputs = Object.values(metafile.outputs).flatMap((output) =>
+  return Object.values(metafile.outputs).flatMap((output) =>
     Object.entries(output.inputs).flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? [path] : [])),
   );
-  writeFileSync(join(root, 'dist', notices), noticesOf(root, inputs, readLockFile(root)));
 }
 
 function stubImports(unused: RegExp): Plugin {

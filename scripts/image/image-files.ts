@@ -16,6 +16,7 @@ export type ImageFile = {
 export const IMAGE_FILES: readonly ImageFile[] = [
   { from: { checkout: join('scripts', 'image', 'launcher.cjs') }, to: IMAGE_PROGRAM },
   { from: { checkout: join('dist', 'bin', 'quorate.cjs') }, to: '/app/bin/program.cjs' },
+  { from: { checkout: join('dist', 'bin', 'operator.cjs') }, to: '/app/bin/operator.cjs' },
   { from: { checkout: join('dist', 'bin', 'backup.cjs') }, to: BACKUP_PROGRAM },
   { from: { checkout: 'LICENSE' }, to: '/app/LICENSE' },
   { from: { checkout: join('dist', 'THIRD_PARTY_LICENSES') }, to: '/app/THIRD_PARTY_LICENSES' },

@@ -1,4 +1,4 @@
-// A stub for the modules that client-node imports but the operator never uses.
+// A stub for the modules that client-node imports but quorate never uses.
 'use strict';
 
 class NotBundled {

@@ -18,9 +18,9 @@ import type { TlsMaterial } from './tls-material.ts';
 import { trustAnchors } from './trust-anchors.ts';
 
 type HttpRequest = {
-  readonly method?: 'GET' | 'PUT' | 'POST';
+  readonly method?: 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
   readonly url: string;
-  readonly headers?: Readonly<Record<string, string>>;
+  readonly headers?: Readonly<Record<string, string | string[]>>;
   readonly body?: string;
   /** The name to expect in the server's certificate instead of the URL's host. */
   readonly serverName?: string;
@@ -28,6 +28,8 @@ type HttpRequest = {
   readonly ca?: string;
   /** The timeout for the entire exchange, from connecting to the last byte. */
   readonly timeoutMs: number;
+  /** A larger response is treated as no response. */
+  readonly bodyBytesMax?: number;
 };
 
 export type HttpClientResult =
@@ -60,7 +62,7 @@ export type HttpClientOptions = {
   readonly acceptsSelfSigned?: boolean;
 };
 
-/** Typical bodies are member lists, statuses and API objects of a few KiB; metrics are the largest. */
+/** The default limit. Typical bodies are member lists, statuses and API objects of a few KiB; metrics are the largest. */
 const BODY_BYTES_MAX = 1024 * 1024;
 /** One agent talks to at most eight peers, two ports each, and the API server. */
 const CONNECTIONS_PER_ORIGIN_MAX = 4;
@@ -143,7 +145,7 @@ async function send(
     };
     exchange = open(url, { ...requestOptions, ...server, method, headers: { ...headers }, signal });
     const response = await sendHttpRequest(exchange, body, signal);
-    const text = await readResponseText(BODY_BYTES_MAX, response);
+    const text = await readResponseText(request.bodyBytesMax ?? BODY_BYTES_MAX, response);
     return {
       kind: 'answered',
       status: response.statusCode ?? 0,

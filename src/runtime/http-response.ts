@@ -1,6 +1,7 @@
 /** Functions that all of quorate's HTTP clients use to wait for a response and read it. */
 import { once } from 'node:events';
 import type { ClientRequest, IncomingMessage } from 'node:http';
+import type { ByteStream } from './byte-stream.ts';
 import { errorText } from './error-text.ts';
 
 /** Sends `request` and resolves when the response starts. Rejects if there is no response or `signal` aborts. */
@@ -16,10 +17,10 @@ export async function sendHttpRequest(
 }
 
 /** Returns the body as text, or undefined if it exceeds `bytesMax`. Rejects if the connection breaks. */
-export async function readUpTo(bytesMax: number, message: IncomingMessage): Promise<string | undefined> {
-  const chunks: Buffer[] = [];
+export async function readUpTo(bytesMax: number, body: ByteStream): Promise<string | undefined> {
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of message as AsyncIterable<Buffer>) {
+  for await (const chunk of body) {
     bytes += chunk.length;
     if (bytes > bytesMax) {
       return undefined;
@@ -34,21 +35,12 @@ export async function readUpTo(bytesMax: number, message: IncomingMessage): Prom
  *
  * @throws Error if the body exceeds `bytesMax`
  */
-export async function readResponseText(bytesMax: number, response: IncomingMessage): Promise<string> {
+export async function readResponseText(bytesMax: number, response: ByteStream): Promise<string> {
   const text = await readUpTo(bytesMax, response);
   if (text === undefined) {
     throw new Error(`the response is larger than ${bytesMax} bytes`);
   }
   return text;
-}
-
-/**
- * Returns the delay from a `Retry-After` header. API servers send whole seconds; dates, which HTTP also allows, are
- * ignored.
- */
-export function retryAfterMsOf(header: string | undefined): number | undefined {
-  const seconds = header !== undefined && /^\d{1,5}$/.test(header) ? Number(header) : 0;
-  return seconds === 0 ? undefined : seconds * 1_000;
 }
 
 /** Returns a clause that says why a request got no response. */

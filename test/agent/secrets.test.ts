@@ -157,6 +157,10 @@ const CASES: Readonly<Record<string, () => readonly [inputs: Inputs, expectedErr
     { api: echoing(400, (sent) => `bad request: ${sent}`) },
     /HTTP 400/,
   ],
+  'the token is quoted in a Status': () => [
+    { api: echoing(403, (sent) => JSON.stringify({ kind: 'Status', message: `denied: ${sent}` })) },
+    /HTTP 403: denied: Bearer \(token\)/,
+  ],
   'the token is echoed instead of JSON': () => [{ api: echoing(200, (sent) => sent) }, /JSON/],
   'the token is echoed in an object of the wrong shape': () => [
     { api: echoing(200, (sent) => JSON.stringify({ metadata: sent, spec: sent, data: sent })) },

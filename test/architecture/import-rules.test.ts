@@ -45,6 +45,19 @@ describe('imports', () => {
     );
   });
 
+  it('keep undici and the Kubernetes client library out of the agent, even if loaded on demand', () => {
+    const reached = reachableFrom('src/agent/command.ts', ({ isType }) => !isType);
+    assert.ok(reached.includes('src/agent/password/open-object-api.ts'));
+    const libraries = reached
+      .flatMap((path) => BY_PATH.get(path)?.imports ?? [])
+      .filter((each) => isLibrary(each) && !each.isType)
+      .map(({ from }) => packageOf(from));
+    assert.deepEqual(
+      libraries.filter((name) => ['undici', '@kubernetes/client-node'].includes(name)),
+      [],
+    );
+  });
+
   it('keep caches, queues and leader election out of `kubectl etcd`', () => {
     const loaded = SOURCES.filter(({ path }) => componentOf(path) === 'plugin').flatMap(({ path }) =>
       loadedAtStart(path),

@@ -40,7 +40,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
     'agent/decide',
     'agent/password',
     'runtime/cli',
-    ...adapters('dns', 'etcd', 'pki', 'volume', 'transfer'),
+    ...adapters('dns', 'etcd', 'kube', 'pki', 'volume', 'transfer'),
   ],
 
   // In the operator, data flows from observation through planning and reconciliation to status.
@@ -116,7 +116,8 @@ export const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   cockatiel: ['src/adapters/etcd/etcd3-*.ts'],
   '@grpc/grpc-js': ['src/**/etcd3-*.ts'],
   'dns-packet': ['src/adapters/dns/*.ts', 'src/playground/local/dns-*.ts'],
-  undici: ['src/playground/install/*.ts'],
+  undici: ['src/playground/install/*.ts', 'src/adapters/kube/connection-pool.ts'],
+  socks: ['src/adapters/kube/connection-pool.ts'],
   croner: ['src/operator/backup/next-scheduled-run-time.ts'],
   pino: ['src/runtime/logger.ts'],
   'prom-client': [
@@ -134,11 +135,11 @@ export const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
     'src/playground/commands/*.ts',
   ],
   'cli-table3': ['src/runtime/terminal/*.ts', 'src/playground/*/*.ts'],
-  'js-yaml': ['src/runtime/terminal/print-result.ts'],
+  'js-yaml': ['src/runtime/terminal/print-result.ts', 'src/adapters/kube/kube-config-files.ts'],
   '@bomb.sh/tab': ['src/plugin/commands/run-complete.ts'],
   '@peculiar/x509': ['src/adapters/pki/x509-issuer.ts'],
   'reflect-metadata': ['src/adapters/pki/x509-issuer.ts'],
-  '@kubernetes/client-node': ['src/adapters/kube/kube-config-credentials.ts'],
+  '@kubernetes/client-node': ['src/adapters/kube/kube-config-{files,users}.ts'],
   '@aws-sdk/client-s3': [
     'src/adapters/backup-store/s3-*.ts',
     'src/adapters/backup-store/multipart-uploads.ts',

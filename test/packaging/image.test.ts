@@ -99,7 +99,10 @@ describe('the program in the image', () => {
     const programOf = (path: string): Promise<string> => readFile(path, 'latin1');
     const playground = await programOf(join(ROOT, 'dist', 'bin', 'playground.cjs'));
     assert.ok(texts.filter((text) => playground.includes(text)).length > 100);
-    const product = await programOf(join(scratch, 'first', 'app', 'bin', 'program.cjs'));
+    const bundles = ['program.cjs', 'operator.cjs'].map((name) =>
+      programOf(join(scratch, 'first', 'app', 'bin', name)),
+    );
+    const product = (await Promise.all(bundles)).join('\n');
     assert.deepEqual(
       texts.filter((text) => product.includes(text)),
       [],
@@ -118,6 +121,12 @@ describe('the program in the image', () => {
 
   it('runs like the bundle', async () => {
     assert.match(await run([], ['operator', '--help']), /--namespaces/);
+  });
+
+  it('loads the operator from its own bundle, so that an agent does not hold undici', async () => {
+    const args = ['operator', '--agent-image=agent:1', `--kubeconfig=${join(scratch, 'missing')}`];
+    await assert.rejects(run([], args), /failed to load the kubeconfig: ENOENT/);
+    assert.ok(!(await readFile(join(scratch, 'first', 'app', 'bin', 'program.cjs'))).includes('UND_ERR'));
   });
 
   it('starts from its code cache, which V8 accepts with an agent’s flags', async () => {

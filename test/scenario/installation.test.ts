@@ -43,7 +43,7 @@ test('a git URL installs a quorate whose demo works, without make or a compiler'
  */
 async function checkInstalled(t: TestContext, program: string): Promise<void> {
   const installed = dirname(dirname(realpathSync(program)));
-  for (const bundle of ['quorate.cjs', 'playground.cjs']) {
+  for (const bundle of ['quorate.cjs', 'operator.cjs', 'playground.cjs']) {
     const [ours, theirs] = [ROOT, installed].map((root) => readFileSync(join(root, 'dist', 'bin', bundle)));
     assert.ok(ours?.equals(theirs ?? Buffer.alloc(0)), bundle);
   }

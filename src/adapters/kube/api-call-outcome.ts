@@ -48,8 +48,7 @@ export function outcomeOf<T>(answer: ApiResponse, read: (json: unknown) => T | u
 
 /** Returns the failure for a status code and, if there is one, the API server's explanation (meta/v1 Status). */
 export function failureOf(code: number, explanation: unknown, retryAfterMs?: number): Failure {
-  const parsed = v.safeParse(statusSchema, explanation);
-  const status = parsed.success ? parsed.output : undefined;
+  const status = explanationIn(explanation);
   const reason = status?.reason ?? '';
   const message = status?.message ?? `the API server returned HTTP ${code}`;
   const delayMs = retryAfterMs ?? secondsToMs(status?.details?.retryAfterSeconds);
@@ -91,6 +90,12 @@ const statusSchema = v.object({
   message: v.optional(v.string()),
   details: v.optional(v.object({ retryAfterSeconds: v.optional(v.number()) })),
 });
+
+/** Returns the API server's explanation, or undefined if the response is not a meta/v1 Status. */
+export function explanationIn(json: unknown): v.InferOutput<typeof statusSchema> | undefined {
+  const parsed = v.safeParse(statusSchema, json);
+  return parsed.success ? parsed.output : undefined;
+}
 
 function secondsToMs(seconds: number | undefined): number | undefined {
   return seconds === undefined || seconds <= 0 ? undefined : seconds * 1_000;

@@ -11,13 +11,15 @@ export type TlsIdentity = {
 };
 
 export type Credentials = {
-  readonly headers: Readonly<Record<string, string>>;
+  readonly headers: Readonly<Record<string, string | string[]>>;
   readonly tls: TlsIdentity;
 };
 
 export type ApiCredentials = {
   /** Such as `https://10.96.0.1:443`. It has no trailing slash, but may have a path. */
   readonly server: string;
+  /** The URL of the HTTP, HTTPS or SOCKS5 proxy to connect through. Proxy variables are never read implicitly. */
+  readonly proxy?: string | undefined;
   /** The namespace of the context or of the Pod, if there is one. */
   readonly namespace: string | undefined;
   /**

@@ -1,4 +1,7 @@
 import * as v from 'valibot';
+import { explanationIn, failureOf } from '../../adapters/kube/api-call-outcome.ts';
+import type { ApiResponse } from '../../adapters/kube/api-transport.ts';
+import { REFUSING_CONNECTIONS } from '../../adapters/kube/node-http-sender.ts';
 import { ADOPTION_KEY, parseAdoptionRecord } from '../../model/adoption-record.ts';
 import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
 import {
@@ -15,14 +18,11 @@ import type { SiblingPod } from '../../model/peer-pod-state.ts';
 import { HOLD_KEY, parseFenceRecord } from '../../model/recovery-fencing-record.ts';
 import { parseRollbackRecord, RETURN_KEY } from '../../model/restore-rollback-record.ts';
 import { parseRestoreSource, RESTORE_KEY } from '../../model/restored-data-location.ts';
-import type { HttpClientResult } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import { type ApiCallsDeps, createApiCaller } from './api-server-requests.ts';
 import type { ClusterApi, DesiredStatefulSet, SwapOutcome } from './kubernetes-client-interface.ts';
 
 type HttpClusterApiOptions = ApiCallsDeps & {
-  /** For example, `https://10.96.0.1:443`. */
-  readonly apiUrl: string;
   readonly namespace: string;
   readonly statefulSet: string;
   readonly recordConfigMap: string;
@@ -89,27 +89,19 @@ const podSchema = v.object({
   ),
 });
 
-/** The API server's response for an object that does not exist (meta/v1 Status). */
-const notFoundSchema = v.object({ kind: v.literal('Status'), reason: v.literal('NotFound') });
-
-/** The reason why the API server or an admission plugin rejected a request (meta/v1 Status). */
-const rejectionSchema = v.object({ kind: v.literal('Status'), message: v.pipe(v.string(), v.nonEmpty()) });
 /** Messages of admission webhooks can be of any length. */
 const REJECTION_CHARS_MAX = 300;
 
-/**
- * Implements `ClusterApi` with direct HTTP requests, because importing a full Kubernetes client takes a second and 130
- * MB.
- */
+/** Implements `ClusterApi` with direct HTTP requests, because a Kubernetes client needs too much memory (ADR 0007). */
 export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi {
-  const base = `${options.apiUrl}/api/v1/namespaces/${options.namespace}`;
-  const setUrl = `${options.apiUrl}/apis/apps/v1/namespaces/${options.namespace}/statefulsets/${options.statefulSet}`;
-  const recordUrl = `${base}/configmaps/${options.recordConfigMap}`;
+  const base = `/api/v1/namespaces/${options.namespace}`;
+  const setPath = `/apis/apps/v1/namespaces/${options.namespace}/statefulsets/${options.statefulSet}`;
+  const recordPath = `${base}/configmaps/${options.recordConfigMap}`;
   const call = createApiCaller(options);
   const now = (): number => options.clock.nowMs();
   return {
-    readStatefulSet: async (signal) => parseStatefulSet(await call('GET', setUrl, signal), now()),
-    readRecord: async (signal) => parseRecord(await call('GET', recordUrl, signal), now()),
+    readStatefulSet: async (signal) => parseStatefulSet(await call('GET', setPath, signal), now()),
+    readRecord: async (signal) => parseRecord(await call('GET', recordPath, signal), now()),
     readPod: async (podName, signal) => parsePod(await call('GET', `${base}/pods/${podName}`, signal), now()),
     isNamespaceDeleting: async (signal) => {
       const answer = await call('GET', base, signal);
@@ -120,7 +112,7 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
       return read.known ? known(read.value.metadata.deletionTimestamp !== undefined, now()) : read;
     },
     swapRecord: async (record, resourceVersion, signal) => {
-      const current = parseAs(anyMapSchema, await call('GET', recordUrl, signal));
+      const current = parseAs(anyMapSchema, await call('GET', recordPath, signal));
       if (!current.known) {
         return { kind: 'unknown', why: current.why };
       }
@@ -133,7 +125,7 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
         ...current.value,
         data: { ...data, record: formatFormationRecord(record, data['record']) },
       };
-      return swapOutcomeOf(await call('PUT', recordUrl, signal, JSON.stringify(next)));
+      return swapOutcomeOf(await call('PUT', recordPath, signal, JSON.stringify(next)));
     },
   };
 }
@@ -142,7 +134,7 @@ export function createHttpClusterApi(options: HttpClusterApiOptions): ClusterApi
  * Parses the StatefulSet. A missing StatefulSet counts as unknown, not as size 0: its absence must never affect data or
  * membership (F84).
  */
-function parseStatefulSet(answer: HttpClientResult, nowMs: number): Known<DesiredStatefulSet> {
+function parseStatefulSet(answer: ApiResponse, nowMs: number): Known<DesiredStatefulSet> {
   const parsed = parseAs(statefulSetSchema, answer);
   if (!parsed.known) {
     return parsed;
@@ -158,7 +150,7 @@ function parseStatefulSet(answer: HttpClientResult, nowMs: number): Known<Desire
   return known(set, nowMs);
 }
 
-function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRecord | 'absent'> {
+function parseRecord(answer: ApiResponse, nowMs: number): Known<VersionedRecord | 'absent'> {
   if (isNotFound(answer)) {
     return known('absent', nowMs);
   }
@@ -216,7 +208,7 @@ function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRe
   );
 }
 
-function parsePod(answer: HttpClientResult, nowMs: number): Known<SiblingPod> {
+function parsePod(answer: ApiResponse, nowMs: number): Known<SiblingPod> {
   if (isNotFound(answer)) {
     return known({ kind: 'absent' }, nowMs);
   }
@@ -242,11 +234,11 @@ function parsePod(answer: HttpClientResult, nowMs: number): Known<SiblingPod> {
 }
 
 /** Returns whether the API server itself reported NotFound. A proxy or a wrong address can also return 404. */
-function isNotFound(answer: HttpClientResult): boolean {
-  return answer.kind === 'answered' && answer.status === 404 && parseBody(notFoundSchema, answer.body).known;
+function isNotFound(answer: ApiResponse): boolean {
+  return answer.kind === 'answered' && failureOf(answer.status, parseJson(answer.body)).kind === 'not-found';
 }
 
-function swapOutcomeOf(answer: HttpClientResult): SwapOutcome {
+function swapOutcomeOf(answer: ApiResponse): SwapOutcome {
   if (answer.kind === 'answered' && answer.status === 200) {
     return { kind: 'written' };
   }
@@ -256,28 +248,22 @@ function swapOutcomeOf(answer: HttpClientResult): SwapOutcome {
 }
 
 /** Describes why a request failed. Quotes the API server's explanation, if there is one, because users need it. */
-function describeFailure(answer: HttpClientResult): string {
-  switch (answer.kind) {
-    case 'refused':
-      return 'the API server is refusing connections';
-    case 'answered': {
-      const rejection = parseBody(rejectionSchema, answer.body);
-      const detail = rejection.known ? `: ${rejection.value.message.slice(0, REJECTION_CHARS_MAX)}` : '';
-      return `the API server returned HTTP ${answer.status}${detail}`;
-    }
-    default:
-      return `the API server did not respond (${answer.why})`;
+function describeFailure(answer: ApiResponse): string {
+  if (answer.kind === 'unknown') {
+    return answer.why === REFUSING_CONNECTIONS
+      ? answer.why
+      : `the API server did not respond (${answer.why})`;
   }
+  const message = explanationIn(parseJson(answer.body))?.message;
+  const detail = message ? `: ${message.slice(0, REJECTION_CHARS_MAX)}` : '';
+  return `the API server returned HTTP ${answer.status}${detail}`;
 }
 
-function parseAs<S extends v.GenericSchema>(schema: S, answer: HttpClientResult): Known<v.InferOutput<S>> {
-  return answer.kind === 'answered' && answer.status === 200
-    ? parseBody(schema, answer.body)
-    : unknown(describeFailure(answer));
-}
-
-function parseBody<S extends v.GenericSchema>(schema: S, body: string): Known<v.InferOutput<S>> {
-  const json = parseJson(body);
+function parseAs<S extends v.GenericSchema>(schema: S, answer: ApiResponse): Known<v.InferOutput<S>> {
+  if (answer.kind !== 'answered' || answer.status !== 200) {
+    return unknown(describeFailure(answer));
+  }
+  const json = parseJson(answer.body);
   if (json === undefined) {
     return unknown("the API server's response is not JSON");
   }

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import { describe, it, type TestContext } from 'node:test';
 import type { ApiCredentials } from '../../../src/adapters/kube/api-credentials.ts';
 import type { ApiRequest, ApiTransport } from '../../../src/adapters/kube/api-transport.ts';
 import { createHttpTransport } from '../../../src/adapters/kube/http-transport.ts';
 import { noResponseText } from '../../../src/runtime/http-response.ts';
-import { refusingOrigin, serveTcp } from '../../support/http-origin.ts';
+import { refusingOrigin, serveHttp, serveTcp } from '../../support/http-origin.ts';
 import { aStatus, serveScriptedApi } from '../../support/scripted-api-server.ts';
 
 const GET: ApiRequest = { method: 'GET', path: '/x', timeoutMs: 5_000, bodyBytesMax: 1_000 };
@@ -70,6 +72,17 @@ describe('the transport', () => {
     assert.equal(visit.path, '/clusters/c-1/x');
     visit.answer(200, '');
     await pending;
+  });
+
+  it('ignores the proxy variables, which are for the backup store', async (t) => {
+    const proxy = await serveTcp(t, (socket) => socket.resetAndDestroy());
+    const before = { ...process.env };
+    t.after(() => {
+      process.env = before;
+    });
+    Object.assign(process.env, { HTTP_PROXY: proxy, http_proxy: proxy, NO_PROXY: '', no_proxy: '' });
+    const origin = await serveHttp(t, (_, response) => response.end('{}'));
+    assert.equal((await open(t, origin).exchange(GET, t.signal)).kind, 'answered');
   });
 
   it('reuses connections', async (t) => {
@@ -208,6 +221,24 @@ describe('transport failures', () => {
       socket.write('HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\n{'),
     );
     assert.deepEqual(await open(t, trickling).exchange({ ...GET, timeoutMs: 20 }, t.signal), timedOut);
+  });
+
+  it('times out while connecting, and closes the connection when it is closed', async (t) => {
+    for (const scheme of [undefined, 'http', 'https', 'socks5']) {
+      const accepted = Promise.withResolvers<Socket>();
+      const { host } = new URL(await serveTcp(t, (socket) => accepted.resolve(socket.resume())));
+      const transport = open(t, {
+        server: `https://${host}`,
+        proxy: scheme && `${scheme}://${host}`,
+        namespace: undefined,
+        read: async () => ({ headers: {}, tls: { ca: '' } }),
+      });
+      const answer = await transport.exchange({ ...GET, timeoutMs: 200 }, t.signal);
+      assert.deepEqual(answer, { kind: 'unknown', why: 'no answer in time' });
+      const closed = once(await accepted.promise, 'close', { signal: AbortSignal.timeout(5_000) });
+      await transport.close();
+      await closed;
+    }
   });
 
   it('limits the size of a response', async (t) => {

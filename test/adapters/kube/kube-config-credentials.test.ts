@@ -108,7 +108,7 @@ describe('findCredentials in a kubeconfig', () => {
   });
 
   it('says why a kubeconfig cannot be used', async (t) => {
-    assert.match(await whyUnusable(t, { cluster: { 'proxy-url': 'http://127.0.0.1:1' } }), /proxy-url/);
+    assert.match(await whyUnusable(t, { cluster: { 'proxy-url': 'ftp://127.0.0.1:1' } }), /proxy-url/);
     assert.match(await whyUnusable(t, { cluster: { server: undefined } }), /server is missing/);
     const path = join(await aDirectory(t), 'nothing');
     const missing = await findCredentials({ kind: 'file', path }, aManualClock().nowMs);
@@ -116,6 +116,114 @@ describe('findCredentials in a kubeconfig', () => {
     await writeFile(path, 'current-context: nowhere\n');
     const nowhere = await findCredentials({ kind: 'file', path }, aManualClock().nowMs);
     assert.match(nowhere.kind === 'unusable' ? nowhere.why : '', /"nowhere".*kubectl config use-context/);
+  });
+});
+
+describe('findCredentials, like kubectl,', () => {
+  /** Returns the credentials of a kubeconfig that has `files` in its directory. */
+  async function readWith(t: TestContext, parts: Parts, files: Readonly<Record<string, string>> = {}) {
+    const directory = await aDirectory(t);
+    for (const [name, text] of Object.entries(files)) {
+      await writeFile(join(directory, name), text, { mode: 0o700 });
+    }
+    const result = await findCredentials(
+      { kind: 'file', path: await writeKubeConfig(directory, parts) },
+      () => 0,
+    );
+    assert.ok(result.kind === 'found', JSON.stringify(result));
+    return result.credentials.read('nothing', t.signal);
+  }
+
+  it('reads a token file and certificates relative to the kubeconfig', async (t) => {
+    const user = { tokenFile: 'token', 'client-certificate': 'crt', 'client-key': 'key' };
+    const files = { token: 'abc\n', ca: 'CA', crt: 'CERT', key: 'KEY' };
+    assert.deepEqual(await readWith(t, { cluster: { 'certificate-authority': 'ca' }, user }, files), {
+      headers: { authorization: 'Bearer abc' },
+      tls: { ca: 'CA', cert: 'CERT', key: 'KEY' },
+    });
+  });
+
+  it('impersonates groups, a UID and extra fields', async (t) => {
+    const user = { as: 'jane', 'as-uid': '7', 'as-groups': ['a', 'b'], 'as-user-extra': { 'x/y': ['z'] } };
+    assert.deepEqual((await readWith(t, { user })).headers, {
+      'impersonate-user': 'jane',
+      'impersonate-uid': '7',
+      'impersonate-group': ['a', 'b'],
+      'impersonate-extra-x%2Fy': ['z'],
+    });
+  });
+
+  it('accepts a server without TLS, and sends it no token', async (t) => {
+    for (const server of ['http://127.0.0.1:8001', '127.0.0.1:8001']) {
+      const credentials = await found(t, { cluster: { server }, user: { token: 'abc' } });
+      assert.equal(credentials.server, 'http://127.0.0.1:8001');
+      assert.deepEqual((await credentials.read('nothing', t.signal)).headers, {});
+    }
+  });
+
+  it('runs a plugin relative to the kubeconfig, and describes the cluster to it', async (t) => {
+    const plugin = `#!${process.execPath}
+      console.log(JSON.stringify({ status: { token: process.env.KUBERNETES_EXEC_INFO } }));`;
+    const apiVersion = 'client.authentication.k8s.io/v1';
+    const exec = {
+      apiVersion,
+      command: './plugin',
+      env: null,
+      interactiveMode: 'Never',
+      provideClusterInfo: true,
+    };
+    const extensions = [{ name: 'client.authentication.k8s.io/exec', extension: { audience: 'a' } }];
+    const { headers } = await readWith(t, { cluster: { extensions }, user: { exec } }, { plugin });
+    const cluster = {
+      server: 'https://127.0.0.1:6443',
+      'insecure-skip-tls-verify': false,
+      config: { audience: 'a' },
+    };
+    assert.deepEqual(JSON.parse(String(headers['authorization']).replace('Bearer ', '')), {
+      apiVersion,
+      kind: 'ExecCredential',
+      spec: { interactive: false, cluster },
+    });
+  });
+
+  it('says how to install a missing plugin, and does not need the plugin if there is a token', async (t) => {
+    const exec = { command: './missing', installHint: 'Install it.' };
+    await assert.rejects(readWith(t, { user: { exec } }), /plugin \.\/missing failed.*ENOENT; Install it\./);
+    assert.deepEqual((await readWith(t, { user: { exec, token: 'abc' } })).headers, {
+      authorization: 'Bearer abc',
+    });
+  });
+
+  it('accepts merge keys, a context without a user, and invalid entries that are not used', async (t) => {
+    const path = join(await aDirectory(t), 'config');
+    const lines = [
+      'current-context: here',
+      'contexts: [{name: here, context: {cluster: c}}, {name: empty}]',
+      'clusters:',
+      `- {name: base, cluster: &base {certificate-authority-data: ${base64('CA')}}}`,
+      '- {name: c, cluster: {<<: *base, server: "https://127.0.0.1:6443"}}',
+    ];
+    await writeFile(path, lines.join('\n'));
+    const result = await findCredentials({ kind: 'file', path }, () => 0);
+    assert.ok(result.kind === 'found', JSON.stringify(result));
+    assert.deepEqual(await result.credentials.read('nothing', t.signal), { headers: {}, tls: { ca: 'CA' } });
+  });
+
+  it('keeps its context if the current context changes, so that no token goes to another server', async (t) => {
+    const path = join(await aDirectory(t), 'config');
+    const names = ['first', 'second'];
+    const config = {
+      contexts: names.map((name) => ({ name, context: { cluster: 'c', user: name } })),
+      clusters: [{ name: 'c', cluster: { server: 'https://127.0.0.1:6443' } }],
+      users: names.map((name) => ({ name, user: { token: name } })),
+    };
+    await writeFile(path, JSON.stringify({ ...config, 'current-context': 'first' }));
+    const result = await findCredentials({ kind: 'file', path }, () => 0);
+    assert.ok(result.kind === 'found');
+    await writeFile(path, JSON.stringify({ ...config, 'current-context': 'second' }));
+    assert.deepEqual((await result.credentials.read('refusal', t.signal)).headers, {
+      authorization: 'Bearer first',
+    });
   });
 });
 
@@ -132,11 +240,13 @@ describe('findCredentials in a Pod', () => {
       process.env = before;
     });
     Object.assign(process.env, { KUBERNETES_SERVICE_HOST: '10.96.0.1', KUBERNETES_SERVICE_PORT: '443' });
+    process.env['HTTPS_PROXY'] = 'http://127.0.0.1:1';
     const clock = aManualClock();
     const result = await findCredentials({ kind: 'service-account', root }, clock.nowMs);
     assert.ok(result.kind === 'found');
     const { credentials } = result;
     assert.deepEqual([credentials.server, credentials.namespace], ['https://10.96.0.1:443', 'etcd-system']);
+    assert.equal(credentials.proxy, undefined, 'the proxy variables are for the backup store');
     assert.deepEqual(await credentials.read('nothing', t.signal), {
       headers: { authorization: 'Bearer first' },
       tls: { ca: 'CA' },

@@ -25,23 +25,28 @@ for (const [header, waitMs] of [
   it(`after a 429 with Retry-After ${header}, the next request is sent after ${waitMs} ms`, async (t) => {
     const { http, asked } = answering([answered(429, header), answered(200)]);
     const clock = aManualClock(0);
-    const call = createApiCaller({ http, clock, readAccess: async () => ({}) });
-    await call('GET', 'http://api', t.signal);
+    const call = createApiCaller({ http, clock, apiUrl: 'http://api', readAccess: async () => ({}) });
+    await call('GET', '/x', t.signal);
     clock.advance(waitMs - 1);
-    const early = await call('GET', 'http://api', t.signal);
+    const early = await call('GET', '/x', t.signal);
     assert.ok(early.kind === 'unknown');
     assert.match(early.why, /too many requests/);
     assert.equal(asked(), 1);
     clock.advance(1);
-    assert.equal((await call('GET', 'http://api', t.signal)).kind, 'answered');
+    assert.equal((await call('GET', '/x', t.signal)).kind, 'answered');
   });
 }
 
 it('after any other rejection, the next request is sent immediately', async (t) => {
   const { http, asked } = answering([answered(403, '60'), answered(429), answered(200)]);
-  const call = createApiCaller({ http, clock: aManualClock(0), readAccess: async () => ({}) });
+  const call = createApiCaller({
+    http,
+    clock: aManualClock(0),
+    apiUrl: 'http://api',
+    readAccess: async () => ({}),
+  });
   for (let count = 1; count <= 3; count++) {
-    await call('GET', 'http://api', t.signal);
+    await call('GET', '/x', t.signal);
     assert.equal(asked(), count);
   }
 });

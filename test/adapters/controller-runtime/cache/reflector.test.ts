@@ -195,6 +195,8 @@ describe('reflector error handling', () => {
     }
     (await server.next()).answer(200, '<html>');
     (await server.next()).answer(200, aPage([{ metadata: { name: 'without a UID' } }], 1));
+    // The transport repeats a GET once if a reused connection is reset.
+    (await server.next()).reset();
     (await server.next()).reset();
     await listed([aLiveObject('a', 1)], 10);
     assert.deepEqual(changes(), ['added ns/a 1']);
@@ -231,6 +233,8 @@ describe('reflector error handling', () => {
     const { server, listed } = await startReflector(t);
     (await listed([], 10)).reset();
     (await server.next()).answer(504, aStatus(504, 'Timeout', 'Too large resource version'));
+    // The transport repeats a GET once if a reused connection is reset.
+    (await server.next()).reset();
     (await server.next()).reset();
     await listed([], 20);
   });
