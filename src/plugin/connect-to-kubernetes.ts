@@ -1,4 +1,6 @@
 /** Connects to the Kubernetes API with the credentials of the user who runs the command. */
+
+import type { ApiCredentials } from '../adapters/kube/api-credentials.ts';
 import type { ApiTransport } from '../adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../adapters/kube/http-transport.ts';
@@ -10,7 +12,9 @@ import type {
   RecordClient,
 } from '../adapters/kube/object-client-interface.ts';
 import { systemClock } from '../runtime/clock.ts';
+import { noResponseText } from '../runtime/http-response.ts';
 import { CtlError } from './plugin-error.ts';
+import { proxyFromEnvironment } from './proxy-from-environment.ts';
 
 /** The kubectl flags that select a server and a namespace. */
 export type ConnectOptions = {
@@ -45,7 +49,7 @@ export async function connect(connectOptions: ConnectOptions): Promise<Access> {
   if (found.kind === 'unusable') {
     throw new CtlError('KUBECONFIG_UNUSABLE', `${found.why}.`);
   }
-  const transport = createHttpTransport(found.credentials);
+  const transport = openTransport(found.credentials);
   return {
     api: createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER }),
     transport,
@@ -53,5 +57,20 @@ export async function connect(connectOptions: ConnectOptions): Promise<Access> {
     server: found.credentials.server,
     connectOptions,
     close: () => transport.close(),
+  };
+}
+
+/** As in kubectl, `proxy-url` takes precedence over the proxy variables, and logging in has no timeout. */
+function openTransport(credentials: ApiCredentials): ApiTransport {
+  const proxy = credentials.proxy ?? proxyFromEnvironment(new URL(credentials.server), process.env);
+  const transport = createHttpTransport({ ...credentials, proxy });
+  return {
+    ...transport,
+    // A credential plugin may wait for the user. The result is cached for the request that follows.
+    exchange: (request, signal) =>
+      credentials.read('nothing', signal).then(
+        () => transport.exchange(request, signal),
+        (error: unknown) => ({ kind: 'unknown', why: noResponseText(error) }),
+      ),
   };
 }
