@@ -1,5 +1,6 @@
 /** Selects a proxy by the rules of kubectl (Go's `httpproxy`). Those of undici and Node lack CIDR ranges and loopback. */
 import { BlockList, isIP } from 'node:net';
+import { withoutBrackets } from '../runtime/ip-address.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -10,7 +11,7 @@ export function proxyFromEnvironment(server: URL, environment: Environment): str
   const variable = (name: string): string => environment[name] || environment[name.toLowerCase()] || '';
   const isSecure = server.protocol === 'https:';
   const proxy = variable(isSecure ? 'HTTPS_PROXY' : 'HTTP_PROXY');
-  const host = server.hostname.replace(/^\[(.*)\]$/, '$1');
+  const host = withoutBrackets(server.hostname);
   const port = server.port || (isSecure ? '443' : '80');
   const exceptions = [...LOOPBACK_RANGES, ...variable('NO_PROXY').toLowerCase().split(',')];
   if (proxy === '' || host === 'localhost' || exceptions.some((entry) => matches(entry.trim(), host, port))) {

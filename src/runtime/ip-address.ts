@@ -15,3 +15,8 @@ export function canonicalAddress(address: string): string {
 export function isWildcardAddress(address: string): boolean {
   return address === '0.0.0.0' || canonicalAddress(address) === '::';
 }
+
+/** Reverses `urlHostOf`: removes the brackets that a URL has around an IPv6 address. */
+export function withoutBrackets(host: string): string {
+  return host.replace(/^\[(.*)\]$/, '$1');
+}

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { isIP } from 'node:net';
 import { systemClock } from '../../runtime/clock.ts';
-import { canonicalAddress } from '../../runtime/ip-address.ts';
+import { canonicalAddress, withoutBrackets } from '../../runtime/ip-address.ts';
 import { createAnswerCache } from './answer-cache.ts';
 import { type AddressType, encodeQuery, isReplyTo, isTruncated, readAddresses } from './dns-message.ts';
 import { canonicalName } from './normalize-dns-name.ts';
@@ -48,7 +48,7 @@ export function dnsPacketResolver(deps: DnsPacketResolverDeps): Resolver {
   const cache = createAnswerCache(deps.nowMs);
   return {
     addressesOf: async (text, signal, age) => {
-      const address = text.replace(/^\[(.*)\]$/, '$1');
+      const address = withoutBrackets(text);
       if (isIP(address) !== 0) {
         return { kind: 'found', addresses: [canonicalAddress(address)], ttlSeconds: 0 };
       }

@@ -4,7 +4,7 @@ import type { Access, AuthChange, KeyRange, Permission } from '../../model/etcd-
 import { etcdIdOfDecimal } from '../../model/member.ts';
 import type { AuthApi, AuthStatus, PasswordVerdict } from './auth-api.ts';
 import { isUserOrRoleNotFound, passwordVerdictIn } from './classify-error.ts';
-import { callOnce } from './etcd3-call.ts';
+import { mapAnswer, requesterFor } from './etcd3-call.ts';
 import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer } from './member-api.ts';
 
@@ -60,27 +60,22 @@ export function createEtcd3AuthApi(clients: Etcd3Clients): AuthApi {
         (auth, options) => sendChange(auth, change, password, options),
         PASSWORD_DEADLINE_MS,
       );
-      return answer.kind === 'answered' ? { kind: 'answered', value: undefined } : answer;
+      return mapAnswer(answer, () => undefined);
     },
   };
 }
 
-function createRequester(clients: Etcd3Clients, clientUrl: string, signal: AbortSignal): Requester {
-  return async (call, deadlineMs = CALL_DEADLINE_MS) => {
-    const result = await callOnce(
-      async (options, callSignal) => call((await clients.reach(clientUrl, callSignal)).auth, options),
-      deadlineMs,
-      signal,
-    );
-    return result.ok ? { kind: 'answered', value: result.value } : { kind: 'unknown', why: result.text };
-  };
+function createRequester(clients: Etcd3Clients, clientUrl: string, signal: AbortSignal): AuthRequester {
+  const request = requesterFor(clients, clientUrl, signal);
+  return (call, deadlineMs = CALL_DEADLINE_MS) =>
+    request(({ auth }, options) => call(auth, options), deadlineMs);
 }
 
 type AuthClient = HashingEtcd3['auth'];
 type WirePermission = Awaited<ReturnType<AuthClient['roleGet']>>['perm'][number];
 
-/** Makes one call to one member. */
-type Requester = <T>(
+/** Makes one call to the Auth service of one member. */
+type AuthRequester = <T>(
   call: (auth: AuthClient, options: CallOptions) => Promise<T>,
   deadlineMs?: number,
 ) => Promise<Answer<T>>;

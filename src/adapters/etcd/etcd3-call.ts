@@ -1,6 +1,8 @@
 import type { CallOptions } from '@grpc/grpc-js';
 import { systemClock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
+import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
+import type { Answer } from './member-api.ts';
 
 /** The result of one unary call. On failure, `text` is the error message from etcd or gRPC. */
 export type CallResult<T> =
@@ -42,4 +44,30 @@ async function settle<T>(call: Call<T>, deadlineMs: number, signal: AbortSignal)
   } catch (error) {
     return { ok: false, text: errorText(error) };
   }
+}
+
+export type MemberCall<T> = (client: HashingEtcd3, options: CallOptions) => Promise<T>;
+
+/** Makes one call to one member. The deadline includes the time to connect. */
+export type Requester = <T>(call: MemberCall<T>, deadlineMs: number) => Promise<Answer<T>>;
+
+/** Returns a function that calls the member at `clientUrl` until `signal` aborts. It never retries a call. */
+export function requesterFor(
+  clients: Pick<Etcd3Clients, 'reach'>,
+  clientUrl: string,
+  signal: AbortSignal,
+): Requester {
+  return async (call, deadlineMs) => {
+    const result = await callOnce(
+      async (options, scope) => call(await clients.reach(clientUrl, scope), options),
+      deadlineMs,
+      signal,
+    );
+    return result.ok ? { kind: 'answered', value: result.value } : { kind: 'unknown', why: result.text };
+  };
+}
+
+/** Converts the value of an answer, and passes a failure on. */
+export function mapAnswer<Wire, T>(answer: Answer<Wire>, read: (wire: Wire) => T): Answer<T> {
+  return answer.kind === 'answered' ? { kind: 'answered', value: read(answer.value) } : answer;
 }

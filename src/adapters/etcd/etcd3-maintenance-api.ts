@@ -1,10 +1,9 @@
-import type { CallOptions } from '@grpc/grpc-js';
 import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { decimalOf, etcdIdOfDecimal } from '../../model/member.ts';
 import { isAlreadyCompacted } from './classify-error.ts';
-import { type CallResult, callOnce } from './etcd3-call.ts';
-import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
+import { mapAnswer, type Requester, requesterFor } from './etcd3-call.ts';
+import type { Etcd3Clients } from './etcd3-clients.ts';
 import type { Answer, HashKv, MaintenanceApi } from './member-api.ts';
 
 /** etcd serves its status from memory. */
@@ -31,60 +30,37 @@ export function createEtcd3MaintenanceApi(
   clients: Etcd3Clients,
   statusDeadlineMs = STATUS_DEADLINE_MS,
 ): MaintenanceApi {
-  const requesterFor =
-    (clientUrl: string): Requester =>
-    (call, deadlineMs, signal) =>
-      callOnce(
-        async (options, callSignal) => call(await clients.reach(clientUrl, callSignal), options),
-        deadlineMs,
-        signal,
-      );
   return {
-    status: (clientUrl, signal) => readStatus(requesterFor(clientUrl), statusDeadlineMs, signal),
-    revision: (clientUrl, signal) => readRevision(requesterFor(clientUrl), signal),
-    hashKv: (clientUrl, revision, signal) => readHash(requesterFor(clientUrl), revision, signal),
-    flushCompaction: (clientUrl, signal) => flushCompaction(requesterFor(clientUrl), signal),
-    defragment: async (clientUrl, signal) =>
-      answerOf(
-        await requesterFor(clientUrl)(
-          (client, options) => client.maintenance.defragment(options),
-          FULL_SCAN_DEADLINE_MS,
-          signal,
-        ),
-        () => undefined,
-      ),
-    raiseSpaceAlarm: async (clientUrl, memberId, signal) =>
-      answerOf(
-        await requesterFor(clientUrl)(
-          (client, options) =>
-            client.maintenance.alarm(
-              { action: ALARM_ACTIVATE, alarm: ALARMS.NOSPACE, memberID: decimalOf(memberId) },
-              options,
-            ),
-          ALARM_DEADLINE_MS,
-          signal,
-        ),
-        () => undefined,
-      ),
-    disarmAlarms: (clientUrl, alarm, signal) => disarmAlarms(requesterFor(clientUrl), ALARMS[alarm], signal),
+    status: (clientUrl, signal) => readStatus(requesterFor(clients, clientUrl, signal), statusDeadlineMs),
+    revision: (clientUrl, signal) => readRevision(requesterFor(clients, clientUrl, signal)),
+    hashKv: (clientUrl, revision, signal) => readHash(requesterFor(clients, clientUrl, signal), revision),
+    flushCompaction: (clientUrl, signal) => flushCompaction(requesterFor(clients, clientUrl, signal)),
+    defragment: (clientUrl, signal) =>
+      requesterFor(
+        clients,
+        clientUrl,
+        signal,
+      )(async (client, options) => {
+        await client.maintenance.defragment(options);
+      }, FULL_SCAN_DEADLINE_MS),
+    raiseSpaceAlarm: (clientUrl, memberId, signal) =>
+      requesterFor(
+        clients,
+        clientUrl,
+        signal,
+      )(async (client, options) => {
+        const alarm = { action: ALARM_ACTIVATE, alarm: ALARMS.NOSPACE, memberID: decimalOf(memberId) };
+        await client.maintenance.alarm(alarm, options);
+      }, ALARM_DEADLINE_MS),
+    disarmAlarms: (clientUrl, alarm, signal) =>
+      disarmAlarms(requesterFor(clients, clientUrl, signal), ALARMS[alarm]),
   };
 }
 
-/** Makes one call to one member. */
-type Requester = <T>(
-  call: (client: HashingEtcd3, options: CallOptions) => Promise<T>,
-  deadlineMs: number,
-  signal: AbortSignal,
-) => Promise<CallResult<T>>;
-
-async function readStatus(
-  request: Requester,
-  deadlineMs: number,
-  signal: AbortSignal,
-): Promise<Answer<EtcdStatus>> {
-  const result = await request((client, options) => client.maintenance.status(options), deadlineMs, signal);
-  if (!result.ok) {
-    return { kind: 'unknown', why: result.text };
+async function readStatus(request: Requester, deadlineMs: number): Promise<Answer<EtcdStatus>> {
+  const result = await request((client, options) => client.maintenance.status(options), deadlineMs);
+  if (result.kind === 'unknown') {
+    return result;
   }
   const wire = result.value;
   const clusterId = etcdIdOfDecimal(wire.header.cluster_id);
@@ -115,23 +91,21 @@ async function readStatus(
  * Disarms an alarm for each member. Alarms are per member, and etcd disarms one only if the request names that member
  * (3.5–3.7).
  */
-async function disarmAlarms(request: Requester, alarm: number, signal: AbortSignal): Promise<Answer<void>> {
+async function disarmAlarms(request: Requester, alarm: number): Promise<Answer<void>> {
   const raised = await request(
     (client, options) => client.maintenance.alarm({ action: ALARM_GET, alarm }, options),
     ALARM_DEADLINE_MS,
-    signal,
   );
-  if (!raised.ok) {
-    return { kind: 'unknown', why: raised.text };
+  if (raised.kind === 'unknown') {
+    return raised;
   }
   for (const { memberID } of raised.value.alarms) {
     const disarmed = await request(
       (client, options) => client.maintenance.alarm({ action: ALARM_DEACTIVATE, alarm, memberID }, options),
       ALARM_DEADLINE_MS,
-      signal,
     );
-    if (!disarmed.ok) {
-      return { kind: 'unknown', why: disarmed.text };
+    if (disarmed.kind === 'unknown') {
+      return disarmed;
     }
   }
   return { kind: 'answered', value: undefined };
@@ -141,39 +115,26 @@ async function disarmAlarms(request: Requester, alarm: number, signal: AbortSign
  * Requests a physical compaction of a revision that is always compacted already. etcd rejects the request, but first
  * waits for earlier compactions and commits its database (3.5–3.7). The NOSPACE alarm does not block the request.
  */
-async function flushCompaction(request: Requester, signal: AbortSignal): Promise<Answer<void>> {
+async function flushCompaction(request: Requester): Promise<Answer<void>> {
   const result = await request(
     (client, options) => client.kv.compact({ revision: REVISION_NONE, physical: true }, options),
     FLUSH_DEADLINE_MS,
-    signal,
   );
-  return result.ok || isAlreadyCompacted(result.text)
+  return result.kind === 'answered' || isAlreadyCompacted(result.why)
     ? { kind: 'answered', value: undefined }
-    : { kind: 'unknown', why: result.text };
+    : result;
 }
 
-async function readRevision(request: Requester, signal: AbortSignal): Promise<Answer<bigint>> {
-  const result = await request(
-    (client, options) => client.maintenance.status(options),
-    REVISION_DEADLINE_MS,
-    signal,
-  );
-  return answerOf(result, (wire) => BigInt(wire.header.revision));
+async function readRevision(request: Requester): Promise<Answer<bigint>> {
+  const result = await request((client, options) => client.maintenance.status(options), REVISION_DEADLINE_MS);
+  return mapAnswer(result, (wire) => BigInt(wire.header.revision));
 }
 
-async function readHash(request: Requester, revision: bigint, signal: AbortSignal): Promise<Answer<HashKv>> {
-  const result = await request(
-    (client, options) => client.hashKv(revision, options),
-    FULL_SCAN_DEADLINE_MS,
-    signal,
-  );
-  return answerOf(result, (wire) => ({
+async function readHash(request: Requester, revision: bigint): Promise<Answer<HashKv>> {
+  const result = await request((client, options) => client.hashKv(revision, options), FULL_SCAN_DEADLINE_MS);
+  return mapAnswer(result, (wire) => ({
     hash: Number(wire.hash),
     revision: BigInt(wire.header.revision),
     compactRevision: BigInt(wire.compact_revision),
   }));
-}
-
-function answerOf<W, T>(result: CallResult<W>, read: (wire: W) => T): Answer<T> {
-  return result.ok ? { kind: 'answered', value: read(result.value) } : { kind: 'unknown', why: result.text };
 }

@@ -1,8 +1,7 @@
-import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3 } from 'etcd3';
 import { decimalOf, type EtcdId, etcdIdOfDecimal, type Member } from '../../model/member.ts';
 import { refusalIn } from './classify-error.ts';
-import { type Call, type CallResult, callOnce } from './etcd3-call.ts';
+import { type MemberCall, type Requester, requesterFor } from './etcd3-call.ts';
 import type { Etcd3Clients } from './etcd3-clients.ts';
 import type { Answer, ChangeOutcome, MemberApi, MemberList } from './member-api.ts';
 
@@ -24,25 +23,22 @@ const ALARM_NONE = 0;
 
 /** Implements `MemberApi` over gRPC. Never retries a call. */
 export function createEtcd3MemberApi(clients: Etcd3Clients, listDeadlineMs = LIST_DEADLINE_MS): MemberApi {
-  const change = (
+  const change = async (
     clientUrl: string,
     signal: AbortSignal,
-    call: (client: Etcd3, options: CallOptions) => Promise<unknown>,
-  ) =>
-    changeOnce(
-      async (options, callSignal) => call(await clients.reach(clientUrl, callSignal), options),
-      signal,
-    );
+    call: MemberCall<unknown>,
+  ): Promise<ChangeOutcome> =>
+    outcomeOf(await requesterFor(clients, clientUrl, signal)(call, CHANGE_DEADLINE_MS));
   return {
-    listMembers: async (clientUrl, linearizable, signal) =>
-      listOf(
-        await callOnce(
-          async (options, callSignal) =>
-            (await clients.reach(clientUrl, callSignal)).cluster.memberList({ linearizable }, options),
+    listMembers: async (clientUrl, linearizable, signal) => {
+      const request = requesterFor(clients, clientUrl, signal);
+      return listOf(
+        await request(
+          ({ cluster }, options) => cluster.memberList({ linearizable }, options),
           listDeadlineMs,
-          signal,
         ),
-      ),
+      );
+    },
     addLearner: (clientUrl, peerUrl, signal) =>
       change(clientUrl, signal, (client, options) =>
         client.cluster.memberAdd({ peerURLs: [peerUrl], isLearner: true }, options),
@@ -56,11 +52,11 @@ export function createEtcd3MemberApi(clients: Etcd3Clients, listDeadlineMs = LIS
         client.cluster.memberRemove({ ID: decimalOf(memberId) }, options),
       );
       if (outcome.kind === 'done') {
-        await flushChanges(clients, clientUrl, signal);
+        await flushChanges(requesterFor(clients, clientUrl, signal));
       }
       return outcome;
     },
-    flushChanges: (clientUrl, signal) => flushChanges(clients, clientUrl, signal),
+    flushChanges: (clientUrl, signal) => flushChanges(requesterFor(clients, clientUrl, signal)),
     updatePeerUrl: (clientUrl, memberId, peerUrl, signal) =>
       change(clientUrl, signal, (client, options) =>
         client.cluster.memberUpdate({ ID: decimalOf(memberId), peerURLs: [peerUrl] }, options),
@@ -78,24 +74,19 @@ export function createEtcd3MemberApi(clients: Etcd3Clients, listDeadlineMs = LIS
  * removed member's vote (measured on 3.6.16, one second after the removal). The membership change is in effect even if
  * this call fails.
  */
-async function flushChanges(clients: Etcd3Clients, clientUrl: string, signal: AbortSignal): Promise<boolean> {
-  const result = await callOnce(
-    async (options, callSignal) =>
-      (await clients.reach(clientUrl, callSignal)).maintenance.alarm(
-        { action: ALARM_GET, alarm: ALARM_NONE },
-        options,
-      ),
+async function flushChanges(request: Requester): Promise<boolean> {
+  const answer = await request(
+    ({ maintenance }, options) => maintenance.alarm({ action: ALARM_GET, alarm: ALARM_NONE }, options),
     FLUSH_DEADLINE_MS,
-    signal,
   );
-  return result.ok;
+  return answer.kind === 'answered';
 }
 
 type WireList = Awaited<ReturnType<Etcd3['cluster']['memberList']>>;
 
-function listOf(result: CallResult<WireList>): Answer<MemberList> {
-  if (!result.ok) {
-    return { kind: 'unknown', why: result.text };
+function listOf(result: Answer<WireList>): Answer<MemberList> {
+  if (result.kind === 'unknown') {
+    return result;
   }
   const clusterId = etcdIdOfDecimal(result.value.header.cluster_id);
   const members = result.value.members.map(memberOf);
@@ -119,13 +110,10 @@ function memberOf(wire: WireMember): Member | undefined {
       };
 }
 
-async function changeOnce(call: Call<unknown>, signal: AbortSignal): Promise<ChangeOutcome> {
-  const result = await callOnce(call, CHANGE_DEADLINE_MS, signal);
-  if (result.ok) {
+function outcomeOf(answer: Answer<unknown>): ChangeOutcome {
+  if (answer.kind === 'answered') {
     return { kind: 'done' };
   }
-  const refusal = refusalIn(result.text);
-  return refusal === undefined
-    ? { kind: 'unknown', why: result.text }
-    : { kind: 'refused', refusal, text: result.text };
+  const refusal = refusalIn(answer.why);
+  return refusal === undefined ? answer : { kind: 'refused', refusal, text: answer.why };
 }

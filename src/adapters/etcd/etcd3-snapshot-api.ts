@@ -1,5 +1,5 @@
 import { errorText } from '../../runtime/error-text.ts';
-import { callOnce } from './etcd3-call.ts';
+import { requesterFor } from './etcd3-call.ts';
 import type { Etcd3Clients, SnapshotStream } from './etcd3-clients.ts';
 import type { MaintenanceApi } from './member-api.ts';
 import { type SnapshotApi, SnapshotInterruptedError } from './snapshot-api.ts';
@@ -19,14 +19,13 @@ export function createEtcd3SnapshotApi(
   return {
     hashKv: (clientUrl, revision, signal) => maintenance.hashKv(clientUrl, revision, signal),
     snapshot: async (clientUrl, signal) => {
-      const status = await callOnce(
-        async (options, callSignal) =>
-          (await clients.reach(clientUrl, callSignal)).maintenance.status(options),
+      const request = requesterFor(clients, clientUrl, signal);
+      const status = await request(
+        (client, options) => client.maintenance.status(options),
         STATUS_DEADLINE_MS,
-        signal,
       );
-      if (!status.ok) {
-        return { kind: 'unknown', why: status.text };
+      if (status.kind === 'unknown') {
+        return status;
       }
       try {
         const client = await clients.reach(clientUrl, signal);

@@ -3,7 +3,7 @@
 import { countInboundConnections } from '../../runtime/inbound-connections.ts';
 import type { ListenAddress } from '../../runtime/listen-address.ts';
 import { isAccessDenied, isAuthDisabled, passwordVerdictIn } from './classify-error.ts';
-import { callOnce } from './etcd3-call.ts';
+import { requesterFor } from './etcd3-call.ts';
 import type { createSourceClients } from './etcd3-source-clients.ts';
 import type { SourceApi } from './source-api.ts';
 
@@ -19,38 +19,33 @@ export function createEtcd3SourceApi(
 ): SourceApi {
   return {
     checkAccess: async (clientUrl, signal) => {
-      const probe = await callOnce(
-        async (options, scope) =>
-          (await clients.anonymous.reach(clientUrl, scope)).auth.authenticate(UNKNOWN_USER, options),
+      const anonymously = requesterFor(clients.anonymous, clientUrl, signal);
+      const probe = await anonymously(
+        ({ auth }, options) => auth.authenticate(UNKNOWN_USER, options),
         ACCESS_MS,
-        signal,
       );
-      if (!probe.ok && isAuthDisabled(probe.text)) {
+      if (probe.kind === 'unknown' && isAuthDisabled(probe.why)) {
         return { kind: 'granted', isAuthEnabled: false };
       }
-      if (!probe.ok && passwordVerdictIn(probe.text) === undefined) {
-        return { kind: 'unreachable', why: probe.text };
+      if (probe.kind === 'unknown' && passwordVerdictIn(probe.why) === undefined) {
+        return { kind: 'unreachable', why: probe.why };
       }
-      const users = await callOnce(
-        async (options, scope) => (await clients.reach(clientUrl, scope)).auth.userList(options),
-        ACCESS_MS,
-        signal,
-      );
-      if (users.ok) {
+      const request = requesterFor(clients, clientUrl, signal);
+      const users = await request(({ auth }, options) => auth.userList(options), ACCESS_MS);
+      if (users.kind === 'answered') {
         return { kind: 'granted', isAuthEnabled: true };
       }
-      const isDenied = isAccessDenied(users.text) || passwordVerdictIn(users.text) !== undefined;
-      return { kind: isDenied ? 'denied' : 'unreachable', why: users.text };
+      const isDenied = isAccessDenied(users.why) || passwordVerdictIn(users.why) !== undefined;
+      return { kind: isDenied ? 'denied' : 'unreachable', why: users.why };
     },
-    confirmQuorum: async (clientUrl, signal) => {
-      const request = { key: Buffer.of(0), count_only: true };
-      const read = await callOnce(
-        async (options, scope) => (await clients.reach(clientUrl, scope)).kv.range(request, options),
-        READ_MS,
+    confirmQuorum: (clientUrl, signal) =>
+      requesterFor(
+        clients,
+        clientUrl,
         signal,
-      );
-      return read.ok ? { kind: 'answered', value: undefined } : { kind: 'unknown', why: read.text };
-    },
+      )(async ({ kv }, options) => {
+        await kv.range({ key: Buffer.of(0), count_only: true }, options);
+      }, READ_MS),
     countPeerConnections: (ignored) => countInboundConnections(peerPort, ignored),
   };
 }

@@ -1,6 +1,6 @@
 import type { IKeyValue, IWatchResponse } from 'etcd3';
-import { type Call, callOnce } from './etcd3-call.ts';
-import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
+import { type MemberCall, requesterFor } from './etcd3-call.ts';
+import type { Etcd3Clients } from './etcd3-clients.ts';
 import {
   type ChangesApi,
   CompactedError,
@@ -16,17 +16,13 @@ const DEADLINE_MS = 10_000;
 export function createEtcd3ChangesApi(clients: Etcd3Clients): ChangesApi {
   const call = async <T>(
     clientUrl: string,
-    request: (client: HashingEtcd3, options: Parameters<Call<T>>[0]) => Promise<T>,
+    request: MemberCall<T>,
     failure: string,
     signal: AbortSignal,
   ): Promise<T> => {
-    const result = await callOnce(
-      async (options, callSignal) => request(await clients.reach(clientUrl, callSignal), options),
-      DEADLINE_MS,
-      signal,
-    );
-    if (!result.ok) {
-      throw new Error(`${failure}: ${result.text}`);
+    const result = await requesterFor(clients, clientUrl, signal)(request, DEADLINE_MS);
+    if (result.kind === 'unknown') {
+      throw new Error(`${failure}: ${result.why}`);
     }
     return result.value;
   };

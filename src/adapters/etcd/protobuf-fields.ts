@@ -21,6 +21,15 @@ export function decodeProtobufFields(bytes: Uint8Array): ProtobufFields | undefi
   return entries === undefined ? undefined : new Map(entries);
 }
 
+/** Returns a reader for the integer fields of a message. A field that is missing or is not an integer reads as 0. */
+export function integerFieldsOf(bytes: Uint8Array): (field: number) => bigint {
+  const fields = decodeProtobufFields(bytes);
+  return (field) => {
+    const value = fields?.get(field);
+    return typeof value === 'bigint' ? value : 0n;
+  };
+}
+
 /** Like `decodeProtobufFields`, but returns the fields in order, with every value of a repeated field. */
 export function listProtobufFields(bytes: Uint8Array): readonly ProtobufField[] | undefined {
   const fields: ProtobufField[] = [];

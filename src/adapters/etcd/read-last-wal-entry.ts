@@ -3,7 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LastEntry, LogEnd } from '../../model/last-wal-entry.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { decodeProtobufFields } from './protobuf-fields.ts';
+import { integerFieldsOf } from './protobuf-fields.ts';
 import { skimToLateEntry } from './seek-near-wal-end.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import { firstIndexOf, RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
@@ -51,14 +51,8 @@ async function readLastEntryOfSegment(
   const chunksFrom = (start: number) => createReadStream(path, { start, highWaterMark: CHUNK_BYTES, signal });
   const position = await skimToLateEntry(chunksFrom(0));
   decoder.begin({ name, sizeBytes: (await stat(path)).size, isLast }, position);
-  for await (const chunk of chunksFrom(position)) {
-    const decoding = decoder.push(chunk);
-    if (decoding !== 'more') {
-      return decoding === 'over' ? last : { unreadable: decoding.damaged };
-    }
-  }
-  const end = decoder.finish();
-  return typeof end === 'object' ? { unreadable: end.damaged } : last;
+  const damage = await decoder.decodeAll(chunksFrom(position));
+  return damage === undefined ? last : { unreadable: damage };
 }
 
 /**
@@ -70,11 +64,7 @@ function applyRecord(
   { type, data }: WalRecord,
   firstIndex: bigint,
 ): LastEntry | undefined {
-  const fields = decodeProtobufFields(data);
-  const numberAt = (field: number): bigint => {
-    const value = fields?.get(field) ?? 0n;
-    return typeof value === 'bigint' ? value : 0n;
-  };
+  const numberAt = integerFieldsOf(data);
   if (type === RECORD_TYPE.entry) {
     return { ...last, term: numberAt(2), index: numberAt(3) };
   }

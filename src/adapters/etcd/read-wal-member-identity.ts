@@ -3,6 +3,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Wal } from '../../model/member-volume-state.ts';
+import { errorCode } from '../../runtime/error-text.ts';
 import { VolumeUnreadableError } from './volume-unreadable-error.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import { decodeWalMetadata, type WalMetadata } from './wal-metadata.ts';
@@ -104,7 +105,7 @@ async function listDirectory(directory: string, signal: AbortSignal): Promise<re
   try {
     return await readdir(directory);
   } catch (error) {
-    if (codeOf(error) === 'ENOENT') {
+    if (errorCode(error) === 'ENOENT') {
       return [];
     }
     throw unreadable(directory, error);
@@ -118,7 +119,7 @@ async function readHead(path: string, signal: AbortSignal): Promise<Uint8Array |
     return await buffer(createReadStream(path, { end: SEGMENT_HEAD_BYTES_MAX - 1, signal }));
   } catch (error) {
     signal.throwIfAborted();
-    if (codeOf(error) === 'ENOENT') {
+    if (errorCode(error) === 'ENOENT') {
       return 'vanished';
     }
     throw unreadable(path, error);
@@ -126,9 +127,5 @@ async function readHead(path: string, signal: AbortSignal): Promise<Uint8Array |
 }
 
 function unreadable(path: string, cause: unknown): VolumeUnreadableError {
-  return new VolumeUnreadableError(`${path} cannot be read: ${codeOf(cause) ?? String(cause)}`, { cause });
-}
-
-function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined;
+  return new VolumeUnreadableError(`${path} cannot be read: ${errorCode(cause) ?? String(cause)}`, { cause });
 }

@@ -111,7 +111,7 @@ async function scanSegments(
   const decoder = new WalDecoder((record, previousCrc) => replay.addRecord(record, previousCrc));
   for (const [position, { name, path, sizeBytes }] of segments.entries()) {
     decoder.begin({ name, sizeBytes, isLast: position === segments.length - 1 });
-    const damage = await decodeSegment(decoder, path, signal);
+    const damage = await decoder.decodeAll(createReadStream(path, { highWaterMark: CHUNK_BYTES, signal }));
     if (damage !== undefined) {
       return { kind: 'unknown', why: damage };
     }
@@ -124,20 +124,4 @@ async function scanSegments(
 
 function sequenceAt(segments: readonly SegmentFile[], position: number): bigint {
   return (segments[0]?.sequence ?? 0n) + BigInt(position);
-}
-
-/** Feeds a segment to the decoder. Returns a clause that describes the problem if the WAL cannot be read. */
-async function decodeSegment(
-  decoder: WalDecoder,
-  path: string,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  for await (const chunk of createReadStream(path, { highWaterMark: CHUNK_BYTES, signal })) {
-    const decoding = decoder.push(chunk);
-    if (decoding !== 'more') {
-      return decoding === 'over' ? undefined : decoding.damaged;
-    }
-  }
-  const end = decoder.finish();
-  return typeof end === 'object' ? end.damaged : undefined;
 }

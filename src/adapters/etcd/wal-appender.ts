@@ -8,7 +8,7 @@ import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decimalOf, type EtcdId } from '../../model/member.ts';
 import { crc32c } from './crc32c.ts';
-import { decodeProtobufFields } from './protobuf-fields.ts';
+import { integerFieldsOf } from './protobuf-fields.ts';
 import { encodeMessage } from './protobuf-writer.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import { FRAME_BYTES, firstIndexOf, RECORD_TYPE, SEGMENT_NAME, type WalRecord } from './wal-record.ts';
@@ -164,10 +164,9 @@ async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {
     return undefined;
   });
   decoder.begin({ name, sizeBytes: size, isLast: true });
-  const read = decoder.push(bytes);
-  const decoding = read === 'more' ? decoder.finish() : read;
-  if (typeof decoding === 'object') {
-    throw new Error(decoding.damaged);
+  const damage = await decoder.decodeAll([bytes]);
+  if (damage !== undefined) {
+    throw new Error(damage);
   }
   // Zero the remains of a torn write, which would otherwise follow the new records.
   await file.truncate(decoder.position);
@@ -176,11 +175,7 @@ async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {
 }
 
 function applyRecord(end: Omit<WalEnd, 'offset'>, { type, data }: WalRecord): Omit<WalEnd, 'offset'> {
-  const fields = decodeProtobufFields(data);
-  const numberAt = (field: number): bigint => {
-    const value = fields?.get(field) ?? 0n;
-    return typeof value === 'bigint' ? value : 0n;
-  };
+  const numberAt = integerFieldsOf(data);
   switch (type) {
     case RECORD_TYPE.entry:
       return { ...end, term: max(end.term, numberAt(2)), index: numberAt(3) };

@@ -55,6 +55,18 @@ export class WalDecoder {
     this.#beganAt = position;
   }
 
+  /** Decodes the rest of the segment. Returns a clause that describes the problem if the WAL cannot be read. */
+  async decodeAll(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<string | undefined> {
+    for await (const chunk of chunks) {
+      const decoding = this.push(chunk);
+      if (decoding !== 'more') {
+        return decoding === 'over' ? undefined : decoding.damaged;
+      }
+    }
+    const end = this.finish();
+    return typeof end === 'object' ? end.damaged : undefined;
+  }
+
   /** Decodes the next bytes of the segment. */
   push(chunk: Uint8Array): Decoding {
     this.#pending.push(chunk);

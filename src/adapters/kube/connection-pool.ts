@@ -2,6 +2,7 @@
 import { Socket } from 'node:net';
 import { getCACertificates } from 'node:tls';
 import { buildConnector, type Dispatcher, Pool, ProxyAgent } from 'undici';
+import { withoutBrackets } from '../../runtime/ip-address.ts';
 import { trustAnchors } from '../../runtime/trust-anchors.ts';
 import type { ApiCredentials, TlsIdentity } from './api-credentials.ts';
 import type { AuthenticatedRequest } from './api-transport.ts';
@@ -111,7 +112,7 @@ function throughSocks(proxy: URL, connect: Connector): Connector {
   const tunnel = async (target: buildConnector.Options): Promise<Socket> => {
     const { SocksClient } = await import('socks');
     const isSecure = target.protocol === 'https:';
-    const host = proxy.hostname.replace(/^\[(.*)\]$/, '$1');
+    const host = withoutBrackets(proxy.hostname);
     const port = Number(proxy.port || SOCKS_PORT);
     const login = {
       userId: decodeURIComponent(proxy.username),
