@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import {
   type LeadershipOutcome,
   leadWhenElected,
-} from '../adapters/controller-runtime/election/lead-when-elected.ts';
+} from '../adapters/controller-runtime/election/lease-election.ts';
 import {
   type Endpoints,
   plainTextResponse,

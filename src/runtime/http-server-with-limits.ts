@@ -7,7 +7,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { createServer as createSecureServer, type Server as SecureServer } from 'node:https';
-import { limitConnectionsPerAddress } from './connection-limit-per-address.ts';
+import type { Socket } from 'node:net';
 import type { TlsMaterial } from './tls-material.ts';
 import { trustAnchors } from './trust-anchors.ts';
 
@@ -120,4 +120,29 @@ function applyLimits<S extends Server | SecureServer>(
 
 function contextOf({ certificate: cert, key, ca }: TlsMaterial) {
   return { cert, key, ca: trustAnchors(ca), minVersion: 'TLSv1.2' } as const;
+}
+
+/**
+ * Limits `server` to `perAddressMax` connections from each address, and closes further connections immediately. One
+ * client then cannot lock out others, such as the kubelet's probes.
+ */
+function limitConnectionsPerAddress(server: Server | SecureServer, perAddressMax: number): void {
+  const open = new Map<string, number>();
+  server.prependListener('connection', (socket: Socket) => {
+    const address = socket.remoteAddress ?? '';
+    const others = open.get(address) ?? 0;
+    if (others >= perAddressMax) {
+      socket.destroy();
+      return;
+    }
+    open.set(address, others + 1);
+    socket.once('close', () => {
+      const left = (open.get(address) ?? 1) - 1;
+      if (left === 0) {
+        open.delete(address);
+      } else {
+        open.set(address, left);
+      }
+    });
+  });
 }

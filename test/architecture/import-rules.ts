@@ -140,10 +140,7 @@ export const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   '@peculiar/x509': ['src/adapters/pki/x509-issuer.ts'],
   'reflect-metadata': ['src/adapters/pki/x509-issuer.ts'],
   '@kubernetes/client-node': ['src/adapters/kube/kube-config-{files,users}.ts'],
-  '@aws-sdk/client-s3': [
-    'src/adapters/backup-store/s3-*.ts',
-    'src/adapters/backup-store/multipart-uploads.ts',
-  ],
+  '@aws-sdk/client-s3': ['src/adapters/backup-store/s3-*.ts'],
   '@azure/identity': ['src/adapters/backup-store/azure-store.ts'],
   '@azure/storage-blob': ['src/adapters/backup-store/azure-store.ts'],
   '@google-cloud/storage': ['src/adapters/backup-store/gcs-store.ts'],

@@ -5,7 +5,7 @@ import {
   runLeaseElection,
   type Term,
 } from '../../src/adapters/controller-runtime/election/lease-election.ts';
-import { readLease } from '../../src/adapters/controller-runtime/election/lease-record.ts';
+import { readLease } from '../../src/adapters/controller-runtime/election/lease-lock.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { LEASE } from '../../src/adapters/kube/resource-type.ts';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { readWalBacklog } from '../../src/adapters/volume/filesystem-member-volume.ts';
 import { dataDirectoryOf } from '../../src/adapters/volume/move-data-directory.ts';
-import { readWalBacklog } from '../../src/adapters/volume/read-wal-backlog.ts';
 import { LOG_SEGMENT_BYTES, quotaFitting, VOLUME_BYTES_MIN } from '../../src/model/disk-space-budget.ts';
 import { PORTS, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';

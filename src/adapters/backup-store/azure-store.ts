@@ -1,14 +1,20 @@
 import { Readable } from 'node:stream';
 import { DefaultAzureCredential, WorkloadIdentityCredential } from '@azure/identity';
 import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
-import { azureErrorOf } from './azure-error.ts';
 import type { BackupStore, StoredObject } from './backup-store.ts';
-import { prefixedNames } from './bucket-key-prefix.ts';
-import { bucketLister, type KeyRange } from './list-bucket.ts';
-import { mapErrors } from './map-errors.ts';
+import { bucketLister, type KeyRange, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { stallGuardedStore, withStallTimeout } from './stalled-transfer-timeout.ts';
 import type { AzureSettings } from './store-settings.ts';
+import {
+  ARCHIVED,
+  LOCKED,
+  mapErrors,
+  missingBucketText,
+  noIdentity,
+  remoteErrorOf,
+  type StoreErrorMapping,
+} from './translate-sdk-error.ts';
 
 /** Azure allows 50,000 blocks per blob, which is 195 GiB at this size. */
 const BLOCK_BYTES = 4 * 1_024 * 1_024;
@@ -111,4 +117,68 @@ async function* listKeys(
   for await (const { name, properties } of container.listBlobsFlat(options)) {
     yield { name, bytes: properties.contentLength ?? 0, modifiedAtMs: properties.lastModified.getTime() };
   }
+}
+
+const DENIED: StoreErrorMapping = [
+  'STORE_FORBIDDEN',
+  'the backup store denies access; grant the role Storage Blob Data Contributor, or a SAS with the permissions rwdl',
+];
+
+const BY_ERROR_NAME: Readonly<Record<string, StoreErrorMapping>> = {
+  ContainerBeingDeleted: [
+    'STORE_PLACE_MISSING',
+    'the Azure Blob container is being deleted; correct azure.container',
+  ],
+  BlobAlreadyExists: ['STORE_OBJECT_EXISTS', 'an object of this name already exists'],
+  BlobImmutableDueToPolicy: LOCKED,
+  BlobImmutableDueToLegalHold: LOCKED,
+  LeaseIdMissing: ['STORE_OBJECT_LOCKED', 'a lease protects the blob; break the lease'],
+  BlobArchived: ARCHIVED,
+  BlobBeingRehydrated: ARCHIVED,
+  AuthenticationFailed: [
+    'STORE_FORBIDDEN',
+    'the account key or SAS is wrong or has expired, or the clock of the node is wrong; correct the Secret named in azure.credentialsSecret',
+  ],
+  AuthorizationFailure: [
+    'STORE_FORBIDDEN',
+    'the storage account rejects the request; allow this network in its firewall, or correct azure.credentialsSecret',
+  ],
+  AuthorizationPermissionMismatch: DENIED,
+  CredentialUnavailableError: noIdentity('azure'),
+  AggregateAuthenticationError: noIdentity('azure'),
+  AuthenticationRequiredError: noIdentity('azure'),
+};
+
+/** Translates an error from the Azure SDK into a StoreError. */
+function azureErrorOf(error: unknown, settings: AzureSettings, name: string, isBucketCall = false): unknown {
+  const {
+    code,
+    statusCode,
+    name: errorName,
+    details,
+    response,
+  } = (error ?? {}) as {
+    readonly code?: unknown;
+    readonly statusCode?: number;
+    readonly name?: string;
+    readonly details?: { readonly errorCode?: unknown };
+    readonly response?: { readonly bodyAsText?: unknown };
+  };
+  const names = [code, details?.errorCode, errorName].filter(
+    (each): each is string => typeof each === 'string',
+  );
+  const address = { field: 'azure', bucket: settings.container, endpoint: settings.endpoint } as const;
+  const byErrorName: typeof BY_ERROR_NAME = {
+    ...BY_ERROR_NAME,
+    ContainerNotFound: ['STORE_PLACE_MISSING', missingBucketText(address)],
+  };
+  return remoteErrorOf(error, {
+    ...address,
+    url: `azure://${settings.account}/${settings.container}/${name}`,
+    errorName: names.find((each) => each in byErrorName) ?? '',
+    isBucketCall,
+    status: statusCode,
+    body: response?.bodyAsText,
+    byErrorName,
+  });
 }

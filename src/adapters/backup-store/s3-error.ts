@@ -1,8 +1,7 @@
 import { errorCode } from '../../runtime/error-text.ts';
-import { missingBucketText } from './endpoint-mistakes.ts';
 import type { S3Settings } from './store-settings.ts';
 import type { StoreErrorMapping } from './translate-sdk-error.ts';
-import { ARCHIVED, LOCKED, noIdentity, remoteErrorOf } from './translate-sdk-error.ts';
+import { ARCHIVED, LOCKED, missingBucketText, noIdentity, remoteErrorOf } from './translate-sdk-error.ts';
 
 const WRONG_REGION: StoreErrorMapping = [
   'STORE_PLACE_MISSING',

@@ -1,5 +1,7 @@
+import dns from 'node:dns';
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
+import type { LookupFunction } from 'node:net';
 import type { Readable } from 'node:stream';
 import { rootCertificates } from 'node:tls';
 import {
@@ -7,21 +9,18 @@ import {
   DeleteObjectCommand,
   GetObjectCommand,
   HeadObjectCommand,
+  ListMultipartUploadsCommand,
   paginateListObjectsV2,
   S3Client,
 } from '@aws-sdk/client-s3';
 import type { BackupStore, StoredObject } from './backup-store.ts';
-import { prefixedNames } from './bucket-key-prefix.ts';
-import { bucketLister, type KeyRange } from './list-bucket.ts';
-import { mapErrors } from './map-errors.ts';
-import { listMultipartUploads } from './multipart-uploads.ts';
+import { bucketLister, type KeyRange, prefixedNames } from './bucket-keys.ts';
 import { IDLE_MS_MAX, resumableRead } from './resumable-read.ts';
 import { s3ErrorOf, statusOf } from './s3-error.ts';
-import { bucketHostLookup } from './s3-host-lookup.ts';
-import type { S3ObjectLocation } from './s3-upload.ts';
-import { S3Uploader } from './s3-upload.ts';
+import { type S3ObjectLocation, S3Uploader } from './s3-upload.ts';
 import { StoreError } from './store-error.ts';
 import type { S3Settings } from './store-settings.ts';
+import { mapErrors } from './translate-sdk-error.ts';
 
 const CONNECT_MS_MAX = 5_000;
 const ATTEMPTS_MAX = 5;
@@ -159,4 +158,64 @@ async function* listKeys(
       }
     }
   }
+}
+
+type MultipartUpload = {
+  readonly Key: string;
+  readonly UploadId: string;
+  readonly startedAtMs: number;
+};
+
+/**
+ * Lists the multipart uploads that were neither completed nor aborted. They incur charges, but object listings omit
+ * them.
+ */
+export async function* listMultipartUploads(
+  client: S3Client,
+  Bucket: string,
+  Prefix: string,
+  signal: AbortSignal,
+): AsyncGenerator<MultipartUpload, void, undefined> {
+  let from:
+    | { readonly KeyMarker?: string | undefined; readonly UploadIdMarker?: string | undefined }
+    | undefined = {};
+  while (from !== undefined) {
+    const page: Awaited<ReturnType<typeof list>> = await list(client, { Bucket, Prefix, ...from }, signal);
+    for (const { Key, UploadId, Initiated } of page.Uploads ?? []) {
+      if (Key !== undefined && UploadId !== undefined && Initiated !== undefined) {
+        yield { Key, UploadId, startedAtMs: Initiated.getTime() };
+      }
+    }
+    from =
+      page.IsTruncated === true
+        ? { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker }
+        : undefined;
+  }
+}
+
+function list(
+  client: S3Client,
+  input: ConstructorParameters<typeof ListMultipartUploadsCommand>[0],
+  signal: AbortSignal,
+) {
+  return client.send(new ListMultipartUploadsCommand(input), { abortSignal: signal });
+}
+
+/**
+ * Returns a DNS lookup that fails permanently if the host name of the endpoint exists, but that of the bucket does not.
+ * If neither name exists, the store may still be starting, so the error stays transient.
+ */
+function bucketHostLookup({ bucket, endpoint }: S3Settings): LookupFunction {
+  const endpointHost = URL.parse(endpoint ?? '')?.hostname;
+  return (host, options, done) =>
+    dns.lookup(host, options, (error, address, family) => {
+      if (error?.code !== 'ENOTFOUND' || endpointHost === undefined || host !== `${bucket}.${endpointHost}`) {
+        done(error, address, family);
+        return;
+      }
+      const message = `${endpoint} has no host name for the bucket (${host} does not resolve); set s3.forcePathStyle to true`;
+      dns.lookup(endpointHost, options, (endpointError) =>
+        done(endpointError === null ? new StoreError('STORE_REFUSED', message, error) : error, address),
+      );
+    });
 }

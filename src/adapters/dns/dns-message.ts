@@ -1,4 +1,5 @@
 /** Encodes DNS queries and interprets their answers (RFC 1035). Does no I/O. */
+
 import { isIPv4, isIPv6 } from 'node:net';
 import { type Answer, type DecodedPacket, decode, encode, RECURSION_DESIRED } from 'dns-packet';
 import { canonicalAddress } from '../../runtime/ip-address.ts';
@@ -191,4 +192,20 @@ function unique(values: readonly string[]): readonly string[] {
 
 function latin1(bytes: Buffer, start: number, end: number): string {
   return bytes.toString('latin1', start, end);
+}
+
+/** The maximum length of a name in text form, without the trailing dot (RFC 1035 §2.3.4: 255 bytes on the wire). */
+const NAME_CHARS_MAX = 253;
+
+/** Matches the labels of host names and the `_port._protocol` labels of SRV names. A label has at most 63 bytes. */
+const LABEL = /^[a-z0-9_-]{1,63}$/;
+
+/**
+ * Returns `text` in lowercase without the trailing dot, or undefined if it is not a DNS name. Every queried name must
+ * pass this check: dns-packet 5.6 truncates a name at an empty label, and encodes long labels incorrectly.
+ */
+export function canonicalName(text: string): string | undefined {
+  const name = (text.endsWith('.') ? text.slice(0, -1) : text).toLowerCase();
+  const isName = name.length <= NAME_CHARS_MAX && name.split('.').every((label) => LABEL.test(label));
+  return isName ? name : undefined;
 }

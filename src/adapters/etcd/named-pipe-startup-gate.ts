@@ -12,8 +12,7 @@
 import { closeSync } from 'node:fs';
 import { signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { writeAll, writeSome } from './named-pipe.ts';
-import { PerReaderPipe } from './named-pipe-per-reader.ts';
+import { PerReaderPipe, writeAll, writeSome } from './named-pipe.ts';
 import {
   type EtcdGate,
   type GateAnswer,

@@ -1,4 +1,5 @@
-/** Low-level operations on a named pipe. Each is one system call or one process. */
+/** Low-level operations on a named pipe, and a pipe that separates its readers. */
+
 import { execFile } from 'node:child_process';
 import { closeSync, constants, fstatSync, lstatSync, openSync, renameSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -88,7 +89,7 @@ export async function makePipe(path: string, signal: AbortSignal): Promise<void>
 }
 
 /** Renames the file at the pipe's path to an unused name in the same directory, and returns the new path. */
-export function moveAside(path: string): string {
+function moveAside(path: string): string {
   for (let number = 1; number <= ASIDE_MAX; number++) {
     const aside = `${path}.aside-${number}`;
     if (lstatSync(aside, { throwIfNoEntry: false }) === undefined) {
@@ -115,5 +116,77 @@ function openResultOf(error: unknown): OpenResult {
       return { kind: 'occupied' };
     default:
       throw error;
+  }
+}
+
+/**
+ * A named pipe that gives each reader a separate pipe: as soon as a reader connects, a spare pipe replaces it at the
+ * path. A busy reader is therefore never mistaken for the next one, and a new reader never continues where a dead one
+ * stopped.
+ */
+export class PerReaderPipe {
+  readonly #path: string;
+  readonly #sparePath: string;
+  readonly #onWarning: (message: string) => void;
+  #hasSpare = false;
+
+  constructor(path: string, onWarning: (message: string) => void) {
+    this.#path = path;
+    this.#sparePath = `${path}.spare`;
+    this.#onWarning = onWarning;
+  }
+
+  /** Readers are accepted only while a spare exists. */
+  get hasSpare(): boolean {
+    return this.#hasSpare;
+  }
+
+  /** Creates the spare. Rejects with `GateUnusableError`. */
+  async makeSpare(signal: AbortSignal): Promise<void> {
+    await makePipe(this.#sparePath, signal);
+    this.#hasSpare = true;
+  }
+
+  /**
+   * Accepts a waiting reader: writes `first` and returns the descriptor of the writing end. Returns undefined if no
+   * reader is waiting. Re-creates the pipe if it is missing. Throws file system errors.
+   */
+  accept(first: Uint8Array): number | undefined {
+    if (!this.#hasSpare) {
+      return undefined;
+    }
+    const opening = openForReader(this.#path, first);
+    switch (opening.kind) {
+      case 'no-reader':
+        return undefined;
+      case 'reader':
+        this.#replaceWithSpare(opening.fd);
+        return opening.fd;
+      case 'occupied':
+        this.#onWarning(`${this.#path} was not a named pipe; moved it to ${moveAside(this.#path)}`);
+        this.#install();
+        return undefined;
+      case 'missing':
+        this.#install();
+        return undefined;
+    }
+  }
+
+  /**
+   * Replaces the pipe with the spare. If the spare was deleted, this start fails on incomplete input, and the next poll
+   * creates a new spare.
+   */
+  #replaceWithSpare(fd: number): void {
+    try {
+      this.#install();
+    } catch (error) {
+      closeSync(fd);
+      throw error;
+    }
+  }
+
+  #install(): void {
+    this.#hasSpare = false;
+    renameSync(this.#sparePath, this.#path);
   }
 }

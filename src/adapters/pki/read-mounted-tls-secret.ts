@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { TLS_FILES } from '../../runtime/tls-material.ts';
+import { TLS_FILES, type TlsMaterial } from '../../runtime/tls-material.ts';
 import { certificatesIn, isKeyOf } from './read-certificate.ts';
 
 /** The files of a mounted Secret, all from the same version of the Secret. */
@@ -13,7 +12,7 @@ export type MountedTls = TlsMaterial & {
   readonly caDigest: string;
 };
 
-export type TlsReading =
+type TlsReading =
   | { readonly kind: 'read'; readonly material: MountedTls }
   | { readonly kind: 'unreadable'; readonly why: string };
 
@@ -69,4 +68,59 @@ async function readBounded(path: string, signal: AbortSignal): Promise<string> {
     throw new Error(`${path} has ${size} bytes, which exceeds the limit of ${FILE_BYTES_MAX}`);
   }
   return readFile(path, { encoding: 'utf8', signal });
+}
+
+type TlsWatchOptions = {
+  readonly directory: string;
+  readonly nowMs: () => number;
+  /** Called when the files have changed. */
+  readonly onChange: (material: MountedTls) => void;
+  /** Called when the files cannot be used. The last valid files stay in use. */
+  readonly onUnreadable: (why: string) => void;
+};
+
+/** The files are read at most this often. The kubelet takes up to two minutes to update them. */
+const REFRESH_MS = 2_000;
+
+/** Caches the files of a mounted Secret, and reads them again on demand once the cache is stale. */
+export class TlsWatch {
+  readonly #options: TlsWatchOptions;
+  #last: { readonly reading: TlsReading; readonly atMs: number } | undefined;
+  #material: MountedTls | undefined;
+
+  constructor(options: TlsWatchOptions) {
+    this.#options = options;
+  }
+
+  /** The files in use. Undefined until valid files have been read. */
+  get material(): MountedTls | undefined {
+    return this.#material;
+  }
+
+  /** Reads the files, unless they were read very recently, and returns the files in use. */
+  async refresh(signal: AbortSignal): Promise<MountedTls | undefined> {
+    const { directory: folder, nowMs } = this.#options;
+    if (this.#last === undefined || nowMs() - this.#last.atMs >= REFRESH_MS) {
+      this.#take(await readTlsDirectory(folder, signal), nowMs());
+    }
+    return this.#material;
+  }
+
+  #take(reading: TlsReading, atMs: number): void {
+    const before = this.#last?.reading;
+    this.#last = { reading, atMs };
+    if (reading.kind === 'unreadable') {
+      if (before?.kind !== 'unreadable' || before.why !== reading.why) {
+        this.#options.onUnreadable(reading.why);
+      }
+      return;
+    }
+    const { material } = reading;
+    const known = this.#material;
+    // Keep the same object while the files are unchanged, because connections are pooled by its identity.
+    if (known?.certificateDigest !== material.certificateDigest || known.caDigest !== material.caDigest) {
+      this.#material = material;
+      this.#options.onChange(material);
+    }
+  }
 }

@@ -1,10 +1,18 @@
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
-import { access, readFile, rename, stat } from 'node:fs/promises';
+import { access, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { EtcdId } from '../../model/member.ts';
 import { isUnderOtherService } from '../../model/member-names-and-urls.ts';
-import type { Denial, MarkerFinding, Volume, VolumeSpace, Wal } from '../../model/member-volume-state.ts';
+import type {
+  Denial,
+  DiscardedCopy,
+  MarkerFinding,
+  Volume,
+  VolumeSpace,
+  Wal,
+  WalBacklog,
+} from '../../model/member-volume-state.ts';
 import { formatMarker, MARKER_FILE, type Marker } from '../../model/volume-identity-marker.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
@@ -13,7 +21,7 @@ import { isAuthEnabledIn, readStoredPeers } from '../etcd/read-offline-cluster-m
 import { readWal } from '../etcd/read-wal-member-identity.ts';
 import { readLogTail } from '../etcd/read-wal-since-snapshot.ts';
 import { findUnmanagedData, readUnmanagedLogEnd, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
-import { type CopyReader, createCopyReader } from './list-quarantined-data.ts';
+import { type CopyReader, createCopyReader, type QuarantinedCopy } from './list-quarantined-data.ts';
 import { measureSpace } from './measure-disk-usage.ts';
 import { type VolumeStore, VolumeUnwritableError } from './member-volume-interface.ts';
 import {
@@ -25,9 +33,7 @@ import {
   quarantineData,
   restoreQuarantinedData,
 } from './move-data-directory.ts';
-import { findDiscardedCopies, findPrunableCopies, pruneOldCopies } from './prune-quarantined-data.ts';
 import { readMarker } from './read-volume-identity-marker.ts';
-import { readWalBacklog } from './read-wal-backlog.ts';
 import { writeFileDurably } from './write-file-durably.ts';
 
 /**
@@ -209,4 +215,65 @@ function pathIn(error: unknown): string | undefined {
     return undefined;
   }
   return 'path' in error && typeof error.path === 'string' ? error.path : pathIn(error.cause);
+}
+
+/** Matches the quarantine reasons for data that its cluster no longer needs. */
+const PRUNABLE_NAME = /-(RemovedData|DataUnusable|DataRolledBack|DataTooOld)$/;
+
+/**
+ * Returns the `copies` of `clusterId` that are safe to delete. Each copy's own cluster ID is checked, because a volume
+ * can outlive a cluster, and a copy from an earlier cluster may be the last one.
+ */
+function findPrunableCopies(
+  copies: readonly QuarantinedCopy[],
+  clusterId: EtcdId | null,
+): readonly QuarantinedCopy[] {
+  return copies.filter((copy) => copy.clusterId === clusterId && PRUNABLE_NAME.test(copy.name));
+}
+
+/** Deletes all `own` copies except the newest `keep`, and returns the number deleted. */
+async function pruneOldCopies(
+  quarantine: string,
+  own: readonly QuarantinedCopy[],
+  keep: number,
+): Promise<number> {
+  const old = own.slice(0, Math.max(0, own.length - keep));
+  for (const { name } of old) {
+    await rm(join(quarantine, name), { recursive: true });
+  }
+  return old.length;
+}
+
+/** Returns the copies that a restore quarantined, with their paths relative to the volume root. */
+function findDiscardedCopies(copies: readonly QuarantinedCopy[]): readonly DiscardedCopy[] {
+  return copies.flatMap(({ name, clusterId, memberId, discarded }) =>
+    discarded === undefined ? [] : [{ place: `${QUARANTINE}/${name}`, clusterId, memberId, ...discarded }],
+  );
+}
+
+/**
+ * Counts the WAL segments that etcd started after its last raft snapshot. etcd names segments `SEQUENCE-FIRSTINDEX.wal`
+ * and snapshots `TERM-INDEX.snap`, in hexadecimal (3.5 to 3.7). Returns undefined if there is no such segment, or if
+ * the files cannot be listed.
+ */
+export async function readWalBacklog(dataDirectory: string): Promise<WalBacklog | undefined> {
+  try {
+    const starts = await indexesIn(join(dataDirectory, 'member/wal'), 'wal');
+    if (starts.length < 2) {
+      return undefined;
+    }
+    const snapshots = await indexesIn(join(dataDirectory, 'member/snap'), 'snap');
+    const snapshotIndex = snapshots.reduce((last, index) => (index > last ? index : last), 0n);
+    const segments = starts.filter((index) => index > snapshotIndex).length;
+    return segments === 0 ? undefined : { snapshotIndex, segments };
+  } catch {
+    return undefined;
+  }
+}
+
+async function indexesIn(directory: string, extension: string): Promise<readonly bigint[]> {
+  return (await readdir(directory)).flatMap((name) => {
+    const [, index, found] = /^[0-9a-f]{16}-([0-9a-f]{16})\.(\w+)$/.exec(name) ?? [];
+    return found === extension ? [BigInt(`0x${index}`)] : [];
+  });
 }

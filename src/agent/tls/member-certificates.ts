@@ -1,6 +1,6 @@
-import { TlsWatch } from '../../adapters/pki/mounted-tls-secret-cache.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
 import type { MountedTls } from '../../adapters/pki/read-mounted-tls-secret.ts';
+import { TlsWatch } from '../../adapters/pki/read-mounted-tls-secret.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { type CertificatesFinding, SIDES, type Side } from '../../model/mounted-certificate-state.ts';
 import type { Clock } from '../../runtime/clock.ts';

@@ -3,8 +3,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileS
 import { link } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
-import { listDirectory } from '../../../src/adapters/backup-store/list-directory.ts';
-import { createFolderStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
+import {
+  createFolderStore,
+  listDirectory,
+} from '../../../src/adapters/backup-store/local-directory-store.ts';
 import { inChunks } from '../../jobs/byte-fixtures.ts';
 import { itSatisfiesStoreContract } from './store-contract.ts';
 import { aStoreDirectory } from './store-directory-fixture.ts';

@@ -4,7 +4,7 @@ import {
   CACHE_ENTRIES_MAX,
   CACHE_TTL_MS_MAX,
   createAnswerCache,
-} from '../../../src/adapters/dns/answer-cache.ts';
+} from '../../../src/adapters/dns/dns-packet-resolver.ts';
 
 it('caches an answer no longer than its TTL', () => {
   const clock = { nowMs: 0 };

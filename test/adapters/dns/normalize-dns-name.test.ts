@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { decode, encode } from 'dns-packet';
-import { canonicalName } from '../../../src/adapters/dns/normalize-dns-name.ts';
+import { canonicalName } from '../../../src/adapters/dns/dns-message.ts';
 import fc from '../../support/fast-check.ts';
 
 it('converts a name to lowercase and removes the trailing dot', () => {

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
-import { readLastEntry } from '../../../src/adapters/etcd/read-last-wal-entry.ts';
-import { skimToLateEntry } from '../../../src/adapters/etcd/seek-near-wal-end.ts';
+import { readLastEntry, skimToLateEntry } from '../../../src/adapters/etcd/read-last-wal-entry.ts';
 import { readUnmanagedLogEnd } from '../../../src/adapters/volume/find-unmanaged-etcd-data.ts';
 import { encodePut, encodeSegment, type LogRecord } from '../../support/wal-segment.ts';
 

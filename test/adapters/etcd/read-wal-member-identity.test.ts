@@ -3,8 +3,7 @@ import { mkdir, mkdtemp, open, readdir, rm, symlink, writeFile } from 'node:fs/p
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { readWal } from '../../../src/adapters/etcd/read-wal-member-identity.ts';
-import { VolumeUnreadableError } from '../../../src/adapters/etcd/volume-unreadable-error.ts';
+import { readWal, VolumeUnreadableError } from '../../../src/adapters/etcd/read-wal-member-identity.ts';
 import { TESTED_ETCD_VERSIONS } from '../../../src/model/etcd-version.ts';
 import { etcdIdOfDecimal } from '../../../src/model/member.ts';
 import type { Wal } from '../../../src/model/member-volume-state.ts';

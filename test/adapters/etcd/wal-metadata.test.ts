@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { decodeWalMetadata } from '../../../src/adapters/etcd/wal-metadata.ts';
+import { decodeWalMetadata } from '../../../src/adapters/etcd/read-wal-member-identity.ts';
 import { etcdIdOfInteger } from '../../../src/model/member.ts';
 import fc from '../../support/fast-check.ts';
 import { encodeSegmentHead } from '../../support/wal-segment.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { ApiCredentials, Credentials } from '../../../src/adapters/kube/api-credentials.ts';
-import { cacheCredentials } from '../../../src/adapters/kube/cache-credentials.ts';
+import { cacheCredentials } from '../../../src/adapters/kube/kube-config-credentials.ts';
 import { aManualClock, type ManualClock } from '../../support/manual-clock.ts';
 
 type Reader = {

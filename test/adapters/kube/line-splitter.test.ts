@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createLineSplitter } from '../../../src/adapters/kube/line-splitter.ts';
+import { createLineSplitter } from '../../../src/adapters/kube/read-watch-stream.ts';
 import fc from '../../support/fast-check.ts';
 
 describe('createLineCutter', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseWatchLine } from '../../../src/adapters/kube/parse-watch-event.ts';
+import { parseWatchLine } from '../../../src/adapters/kube/read-watch-stream.ts';
 import fc from '../../support/fast-check.ts';
 import { aLiveObject, aStatus } from '../../support/scripted-api-server.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it, type TestContext } from 'node:test';
 import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
-import { TlsWatch } from '../../../src/adapters/pki/mounted-tls-secret-cache.ts';
+import { TlsWatch } from '../../../src/adapters/pki/read-mounted-tls-secret.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { aMountedSecret, tlsFilesOf } from '../../support/mounted-secret.ts';
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { readWalBacklog } from '../../../src/adapters/volume/read-wal-backlog.ts';
+import { readWalBacklog } from '../../../src/adapters/volume/filesystem-member-volume.ts';
 
 const hex = (number: number) => number.toString(16).padStart(16, '0');
 

@@ -1,9 +1,9 @@
+import * as v from 'valibot';
 import type { Clock } from '../../../runtime/clock.ts';
 import { failureText, type Outcome } from '../../kube/api-call-outcome.ts';
-import type { LiveObject } from '../../kube/kube-object.ts';
+import type { KubeObject, LiveObject } from '../../kube/kube-object.ts';
 import type { RecordClient } from '../../kube/object-client-interface.ts';
 import { LEASE } from '../../kube/resource-type.ts';
-import { type LeaseRecord, microTime, readLease, writeLease } from './lease-record.ts';
 
 export type LeaseLockOptions = {
   readonly leases: RecordClient;
@@ -135,3 +135,68 @@ export class LeaseLock {
     return undefined;
   }
 }
+
+/** The leader information in a Lease. Its timestamps are informational, and are never compared with a clock. */
+type LeaseRecord = {
+  /** Empty when released. */
+  readonly holder: string;
+  /** How long other candidates wait after the last change that they saw. */
+  readonly durationSeconds: number;
+  readonly acquireTime: string;
+  readonly renewTime: string;
+  readonly transitions: number;
+};
+
+/** Parses a Lease. Returns undefined if its spec is invalid. */
+export function readLease(lease: LiveObject): LeaseRecord | undefined {
+  const parsed = v.safeParse(specSchema, lease['spec'] ?? {});
+  if (!parsed.success) {
+    return undefined;
+  }
+  const spec = parsed.output;
+  return {
+    holder: spec.holderIdentity ?? '',
+    durationSeconds: spec.leaseDurationSeconds ?? 0,
+    acquireTime: spec.acquireTime ?? '',
+    renewTime: spec.renewTime ?? '',
+    transitions: spec.leaseTransitions ?? 0,
+  };
+}
+
+/**
+ * Builds the Lease with this record. Other fields of `previous` are preserved, and its resourceVersion is a
+ * precondition of the write.
+ */
+function writeLease(
+  name: { readonly namespace: string; readonly name: string },
+  record: LeaseRecord,
+  previous: LiveObject | undefined,
+): KubeObject {
+  const known = v.parse(looseSchema, previous?.['spec'] ?? {});
+  return {
+    ...previous,
+    metadata: previous?.metadata ?? name,
+    spec: {
+      ...known,
+      holderIdentity: record.holder,
+      leaseDurationSeconds: record.durationSeconds,
+      acquireTime: record.acquireTime,
+      renewTime: record.renewTime,
+      leaseTransitions: record.transitions,
+    },
+  };
+}
+
+/** Formats a MicroTime, for which the API server requires exactly six fractional digits (meta/v1 RFC3339Micro). */
+function microTime(timestamp: string): string {
+  return timestamp.replace(/\.(\d{3})Z$/, '.$1000Z');
+}
+
+const looseSchema = v.looseObject({});
+const specSchema = v.object({
+  holderIdentity: v.nullish(v.string()),
+  leaseDurationSeconds: v.nullish(v.number()),
+  acquireTime: v.nullish(v.string()),
+  renewTime: v.nullish(v.string()),
+  leaseTransitions: v.nullish(v.number()),
+});

@@ -11,7 +11,6 @@ import {
   eventName,
   writeEvent,
 } from './build-event-object.ts';
-import { type Bucket, type BucketRule, takeToken } from './token-bucket.ts';
 
 type EventRecorderOptions = {
   readonly events: Pick<RecordClient, 'create' | 'update'>;
@@ -232,4 +231,22 @@ function putLast<T>(map: Map<string, T>, key: string, value: T, sizeMax: number)
     }
     map.delete(first);
   }
+}
+
+/** Allows a burst, and then one more token every `refillMs`. */
+type BucketRule = {
+  /** The capacity of the bucket. */
+  readonly tokens: number;
+  /** The time that it takes to add one token. */
+  readonly refillMs: number;
+};
+
+/** A bucket is full before its first use. */
+export type Bucket = { readonly tokens: number; readonly atMs: number };
+
+/** Takes a token at `nowMs` and returns the new state of the bucket, or undefined if the bucket is empty. */
+export function takeToken(rule: BucketRule, bucket: Bucket | undefined, nowMs: number): Bucket | undefined {
+  const refilled = bucket === undefined ? rule.tokens : (nowMs - bucket.atMs) / rule.refillMs;
+  const tokens = Math.min(rule.tokens, (bucket?.tokens ?? 0) + refilled);
+  return tokens < 1 ? undefined : { tokens: tokens - 1, atMs: nowMs };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { readLease } from '../../../../src/adapters/controller-runtime/election/lease-record.ts';
+import { readLease } from '../../../../src/adapters/controller-runtime/election/lease-lock.ts';
 import { aCandidate, NAME } from './candidate-fixture.ts';
 import { type FakeMode, type FakeRecords, fakeRecords } from './fake-records.ts';
 import { aManualTime, type ManualTime } from './manual-time.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { type Bucket, takeToken } from '../../../../src/adapters/controller-runtime/events/token-bucket.ts';
+import { type Bucket, takeToken } from '../../../../src/adapters/controller-runtime/events/event-recorder.ts';
 import fc from '../../../support/fast-check.ts';
 
 const RULE = { tokens: 3, refillMs: 100 };

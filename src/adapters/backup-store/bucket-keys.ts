@@ -1,5 +1,16 @@
 import type { BackupStore, StoredObject } from './backup-store.ts';
-import type { PrefixedNames } from './bucket-key-prefix.ts';
+
+/** Converts between object names and bucket keys. A key is the name prefixed with the configured path. */
+type PrefixedNames = {
+  readonly keyOf: (name: string) => string;
+  readonly nameOf: (key: string) => string;
+};
+
+export function prefixedNames(path: string): PrefixedNames {
+  const trimmed = path.replace(/^\/+|\/+$/g, '');
+  const prefix = trimmed === '' ? '' : `${trimmed}/`;
+  return { keyOf: (name) => `${prefix}${name}`, nameOf: (key) => key.slice(prefix.length) };
+}
 
 /** The keys to list. The server may omit the keys up to and including `start`. */
 export type KeyRange = { readonly prefix: string; readonly start: string | undefined };
