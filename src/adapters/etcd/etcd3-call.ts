@@ -5,9 +5,7 @@ import type { Etcd3Clients, HashingEtcd3 } from './etcd3-clients.ts';
 import type { Answer } from './member-api.ts';
 
 /** The result of one unary call. On failure, `text` is the error message from etcd or gRPC. */
-export type CallResult<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly text: string };
+type CallResult<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly text: string };
 
 /** `signal` covers work that precedes the call. It aborts at the deadline in `options`, or when the caller aborts. */
 export type Call<T> = (options: CallOptions, signal: AbortSignal) => Promise<T>;
