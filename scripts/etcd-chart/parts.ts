@@ -5,10 +5,10 @@ import { chartNamesOf, tlsModeOf } from '../../src/chart/config.ts';
 import { storeSecretsOf } from '../../src/chart/take-backup.ts';
 import { chartLeavesOf } from '../../src/chart/write-certificates.ts';
 import { EXTRA_ARGS } from '../../src/model/etcd-extra-args.ts';
+import { OPTION_ROWS } from '../../src/model/etcd-options.ts';
 import { formatEtcdVersion, SUPPORTED_MINORS } from '../../src/model/etcd-version.ts';
 import { certificateObject } from '../../src/operator/tls/cert-manager-objects.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
-import type { StoreConfig } from '../../src/resources/backup/backup-job-config.ts';
 import {
   BACKUPS_PATH,
   SECRETS_PATH,
@@ -17,6 +17,7 @@ import {
 import type { JobPod, JobSpec } from '../../src/resources/backup/job-pod.ts';
 import { jobSpecOf } from '../../src/resources/backup/job-pod.ts';
 import { API_VOLUME, tlsVolumes, workVolume } from '../../src/resources/backup/job-volumes.ts';
+import type { StoreConfig } from '../../src/resources/backup/store-config.ts';
 import type { ChartSecurity } from '../../src/resources/chart-annotation.ts';
 import { claimTemplateOf } from '../../src/resources/claim-template.ts';
 import { BACKUP_RESOURCES, RESTORE_RESOURCES } from '../../src/resources/container-resources.ts';
@@ -61,6 +62,7 @@ export function chartParts(): object {
       replacements: VARIABLE_REPLACEMENTS,
     },
     upstreamRepository: REPOSITORY_DEFAULT,
+    options: { number: optionFields(true), text: optionFields(false) },
     extraArgs: [...EXTRA_ARGS.keys()],
     pods: { none: pod('none'), password: pod('password'), tls: pod('tls-generated') },
     claim: claimTemplateOf(plain),
@@ -87,6 +89,12 @@ function resolvedFor(security: ChartSecurity): ResolvedSpec {
     settings: { ...base.settings, clusterDomain: DOMAIN },
     tls: security === 'none' ? undefined : tls,
   };
+}
+
+/** Returns the fields of the numeric options, or of the others, by flag. */
+function optionFields(isNumber: boolean): Readonly<Record<string, string>> {
+  const rows = OPTION_ROWS.filter(({ schema }) => (schema.type === 'number') === isNumber);
+  return Object.fromEntries(rows.flatMap(({ flag, field }) => (flag === undefined ? [] : [[flag, field]])));
 }
 
 function jwtParts(): object {
@@ -145,6 +153,7 @@ function storeItemsOf(type: StoreConfig['storageType']): readonly object[] {
   };
   return storeSecretsOf(type, values).map(({ file, secret, keys }) => ({
     value: secret,
+    file,
     items: keys.map((key, index) => ({ key, path: secretPathOf(file, index) })),
   }));
 }

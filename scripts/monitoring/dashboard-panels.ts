@@ -1,5 +1,21 @@
 /** Defines the dashboard's panels. A scenario test checks every query against the metrics of a real cluster. */
-import type { Panel, Section } from './dashboard.ts';
+
+export type Panel = {
+  readonly title: string;
+  /** The tooltip next to the title. */
+  readonly description?: string;
+  readonly kind: 'stat' | 'names' | 'list' | 'states' | 'lines' | 'bars';
+  /** A Grafana unit, such as `bytes`. */
+  readonly unit: string;
+  /** PromQL queries, keyed by legend. `$namespace` and `$cluster` are the dashboard variables that the user selects. */
+  readonly queries: Readonly<Record<string, string>>;
+  /** Colors, keyed by their lower threshold. The first color also applies below its threshold. */
+  readonly colors?: Readonly<Record<number, string>>;
+  /** Text to display instead of the values 0, 1 and so on. */
+  readonly valueLabels?: readonly string[];
+};
+
+export type Section = { readonly title: string; readonly panels: readonly Panel[] };
 
 /**
  * Matches the selected cluster. Queries must aggregate, because a member or the operator briefly has several series

@@ -1,22 +1,5 @@
 /** Builds the Grafana dashboard of a cluster. It shows problems first, then the impact on clients, then likely causes. */
-import { SECTIONS } from './dashboard-panels.ts';
-
-export type Panel = {
-  readonly title: string;
-  /** The tooltip next to the title. */
-  readonly description?: string;
-  readonly kind: keyof typeof KINDS;
-  /** A Grafana unit, such as `bytes`. */
-  readonly unit: string;
-  /** PromQL queries, keyed by legend. `$namespace` and `$cluster` are the dashboard variables that the user selects. */
-  readonly queries: Readonly<Record<string, string>>;
-  /** Colors, keyed by their lower threshold. The first color also applies below its threshold. */
-  readonly colors?: Readonly<Record<number, string>>;
-  /** Text to display instead of the values 0, 1 and so on. */
-  readonly valueLabels?: readonly string[];
-};
-
-export type Section = { readonly title: string; readonly panels: readonly Panel[] };
+import { type Panel, SECTIONS, type Section } from './dashboard-panels.ts';
 
 /** The width of Grafana's grid. */
 const COLUMNS = 24;

@@ -2,7 +2,7 @@
 
 import * as v from 'valibot';
 import type { AppliedMetadata } from '../resources/applied-object-types.ts';
-import { storeSchema } from '../resources/backup/backup-job-config.ts';
+import { storeSchema } from '../resources/backup/store-config.ts';
 import type { ChartSecurity } from '../resources/chart-annotation.ts';
 import { chartAnnotationSchema } from '../resources/chart-annotation.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../resources/claim-template.ts';
@@ -20,6 +20,7 @@ const count = v.pipe(v.number(), v.integer(), v.minValue(1));
 const backupSchema = v.object({
   store: storeSchema,
   credentialsSecret: text,
+  credentialsKeys: v.exactOptional(v.record(text, text)),
   caSecret: text,
   encryptionKeySecret: text,
   compression: v.boolean(),

@@ -4,7 +4,7 @@ import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
 import { parseAgentStatus } from '../model/agent-status.ts';
-import type { ConfigMapData } from '../model/restore/config-map-state.ts';
+import type { ConfigMapData } from '../model/formation-config-map.ts';
 import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../model/restore-progress-record.ts';
 import { type ChartAnnotation, readChartAnnotation } from '../resources/chart-annotation.ts';
 import { ETCD_CONTAINER } from '../resources/etcd-container.ts';

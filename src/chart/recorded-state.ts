@@ -9,9 +9,9 @@ import { formationOf } from '../cluster/members/cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from '../cluster/members/last-known-member-list.ts';
 import { lastStatus } from '../cluster/members/member-health.ts';
 import { type EtcdVersion, formatEtcdVersion, parseEtcdVersion } from '../model/etcd-version.ts';
+import type { ConfigMapData } from '../model/formation-config-map.ts';
 import { ordinalsOf } from '../model/member-names-and-urls.ts';
 import { parseConfigMapEntry } from '../model/parse-config-map-entry.ts';
-import type { ConfigMapData } from '../model/restore/config-map-state.ts';
 import {
   type ChartAnnotation,
   type ChartSecurity,

@@ -7,9 +7,10 @@ import type { Environment } from '../jobs/job-runtime/create-job-status-writer.t
 import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
 import { parentOf } from '../model/restore-progress-record.ts';
 import { membersOf } from '../resources/backup/backup-job.ts';
-import type { BackupJobConfig, StoreConfig } from '../resources/backup/backup-job-config.ts';
+import type { BackupJobConfig } from '../resources/backup/backup-job-config.ts';
 import type { SecretSource } from '../resources/backup/credential-mount-paths.ts';
 import { secretSourcesOf } from '../resources/backup/credential-mount-paths.ts';
+import type { StoreConfig } from '../resources/backup/store-config.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
 import { CONFIG_MAP } from '../resources/kubernetes-resource-kinds.ts';
 import type { ObservedRecord } from '../resources/read/observed-cluster.ts';
@@ -34,13 +35,14 @@ export function storeFieldsOf(backup: NonNullable<ChartConfig['backup']>): Store
 
 export function storeSecretsOf(
   storageType: StoreConfig['storageType'],
-  {
-    credentialsSecret,
-    caSecret,
-    encryptionKeySecret,
-  }: Readonly<Record<'credentialsSecret' | 'caSecret' | 'encryptionKeySecret', string>>,
+  values: Pick<
+    NonNullable<ChartConfig['backup']>,
+    'credentialsSecret' | 'credentialsKeys' | 'caSecret' | 'encryptionKeySecret'
+  >,
 ): SecretSource[] {
-  const credentials = credentialsSecret === '' ? {} : { credentialsSecret: { name: credentialsSecret } };
+  const { credentialsSecret: name, credentialsKeys: keys = {}, caSecret, encryptionKeySecret } = values;
+  const key = keys['serviceAccount'];
+  const credentials = name === '' ? {} : { credentialsSecret: { name, keys, ...(key && { key }) } };
   const stores: Readonly<Record<typeof storageType, Omit<BackupStore, 'storageType'>>> = {
     S3: { s3: { bucket: '', ...credentials, ...(caSecret === '' ? {} : { caSecret: { name: caSecret } }) } },
     GCS: { gcs: { bucket: '', ...credentials } },

@@ -121,10 +121,6 @@ const RESERVED: readonly (readonly [RegExp, string])[] = [
     "TLS files come from the cluster's certificates",
   ],
   [
-    /^(quota-backend-bytes|auto-compaction-|snapshot-count|heartbeat-interval|election-timeout)/,
-    'use the dedicated field instead',
-  ],
-  [
     /^experimental-/,
     'omit the "experimental-" prefix, which is added automatically for versions that need it',
   ],

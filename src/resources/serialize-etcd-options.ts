@@ -1,7 +1,7 @@
 import { parseQuantity } from '../api/quantity.ts';
 import type { EtcdOptionsSpec } from '../api/types/etcd-options-spec.ts';
 import type { Quantity } from '../api/types/kubernetes.ts';
-import { parseEtcdOptions } from '../model/etcd-options.ts';
+import { OPTION_ROWS, parseEtcdOptions } from '../model/etcd-options.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
 import type { Problem } from '../model/problem-reason-and-message.ts';
 
@@ -13,19 +13,11 @@ export function etcdOptionsText(
   spec: EtcdOptionsSpec | undefined,
   version: EtcdVersion,
 ): string | Problem<'OptionsInvalid'> {
-  const { quotaBackendBytes, extraArgs = {}, ...others } = spec ?? {};
-  const args = Object.entries(extraArgs).toSorted(([one], [other]) => (one < other ? -1 : 1));
+  const values = { ...spec, quotaBackendBytes: bytesOf(spec?.quotaBackendBytes) };
+  const typed = Object.fromEntries(OPTION_ROWS.map(({ field }) => [field, values[field]]));
+  const args = Object.entries(spec?.extraArgs ?? {}).toSorted(([one], [other]) => (one < other ? -1 : 1));
   const text = JSON.stringify(
-    {
-      quotaBackendBytes: bytesOf(quotaBackendBytes),
-      autoCompactionMode: others.autoCompactionMode,
-      autoCompactionRetention: others.autoCompactionRetention,
-      corruptionChecks: others.corruptionChecks,
-      snapshotCount: others.snapshotCount,
-      heartbeatIntervalMs: others.heartbeatIntervalMs,
-      electionTimeoutMs: others.electionTimeoutMs,
-      extraArgs: args.length === 0 ? undefined : Object.fromEntries(args),
-    },
+    { ...typed, ...(args.length > 0 && { extraArgs: Object.fromEntries(args) }) },
     undefined,
     2,
   );

@@ -5,7 +5,8 @@ import { ALLOWED_IMPORTS, componentOf, LIBRARIES } from './import-rules.ts';
 import { type Import, packageOf, readSources, type SourceFile } from './source-files.ts';
 
 const SOURCES = readSources('src');
-const BY_PATH = new Map([...SOURCES, ...readSources('bench')].map((file) => [file.path, file]));
+const PROGRAMS = [...SOURCES, ...readSources('bench'), ...readSources('scripts')];
+const BY_PATH = new Map(PROGRAMS.map((file) => [file.path, file]));
 
 const ENTRIES = ['src/main.ts', 'src/playground/main.ts', 'src/plugin/main.ts'];
 
@@ -89,7 +90,7 @@ describe('imports', () => {
   });
 
   it('have no cycles, not even through types', () => {
-    const cyclic = SOURCES.map(({ path }) => path).filter((path) =>
+    const cyclic = PROGRAMS.map(({ path }) => path).filter((path) =>
       reachableFrom(path, () => true).includes(path),
     );
     assert.deepEqual(cyclic, []);

@@ -9,6 +9,8 @@ import { it } from 'node:test';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
 import { parseChartConfig } from '../../src/chart/config.ts';
+import { storeFieldsOf } from '../../src/chart/take-backup.ts';
+import { secretPathOf } from '../../src/resources/backup/credential-mount-paths.ts';
 import { render } from './render-etcd-chart.ts';
 
 const quota = (value: string) => ({ name: 'ETCD_QUOTA_BACKEND_BYTES', value });
@@ -188,6 +190,24 @@ it('gives its Jobs a config that they can parse', () => {
       store: { azure: backup.azure },
     });
   }
+});
+
+it('mounts and reads the credentials of a store under the key names in the values', () => {
+  const credentialsKeys = { accessKey: 'id' };
+  const { all } = render({
+    backup: { schedule: '@daily', s3: { bucket: 'far' }, credentialsSecret: 's3', credentialsKeys },
+  });
+  const pod = all('CronJob')[0].spec.jobTemplate.spec.template.spec;
+  const { backup } = parseChartConfig(pod.containers[0].env.at(-1).value);
+  const read = storeFieldsOf(backup ?? assert.fail()).secrets?.flatMap(({ file, keys }) =>
+    keys.map((key, index) => ({ key, path: secretPathOf(file, index) })),
+  );
+  const mounted = pod.volumes.find(({ name }: { name: string }) => name === 'store').projected.sources;
+  assert.deepEqual(
+    mounted.flatMap(({ secret }: { secret: { items: object[] } }) => secret.items),
+    read,
+  );
+  assert.deepEqual(read?.[0], { key: 'id', path: 'accessKey' });
 });
 
 it('asks cert-manager for the Secrets that the Pods mount', () => {

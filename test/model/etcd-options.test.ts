@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { ETCD_CLUSTER_SCHEMA } from '../../src/api/generated/etcd-cluster-schema.ts';
 import { extraEntryOf } from '../../src/model/etcd-extra-args.ts';
-import { type EtcdOptions, parseEtcdOptions } from '../../src/model/etcd-options.ts';
+import { type EtcdOptions, OPTION_ROWS, parseEtcdOptions } from '../../src/model/etcd-options.ts';
 import fc from '../support/fast-check.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 
@@ -130,7 +131,6 @@ describe('extraEntryOf', () => {
     'peer-cert-file',
     'auto-tls',
     'client-transport-security',
-    'quota-backend-bytes',
     'experimental-corrupt-check-time',
   ]) {
     it(`reserves ${name} for the agent, and says why`, () => {
@@ -175,4 +175,19 @@ describe('extraEntryOf', () => {
       }),
     );
   });
+});
+
+it('has a row for each field of spec.etcd, and refuses its flag in extraArgs', () => {
+  const fields = Object.keys(ETCD_CLUSTER_SCHEMA).flatMap(
+    (path) => /^spec\.etcd\.(\w+)$/.exec(path)?.[1] ?? [],
+  );
+  assert.deepEqual([...OPTION_ROWS.map(({ field }) => field), 'extraArgs'].toSorted(), fields.toSorted());
+  for (const { flag, field } of OPTION_ROWS.filter((each) => each.flag)) {
+    assert.deepEqual(
+      parseEtcdOptions({ extraArgs: { [`${flag}`]: '1' } }, { major: 3, minor: 6, patch: 0 }),
+      {
+        invalid: [`extraArgs: ${flag} cannot be set: use the field ${field} instead`],
+      },
+    );
+  }
 });

@@ -205,7 +205,7 @@ backup:
   schedule: ""
   # The time zone of the schedule.
   timeZone: Etc/UTC
-  # An S3 store: `bucket`, `path`, `region`, `endpoint`, `forcePathStyle`, `serverSideEncryption`, `kmsKeyID`.
+  # An S3 store: `bucket`, `region`, `endpoint`, `path`, `forcePathStyle`, `serverSideEncryption`, `kmsKeyID`.
   s3: {}
   # A GCS store: `bucket`, `path`, `endpoint`, `kmsKeyName`.
   gcs: {}
@@ -213,8 +213,10 @@ backup:
   azure: {}
   # A store on an existing PVC: `claimName`, `path`.
   local: {}
-  # The Secret with the credentials for the store, under the default key names of an EtcdBackup.
+  # The Secret with the credentials for the store.
   credentialsSecret: ""
+  # The key names in that Secret, if they are not the defaults of an EtcdBackup, such as `accessKey: id`.
+  credentialsKeys: {}
   # An existing ServiceAccount with a cloud identity, to use instead of a Secret.
   serviceAccountName: ""
   # The Secret with the `ca.crt` of an S3 endpoint.

@@ -1,5 +1,7 @@
 /** The values for backups, restores, defragmentation and the other Jobs. */
 
+import { SECRET_FILES } from '../../../src/resources/backup/credential-mount-paths.ts';
+import { fieldsOfStore, type StoreField } from '../../../src/resources/backup/store-config.ts';
 import type { Row, Rows } from './rows.ts';
 import {
   CLOSED,
@@ -39,10 +41,11 @@ const BITNAMI_CRON_JOB: Rows = {
   command: refused(NO_SCRIPT),
 };
 
-function store(description: string, requiredKeys: readonly string[], ...others: readonly string[]): Row {
-  const keys = [...requiredKeys, ...others];
-  const listed = keys.map((key) => `\`${key}\``).join(', ');
-  return value({}, `${description}: ${listed}.`, { keys, requiredKeys });
+function store(description: string, field: StoreField): Row {
+  const fields = fieldsOfStore(field);
+  const keys = fields.map(({ name }) => name);
+  const requiredKeys = fields.flatMap(({ name, isRequired }) => (isRequired ? name : []));
+  return value({}, `${description}: ${keys.map((key) => `\`${key}\``).join(', ')}.`, { keys, requiredKeys });
 }
 
 export const BACKUP_VALUES: Rows = {
@@ -51,22 +54,15 @@ export const BACKUP_VALUES: Rows = {
     {
       schedule: value('', 'A cron expression. If empty, no backups are taken.'),
       timeZone: value('Etc/UTC', 'The time zone of the schedule.'),
-      s3: store(
-        'An S3 store',
-        ['bucket'],
-        'path',
-        'region',
-        'endpoint',
-        'forcePathStyle',
-        'serverSideEncryption',
-        'kmsKeyID',
-      ),
-      gcs: store('A GCS store', ['bucket'], 'path', 'endpoint', 'kmsKeyName'),
-      azure: store('An Azure store', ['account', 'container'], 'path', 'endpoint', 'encryptionScope'),
-      local: store('A store on an existing PVC', ['claimName'], 'path'),
-      credentialsSecret: value(
-        '',
-        'The Secret with the credentials for the store, under the default key names of an EtcdBackup.',
+      s3: store('An S3 store', 's3'),
+      gcs: store('A GCS store', 'gcs'),
+      azure: store('An Azure store', 'azure'),
+      local: store('A store on an existing PVC', 'local'),
+      credentialsSecret: value('', 'The Secret with the credentials for the store.'),
+      credentialsKeys: value(
+        {},
+        'The key names in that Secret, if they are not the defaults of an EtcdBackup, such as `accessKey: id`.',
+        { type: 'map', keys: SECRET_FILES.filter((file) => file !== 'ca.crt' && file !== 'key') },
       ),
       serviceAccountName: value(
         '',

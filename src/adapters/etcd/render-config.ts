@@ -1,6 +1,6 @@
 import { assertNever } from '../../model/assert-never.ts';
 import { type ConfigValue, extraEntryOf } from '../../model/etcd-extra-args.ts';
-import type { EtcdOptions } from '../../model/etcd-options.ts';
+import { type EtcdOptions, OPTION_ROWS } from '../../model/etcd-options.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import {
   type ClusterNames,
@@ -102,8 +102,7 @@ export function renderConfig(input: RenderInput): string {
     ...security(input),
     logger: 'zap',
     'log-outputs': ['stderr'],
-    ...tuning(input.options),
-    ...(start.kind === 'resume' ? omitUndefined({ 'snapshot-count': start.snapshotCount }) : {}),
+    ...tuning(input),
     ...renderExtraArgs({ ...defragOf(start), ...input.options.extraArgs }, input.etcdVersion),
   };
   return JSON.stringify(config);
@@ -218,27 +217,20 @@ function securityOf(files: TlsFiles): Readonly<Record<string, ConfigValue>> {
   };
 }
 
-function tuning(options: EtcdOptions): ConfigFile {
+function tuning({ options, start }: RenderInput): ConfigFile {
   const { autoCompactionMode = 'periodic', autoCompactionRetention } = options;
-  return omitUndefined({
-    'quota-backend-bytes': options.quotaBackendBytes,
+  const values = {
+    ...options,
     // Always set both: in 3.5, the mode has a default on the command line, but not in the configuration file.
-    'auto-compaction-mode': autoCompactionRetention === undefined ? undefined : autoCompactionMode,
-    'auto-compaction-retention': autoCompactionRetention,
-    'snapshot-count': options.snapshotCount,
-    'heartbeat-interval': options.heartbeatIntervalMs,
-    'election-timeout': options.electionTimeoutMs,
-  });
-}
-
-function omitUndefined(entries: Readonly<Record<string, ConfigValue | undefined>>): ConfigFile {
-  const config: Record<string, ConfigValue> = {};
-  for (const [key, value] of Object.entries(entries)) {
-    if (value !== undefined) {
-      config[key] = value;
-    }
-  }
-  return config;
+    autoCompactionMode: autoCompactionRetention === undefined ? undefined : autoCompactionMode,
+    snapshotCount: (start.kind === 'resume' ? start.snapshotCount : undefined) ?? options.snapshotCount,
+  };
+  return Object.fromEntries(
+    OPTION_ROWS.flatMap(({ field, flag }) => {
+      const value = values[field];
+      return flag === undefined || value === undefined ? [] : [[flag, value]];
+    }),
+  );
 }
 
 /** Returns the startup defragmentation threshold. etcd expects MiB, and treats 0 as disabled. */

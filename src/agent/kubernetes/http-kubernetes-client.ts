@@ -1,20 +1,9 @@
 import * as v from 'valibot';
-import { ADOPTION_KEY, parseAdoptionRecord } from '../../model/adoption-record.ts';
-import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
-import {
-  FORM_WITHOUT_KEY,
-  formatFormationRecord,
-  parseFormationRecord,
-  parseFormWithout,
-  type VersionedRecord,
-} from '../../model/cluster-formation-record.ts';
+import { formatFormationRecord, type VersionedRecord } from '../../model/cluster-formation-record.ts';
 import { DEFRAG_ANNOTATION, freeRatioIn } from '../../model/defrag-at-startup.ts';
+import { parseFormationData } from '../../model/formation-config-map.ts';
 import { type Known, known, unknown } from '../../model/known-or-unknown-value.ts';
-import { MIGRATION_KEY, parseMigrationRecord } from '../../model/migration/migration-record.ts';
 import type { SiblingPod } from '../../model/peer-pod-state.ts';
-import { HOLD_KEY, parseFenceRecord } from '../../model/recovery-fencing-record.ts';
-import { parseRollbackRecord, RETURN_KEY } from '../../model/restore-rollback-record.ts';
-import { parseRestoreSource, RESTORE_KEY } from '../../model/restored-data-location.ts';
 import type { HttpClientResult } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import { type ApiCallsDeps, createApiCaller } from './api-server-requests.ts';
@@ -38,22 +27,6 @@ const statefulSetSchema = v.object({
   status: v.optional(v.object({ readyReplicas: v.optional(v.number(), 0) }), {}),
 });
 const namespaceSchema = v.object({ metadata: v.object({ deletionTimestamp: v.optional(v.string()) }) });
-const recordMapSchema = v.object({
-  metadata: v.object({ resourceVersion: v.string() }),
-  data: v.optional(
-    v.object({
-      record: v.optional(v.string()),
-      [FORM_WITHOUT_KEY]: v.optional(v.string(), ''),
-      [RESTORE_KEY]: v.optional(v.string()),
-      [RETURN_KEY]: v.optional(v.string()),
-      [HOLD_KEY]: v.optional(v.string()),
-      [ADOPTION_KEY]: v.optional(v.string()),
-      [APPLIED_KEY]: v.optional(v.string()),
-      [MIGRATION_KEY]: v.optional(v.string()),
-    }),
-    {},
-  ),
-});
 const anyMapSchema = v.looseObject({
   metadata: v.looseObject({ resourceVersion: v.string() }),
   data: v.optional(v.record(v.string(), v.string()), {}),
@@ -162,58 +135,18 @@ function parseRecord(answer: HttpClientResult, nowMs: number): Known<VersionedRe
   if (isNotFound(answer)) {
     return known('absent', nowMs);
   }
-  const parsed = parseAs(recordMapSchema, answer);
+  const parsed = parseAs(anyMapSchema, answer);
   if (!parsed.known) {
     return parsed;
   }
   const { data, metadata } = parsed.value;
-  const text = data.record;
-  if (text === undefined) {
+  if (data['record'] === undefined) {
     return known('absent', nowMs);
   }
-  const record = parseFormationRecord(text);
-  if ('invalid' in record) {
-    return unknown(`the formation record cannot be parsed (${record.invalid})`);
-  }
-  // None of these entries may be ignored. The seed would start empty instead of from a backup or next to a migration's
-  // source, members would quarantine the only valid data, or etcd would write to data that a recovery is reading.
-  const invalid: string[] = [];
-  const entry = <T extends object>(
-    key: keyof typeof data,
-    parse: (value: string) => T | { readonly invalid: string },
-  ): T | undefined => {
-    const value = data[key];
-    const result = value === undefined ? undefined : parse(value);
-    if (result === undefined || !('invalid' in result)) {
-      return result;
-    }
-    invalid.push(`the "${key}" entry in the formation ConfigMap cannot be parsed (${result.invalid})`);
-    return undefined;
-  };
-  const restore = entry(RESTORE_KEY, parseRestoreSource);
-  const dataReturn = entry(RETURN_KEY, parseRollbackRecord);
-  const hold = entry(HOLD_KEY, parseFenceRecord);
-  const adoption = entry(ADOPTION_KEY, parseAdoptionRecord);
-  const migration = entry(MIGRATION_KEY, parseMigrationRecord);
-  if (invalid[0] !== undefined) {
-    return unknown(invalid[0]);
-  }
-  const formWithout = parseFormWithout(data[FORM_WITHOUT_KEY] ?? '');
-  const { resourceVersion } = metadata;
-  return known(
-    {
-      record,
-      resourceVersion,
-      ...(formWithout.length === 0 ? {} : { formWithout }),
-      ...(restore === undefined ? {} : { restore }),
-      ...(dataReturn === undefined ? {} : { dataReturn }),
-      ...(hold === undefined ? {} : { hold }),
-      ...(adoption === undefined ? {} : { adoption }),
-      ...(migration === undefined ? {} : { migration }),
-      ...parseAppliedIndexRecord(data[APPLIED_KEY]),
-    },
-    nowMs,
-  );
+  const entries = parseFormationData(data);
+  return 'invalid' in entries
+    ? unknown(`the formation record cannot be parsed (${entries.invalid})`)
+    : known({ ...entries, resourceVersion: metadata.resourceVersion }, nowMs);
 }
 
 function parsePod(answer: HttpClientResult, nowMs: number): Known<SiblingPod> {

@@ -1,22 +1,21 @@
 /** Validation rules for etcd options, so that etcd never starts with an option that it would reject or ignore. */
+
 import { EXTRA_ARGS } from '../../model/etcd-extra-args.ts';
+import {
+  ELECTION_TIMEOUT_MS_DEFAULT,
+  HEARTBEAT_MS_DEFAULT,
+  HEARTBEATS_PER_ELECTION_MIN,
+  HOURS_OR_DURATION,
+  REVISIONS,
+} from '../../model/etcd-options.ts';
 import { celDouble, celQuantity, parseQuantity } from '../quantity.ts';
 import type { EtcdClusterSpec } from '../types/etcd-cluster.ts';
 import type { EtcdOptionsSpec } from '../types/etcd-options-spec.ts';
 import { celHas, celIfSet, celMatches, celStringList } from './cel.ts';
 import { type Rule, ruleFactoryFor } from './rule-definition.ts';
 
-/** etcd's defaults (`embed.NewConfig`, 3.5 to 3.7). */
-const ELECTION_TIMEOUT_MS_DEFAULT = 1_000;
-const HEARTBEAT_INTERVAL_MS_DEFAULT = 100;
-/** `embed.Config.Validate`, 3.5 to 3.7. */
-const HEARTBEATS_PER_ELECTION_MIN = 5;
-
 /** A smaller quota would be exceeded before a member has finished starting. */
 const QUOTA_BYTES_MIN = 1024 * 1024;
-
-const REVISIONS = /^[0-9]{1,15}$/;
-const HOURS_OR_DURATION = /^([0-9]{1,6}|([0-9]{1,6}(s|m|h)){1,3})$/;
 
 const MINOR_5 = /^v?3\.5\./;
 
@@ -46,11 +45,7 @@ const ELECTION = celIfSet(
   'self.electionTimeoutMs',
   `${ELECTION_TIMEOUT_MS_DEFAULT}`,
 );
-const HEARTBEAT = celIfSet(
-  'self.heartbeatIntervalMs',
-  'self.heartbeatIntervalMs',
-  `${HEARTBEAT_INTERVAL_MS_DEFAULT}`,
-);
+const HEARTBEAT = celIfSet('self.heartbeatIntervalMs', 'self.heartbeatIntervalMs', `${HEARTBEAT_MS_DEFAULT}`);
 
 const optionRule = ruleFactoryFor<EtcdClusterSpec, EtcdOptionsSpec>('spec.etcd', ({ etcd }) => etcd);
 
@@ -60,7 +55,7 @@ export const ETCD_OPTION_RULES: readonly Rule<EtcdClusterSpec>[] = [
     cel: `${ELECTION} >= ${HEARTBEATS_PER_ELECTION_MIN} * ${HEARTBEAT}`,
     isSatisfied: (etcd) =>
       (etcd.electionTimeoutMs ?? ELECTION_TIMEOUT_MS_DEFAULT) >=
-      HEARTBEATS_PER_ELECTION_MIN * (etcd.heartbeatIntervalMs ?? HEARTBEAT_INTERVAL_MS_DEFAULT),
+      HEARTBEATS_PER_ELECTION_MIN * (etcd.heartbeatIntervalMs ?? HEARTBEAT_MS_DEFAULT),
     message:
       'etcd.electionTimeoutMs (default 1000) must be at least five times etcd.heartbeatIntervalMs (default 100), or etcd does not start: increase the timeout, or decrease the interval',
   }),

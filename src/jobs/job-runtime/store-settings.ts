@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { StoreSettings } from '../../adapters/backup-store/store-settings.ts';
-import type { StoreConfig } from '../../resources/backup/backup-job-config.ts';
 import { BACKUPS_PATH } from '../../resources/backup/credential-mount-paths.ts';
+import type { StoreConfig } from '../../resources/backup/store-config.ts';
 import type { Secrets } from './read-mounted-secrets.ts';
 
 /** Returns the settings of a Job's store. */

@@ -1,43 +1,40 @@
 /** Converts between the data of the formation ConfigMap and the state machine's view of it. */
 
-import { formatFormationRecord, parseFormationRecord } from '../cluster-formation-record.ts';
+import { formatFormationRecord } from '../cluster-formation-record.ts';
 import {
-  type FenceRecord,
-  formatFenceRecord,
-  HOLD_KEY,
-  parseFenceRecord,
-} from '../recovery-fencing-record.ts';
+  type ConfigMapData,
+  type FormationData,
+  type Invalid,
+  parseFormationData,
+} from '../formation-config-map.ts';
+import { type FenceRecord, formatFenceRecord, HOLD_KEY } from '../recovery-fencing-record.ts';
 import {
   formatRestoreRecord,
   parseRestoreRecord,
   RESTORES_KEY,
+  type RestoreRecord,
   type Transaction,
 } from '../restore-progress-record.ts';
-import { formatRollbackRecord, parseRollbackRecord, RETURN_KEY } from '../restore-rollback-record.ts';
-import { formatRestoreSource, parseRestoreSource, RESTORE_KEY } from '../restored-data-location.ts';
+import { formatRollbackRecord, RETURN_KEY } from '../restore-rollback-record.ts';
+import { formatRestoreSource, RESTORE_KEY } from '../restored-data-location.ts';
 import type { StateChange, StoredState } from './state-machine-types.ts';
 
-export type ConfigMapData = Readonly<Record<string, string>>;
-
-type Invalid = { readonly invalid: string };
+/** Parses all entries, including the record of restores, which agents do not read. */
+export function parseWithRestores(
+  data: ConfigMapData,
+): (FormationData & { readonly restores?: RestoreRecord }) | Invalid {
+  return parseFormationData<{ restores: RestoreRecord }>(data, {
+    restores: [RESTORES_KEY, parseRestoreRecord],
+  });
+}
 
 export function readStoredState(data: ConfigMapData): StoredState | Invalid {
-  const formation = parseFormationRecord(data['record'] ?? '');
-  if ('invalid' in formation) {
-    return { invalid: `key record: ${formation.invalid}` };
+  const entries = parseWithRestores(data);
+  if ('invalid' in entries) {
+    return entries;
   }
-  const text = data[RESTORES_KEY];
-  const restores = text === undefined ? undefined : parseRestoreRecord(text);
-  if (restores !== undefined && 'invalid' in restores) {
-    return { invalid: `key ${RESTORES_KEY}: ${restores.invalid}` };
-  }
-  return {
-    formation,
-    restores,
-    source: validOrAbsent(parseRestoreSource(data[RESTORE_KEY] ?? '')),
-    dataReturn: validOrAbsent(parseRollbackRecord(data[RETURN_KEY] ?? '')),
-    hold: validOrAbsent(parseFenceRecord(data[HOLD_KEY] ?? '')),
-  };
+  const { record: formation, restores, restore: source, dataReturn, hold } = entries;
+  return { formation, restores, source, dataReturn, hold };
 }
 
 /** Returns the data after `change`. Agents of every release read the keys `restore`, `return` and `hold`. */
@@ -60,8 +57,4 @@ function holdOf(active: Transaction | undefined): FenceRecord | undefined {
   return active?.fenced === undefined || active.from === undefined || active.cutover !== undefined
     ? undefined
     : { generation: active.from.generation, by: active.uid, members: active.fenced };
-}
-
-function validOrAbsent<T extends object>(parsed: T | Invalid): T | undefined {
-  return 'invalid' in parsed ? undefined : parsed;
 }

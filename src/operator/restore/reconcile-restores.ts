@@ -4,12 +4,9 @@ import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { clusterFactsOf } from '../../cluster/cluster-state-for-restore.ts';
+import type { ConfigMapData } from '../../model/formation-config-map.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
-import {
-  applyStateChange,
-  type ConfigMapData,
-  readStoredState,
-} from '../../model/restore/config-map-state.ts';
+import { applyStateChange, readStoredState } from '../../model/restore/config-map-state.ts';
 import { howToStop, membersToStop } from '../../model/restore/members-to-stop.ts';
 import { planRestores } from '../../model/restore/restore-state-machine.ts';
 import type { RestoreAction, RestoreFacts } from '../../model/restore/state-machine-types.ts';
@@ -96,7 +93,7 @@ function needsAttention(observed: ClusterObservation, restores: readonly CachedR
   if (record.kind !== 'present') {
     return false;
   }
-  const { restore: source, returned: dataReturn, hold } = record;
+  const { restore: source, dataReturn, hold } = record;
   if (record.restores === undefined) {
     return restores.length > 0 || source !== undefined || hold !== undefined;
   }

@@ -3,7 +3,7 @@
  * supervisor is running, and directly to the file otherwise.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ConfigMapData } from '../../model/restore/config-map-state.ts';
+import type { ConfigMapData } from '../../model/formation-config-map.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { writeStateFileAtomically } from './atomic-write.ts';
 import { formationNameOf, PORTS, pathsOf, serviceAddressOf } from './cluster-paths-and-addresses.ts';

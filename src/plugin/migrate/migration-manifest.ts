@@ -5,6 +5,7 @@ import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import type { EtcdOptionsSpec } from '../../api/types/etcd-options-spec.ts';
 import type { AuthSpec, SecuritySpec, TlsSpec } from '../../api/types/security-spec.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../../model/disk-space-budget.ts';
+import { OPTION_ROWS } from '../../model/etcd-options.ts';
 import { DEFAULT_ETCD_VERSION, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
 import { serviceHostOf } from '../../model/member-names-and-urls.ts';
 import { minorsOf } from '../../model/migration/check-source.ts';
@@ -66,17 +67,15 @@ export function clusterSpecFor(input: ManifestInput, source: SurveyedSource): Et
 }
 
 function optionsFrom(flagOf: ManifestInput['flagOf']): EtcdOptionsSpec {
-  const [heartbeat, election, retention] = [
-    'heartbeat-interval',
-    'election-timeout',
-    'auto-compaction-retention',
-  ].map(flagOf);
+  const retention = flagOf('auto-compaction-retention');
+  const numbers = OPTION_ROWS.flatMap(({ field, flag = '', isCarried }) =>
+    isCarried && Number(flagOf(flag)) > 0 ? [[field, Number(flagOf(flag))] as const] : [],
+  );
   const extraArgs = Object.fromEntries(
     CARRIED_FLAGS.flatMap((name) => (flagOf(name) === undefined ? [] : [[name, flagOf(name) ?? '']])),
   );
   return {
-    ...(Number(heartbeat) > 0 ? { heartbeatIntervalMs: Number(heartbeat) } : {}),
-    ...(Number(election) > 0 ? { electionTimeoutMs: Number(election) } : {}),
+    ...Object.fromEntries(numbers),
     ...(retention === undefined || retention === '0'
       ? {}
       : {

@@ -6,6 +6,7 @@ import { parseQuantity } from '../../api/quantity.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../api/validation/security-rules.ts';
 import { VOLUME_SIZE_DEFAULT } from '../../api/validation/storage-rules.ts';
+import { ELECTION_TIMEOUT_MS_DEFAULT, HEARTBEAT_MS_DEFAULT } from '../../model/etcd-options.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { MigrationTarget } from '../../model/migration/check-source.ts';
 import { checkSource } from '../../model/migration/check-source.ts';
@@ -274,7 +275,8 @@ function targetOf({ version = '', security, migration, etcd }: EtcdClusterSpec):
 /** etcd does not report its raft timeouts, so they are known only from the flags of its Pods. */
 function checkTimeouts({ etcd = {} }: EtcdClusterSpec, recognized: RecognizedSource | undefined): PlanCheck {
   const about = 'timeouts';
-  const { heartbeatIntervalMs = 100, electionTimeoutMs = 1_000 } = etcd;
+  const { heartbeatIntervalMs = HEARTBEAT_MS_DEFAULT, electionTimeoutMs = ELECTION_TIMEOUT_MS_DEFAULT } =
+    etcd;
   const values = `a heartbeat interval of ${heartbeatIntervalMs} ms and an election timeout of ${electionTimeoutMs} ms`;
   return recognized === undefined || recognized.flagOf('config-file') !== undefined
     ? {

@@ -12,9 +12,9 @@ import {
   type Secrets,
 } from '../../jobs/job-runtime/read-mounted-secrets.ts';
 import { storeSettingsOf } from '../../jobs/job-runtime/store-settings.ts';
-import type { StoreConfig } from '../../resources/backup/backup-job-config.ts';
 import { type SecretSource, secretSourcesOf } from '../../resources/backup/credential-mount-paths.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
+import type { StoreConfig } from '../../resources/backup/store-config.ts';
 import { opaqueSecret } from '../../resources/connection-secret.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { errorText } from '../../runtime/error-text.ts';

@@ -5,41 +5,11 @@ import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
 import { SCHEMES } from '../../model/member-names-and-urls.ts';
 import { sourceMemberSchema } from '../../model/migration/migration-record.ts';
 import { SECRET_FILES } from './credential-mount-paths.ts';
+import { storeSchema } from './store-config.ts';
 
 const text = v.string();
 const optional = v.exactOptional(text);
 const count = v.pipe(v.number(), v.integer(), v.minValue(1));
-
-/** The store as in the EtcdBackup spec, without the names of Secrets. */
-export const storeSchema = v.variant('storageType', [
-  v.object({
-    storageType: v.literal('S3'),
-    s3: v.object({
-      bucket: text,
-      region: optional,
-      endpoint: optional,
-      path: optional,
-      forcePathStyle: v.exactOptional(v.boolean()),
-      serverSideEncryption: v.exactOptional(v.picklist(['AES256', 'aws:kms', 'aws:kms:dsse'])),
-      kmsKeyID: optional,
-    }),
-  }),
-  v.object({
-    storageType: v.literal('GCS'),
-    gcs: v.object({ bucket: text, path: optional, endpoint: optional, kmsKeyName: optional }),
-  }),
-  v.object({
-    storageType: v.literal('Azure'),
-    azure: v.object({
-      account: text,
-      container: text,
-      path: optional,
-      endpoint: optional,
-      encryptionScope: optional,
-    }),
-  }),
-  v.object({ storageType: v.literal('Local'), local: v.object({ path: optional }) }),
-]);
 
 export const secretsSchema = v.exactOptional(
   v.array(
@@ -112,7 +82,6 @@ const configSchema = v.object({
 });
 
 export type BackupJobConfig = v.InferOutput<typeof configSchema>;
-export type StoreConfig = BackupJobConfig['store'];
 
 /** The environment variable that holds the job config. */
 export const BACKUP_CONFIG_VARIABLE = 'QUORATE_BACKUP_ORDER';

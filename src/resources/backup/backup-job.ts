@@ -9,12 +9,7 @@ import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
 import { objectNamesOf } from '../object-names.ts';
 import { PORTS } from '../ports.ts';
-import {
-  BACKUP_CONFIG_VARIABLE,
-  type BackupJobConfig,
-  JOB_VARIABLE,
-  type StoreConfig,
-} from './backup-job-config.ts';
+import { BACKUP_CONFIG_VARIABLE, type BackupJobConfig, JOB_VARIABLE } from './backup-job-config.ts';
 import { serviceAccountOf } from './backup-rbac.ts';
 import { secretSourcesOf } from './credential-mount-paths.ts';
 import { type CronJobSpec, cronJobSpec } from './cron-job.ts';
@@ -23,6 +18,7 @@ import type { JobTask } from './job-pod-settings.ts';
 import { storeVolumes, tlsVolumes } from './job-volumes.ts';
 import { identityTemplateOf, podSettingsOf, storeOf } from './pod-cloud-identity.ts';
 import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup-spec.ts';
+import type { StoreConfig } from './store-config.ts';
 
 type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Job'; readonly spec: JobSpec };
 

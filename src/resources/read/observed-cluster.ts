@@ -6,16 +6,10 @@ import type { Takeover } from '../../api/types/backup-catalog.ts';
 import type { EtcdCluster } from '../../api/types/etcd-cluster.ts';
 import type { PassThrough } from '../../api/types/kubernetes.ts';
 import type { SchemaFault } from '../../api/validation/validate-against-crd-schema.ts';
-import type { AdoptionRecord } from '../../model/adoption-record.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
-import type { AppliedIndexRecord } from '../../model/applied-index-record.ts';
-import type { FormationRecord } from '../../model/cluster-formation-record.ts';
+import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
-import type { MigrationRecord } from '../../model/migration/migration-record.ts';
-import type { FenceRecord } from '../../model/recovery-fencing-record.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
-import type { RollbackRecord } from '../../model/restore-rollback-record.ts';
-import type { RestoreSource } from '../../model/restored-data-location.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
 /** An EtcdCluster in which every field has the type that the schema specifies. */
@@ -165,26 +159,13 @@ export type ObservedVolumeCheck = Pick<
 
 /** The formation record. A cluster might have formed even if its record is `absent`. */
 export type ObservedRecord =
-  | {
+  | (VersionedRecord & {
       readonly kind: 'present';
-      readonly record: FormationRecord;
-      readonly resourceVersion: string;
-      /** See `VersionedRecord`. */
-      readonly formWithout?: readonly string[];
       /** All other entries of the ConfigMap, by key. Every update of the record must preserve them. */
       readonly notes?: Readonly<Record<string, string>>;
-      /** The restored data that the seed member starts with; see `VersionedRecord`. */
-      readonly restore?: RestoreSource;
-      /** The member whose previous data is valid again; see `VersionedRecord`. */
-      readonly returned?: RollbackRecord;
-      /** Set while members wait for a recovery; see `VersionedRecord`. */
-      readonly hold?: FenceRecord;
-      readonly adoption?: AdoptionRecord;
-      readonly migration?: MigrationRecord;
-      readonly applied?: AppliedIndexRecord;
       /** The running restore and the finished restores. */
       readonly restores?: RestoreRecord;
-    }
+    })
   | { readonly kind: 'absent' }
   | { readonly kind: 'unreadable'; readonly why: string };
 

@@ -5,20 +5,9 @@
 
 import * as v from 'valibot';
 import { parseQuantity } from '../../api/quantity.ts';
-import { ADOPTION_KEY, type AdoptionRecord, parseAdoptionRecord } from '../../model/adoption-record.ts';
-import { APPLIED_KEY, parseAppliedIndexRecord } from '../../model/applied-index-record.ts';
-import {
-  FORM_WITHOUT_KEY,
-  parseFormationRecord,
-  parseFormWithout,
-} from '../../model/cluster-formation-record.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
-import { MIGRATION_KEY, parseMigrationRecord } from '../../model/migration/migration-record.ts';
-import { type FenceRecord, HOLD_KEY, parseFenceRecord } from '../../model/recovery-fencing-record.ts';
-import { parseRestoreRecord, RESTORES_KEY, type RestoreRecord } from '../../model/restore-progress-record.ts';
-import { parseRollbackRecord, RETURN_KEY, type RollbackRecord } from '../../model/restore-rollback-record.ts';
-import { parseRestoreSource, RESTORE_KEY, type RestoreSource } from '../../model/restored-data-location.ts';
+import { parseWithRestores } from '../../model/restore/config-map-state.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
@@ -212,58 +201,14 @@ export function readRecord(object: unknown): ObservedRecord {
   if (!parsed.success) {
     return { kind: 'unreadable', why: 'the object is not a ConfigMap' };
   }
-  const { record: recordText, ...notes } = parsed.output.data ?? {};
-  if (recordText === undefined) {
-    return { kind: 'unreadable', why: 'the key "record" is missing' };
+  const { data, metadata } = parsed.output;
+  const entries = parseWithRestores(data ?? {});
+  if ('invalid' in entries) {
+    return { kind: 'unreadable', why: entries.invalid };
   }
-  const record = parseFormationRecord(recordText);
-  const formWithout = parseFormWithout(notes[FORM_WITHOUT_KEY] ?? '');
-  const migrationText = notes[MIGRATION_KEY];
-  const migration = migrationText === undefined ? undefined : parseMigrationRecord(migrationText);
-  if (migration !== undefined && 'invalid' in migration) {
-    return { kind: 'unreadable', why: `the key "${MIGRATION_KEY}" is invalid: ${migration.invalid}` };
-  }
-  return 'invalid' in record
-    ? { kind: 'unreadable', why: record.invalid }
-    : {
-        kind: 'present',
-        record,
-        resourceVersion: parsed.output.metadata.resourceVersion,
-        ...(Object.keys(notes).length === 0 ? {} : { notes }),
-        ...restoresIn(notes[RESTORES_KEY]),
-        ...restoreIn(notes[RESTORE_KEY]),
-        ...returnIn(notes[RETURN_KEY]),
-        ...holdIn(notes[HOLD_KEY]),
-        ...adoptionIn(notes[ADOPTION_KEY]),
-        ...(migration === undefined ? {} : { migration }),
-        ...parseAppliedIndexRecord(notes[APPLIED_KEY]),
-        ...(formWithout.length === 0 ? {} : { formWithout }),
-      };
-}
-
-function restoreIn(entry: string | undefined): { readonly restore?: RestoreSource } {
-  const restore = entry === undefined ? undefined : parseRestoreSource(entry);
-  return restore === undefined || 'invalid' in restore ? {} : { restore };
-}
-
-function restoresIn(entry: string | undefined): { readonly restores?: RestoreRecord } {
-  const restores = entry === undefined ? undefined : parseRestoreRecord(entry);
-  return restores === undefined || 'invalid' in restores ? {} : { restores };
-}
-
-function returnIn(entry: string | undefined): { readonly returned?: RollbackRecord } {
-  const returned = entry === undefined ? undefined : parseRollbackRecord(entry);
-  return returned === undefined || 'invalid' in returned ? {} : { returned };
-}
-
-function holdIn(entry: string | undefined): { readonly hold?: FenceRecord } {
-  const hold = entry === undefined ? undefined : parseFenceRecord(entry);
-  return hold === undefined || 'invalid' in hold ? {} : { hold };
-}
-
-function adoptionIn(entry: string | undefined): { readonly adoption?: AdoptionRecord } {
-  const adoption = entry === undefined ? undefined : parseAdoptionRecord(entry);
-  return adoption === undefined || 'invalid' in adoption ? {} : { adoption };
+  const { record: _, ...notes } = data ?? {};
+  const { resourceVersion } = metadata;
+  return { kind: 'present', ...entries, resourceVersion, ...(Object.keys(notes).length > 0 && { notes }) };
 }
 
 function isDeleting({ deletionTimestamp }: v.InferOutput<typeof metadataSchema>): boolean {

@@ -4,7 +4,8 @@ import * as v from 'valibot';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { PointInTime } from '../../api/types/times.ts';
 import { selectionSchema } from '../../model/restore-progress-record.ts';
-import { membersSchema, secretsSchema, storeSchema } from '../backup/backup-job-config.ts';
+import { membersSchema, secretsSchema } from '../backup/backup-job-config.ts';
+import { storeSchema } from '../backup/store-config.ts';
 
 const text = v.string();
 const count = v.pipe(v.number(), v.integer(), v.minValue(1));

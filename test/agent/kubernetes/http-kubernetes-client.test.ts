@@ -165,8 +165,8 @@ describe('the agent’s calls to the API', () => {
       assert.deepEqual(result.known && result.value, { record: formed(), resourceVersion: '7', ...more });
     }
     for (const [key, why] of [
-      ['restore', /"restore" entry.*cannot be parsed/],
-      ['return', /"return" entry.*cannot be parsed/],
+      ['restore', /cannot be parsed.*entry "restore"/],
+      ['return', /cannot be parsed.*entry "return"/],
     ] as const) {
       const garbled = await read({ [key]: '{}' });
       assert.ok(!garbled.known);

@@ -7,9 +7,9 @@ import type { StoreSettings } from '../../../src/adapters/backup-store/store-set
 import type { BackupStore as ApiStore } from '../../../src/api/types/backup-store.ts';
 import { readSecrets } from '../../../src/jobs/job-runtime/read-mounted-secrets.ts';
 import { storeSettingsOf } from '../../../src/jobs/job-runtime/store-settings.ts';
-import type { StoreConfig } from '../../../src/resources/backup/backup-job-config.ts';
 import { SECRETS_PATH, secretSourcesOf } from '../../../src/resources/backup/credential-mount-paths.ts';
 import { storeVolumes } from '../../../src/resources/backup/job-volumes.ts';
+import type { StoreConfig } from '../../../src/resources/backup/store-config.ts';
 
 const S3 = { bucket: 'backups', credentialsSecret: { name: 'aws' } };
 

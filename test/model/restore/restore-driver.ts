@@ -1,11 +1,8 @@
 /** Drives the state machine manually: a test changes the facts, and `settle` applies every resulting write. */
 import assert from 'node:assert/strict';
 import { formatFormationRecord } from '../../../src/model/cluster-formation-record.ts';
-import {
-  applyStateChange,
-  type ConfigMapData,
-  readStoredState,
-} from '../../../src/model/restore/config-map-state.ts';
+import type { ConfigMapData } from '../../../src/model/formation-config-map.ts';
+import { applyStateChange, readStoredState } from '../../../src/model/restore/config-map-state.ts';
 import { planRestores } from '../../../src/model/restore/restore-state-machine.ts';
 import type {
   ClusterFacts,

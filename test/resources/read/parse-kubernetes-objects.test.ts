@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { formatFormationRecord } from '../../../src/model/cluster-formation-record.ts';
+import { parseFormationData } from '../../../src/model/formation-config-map.ts';
+import { readStoredState } from '../../../src/model/restore/config-map-state.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../../../src/resources/claim-template.ts';
 import {
   readClaim,
@@ -130,6 +132,16 @@ describe('readRecord', () => {
 
   it('returns the record that the agents wrote', () => {
     assert.deepEqual(readRecord(configMap), { kind: 'present', record: formed(), resourceVersion: '7' });
+  });
+
+  it('agrees with the agents and the restore controller about an invalid entry', () => {
+    for (const key of ['record', 'restore', 'return', 'hold', 'adoption', 'migration', 'restores']) {
+      const data = { ...configMap.data, [key]: '{broken' };
+      const stored = readStoredState(data);
+      assert.ok('invalid' in stored && stored.invalid.includes(`"${key}"`), key);
+      assert.deepEqual(readRecord({ ...configMap, data }), { kind: 'unreadable', why: stored.invalid });
+      assert.equal('invalid' in parseFormationData(data), key !== 'restores', 'agents do not read restores');
+    }
   });
 
   it('reports the record as absent only if the ConfigMap does not exist', () => {

@@ -143,6 +143,15 @@ bitnami:
     advertise-client-urls: "Members advertise the names of their Pods. Remove it, and give clients fixed endpoints."
     enable-v2: "The v2 API is not available. Move its clients and data to the v3 API, and remove it."
 upstreamRepository: "quay.io/coreos/etcd"
+options:
+  number:
+    quota-backend-bytes: "quotaBackendBytes"
+    snapshot-count: "snapshotCount"
+    heartbeat-interval: "heartbeatIntervalMs"
+    election-timeout: "electionTimeoutMs"
+  text:
+    auto-compaction-mode: "autoCompactionMode"
+    auto-compaction-retention: "autoCompactionRetention"
 extraArgs:
   - "auth-token"
   - "auth-token-ttl"
@@ -1388,6 +1397,7 @@ paths:
 storeSecrets:
   S3:
     - value: "credentialsSecret"
+      file: "accessKey"
       items:
         - key: "accessKey"
           path: "accessKey"
@@ -1396,6 +1406,7 @@ storeSecrets:
         - key: "ACCESS_KEY_ID"
           path: "accessKey.2"
     - value: "credentialsSecret"
+      file: "secretKey"
       items:
         - key: "secretKey"
           path: "secretKey"
@@ -1404,21 +1415,25 @@ storeSecrets:
         - key: "SECRET_ACCESS_KEY"
           path: "secretKey.2"
     - value: "credentialsSecret"
+      file: "sessionToken"
       items:
         - key: "sessionToken"
           path: "sessionToken"
         - key: "AWS_SESSION_TOKEN"
           path: "sessionToken.1"
     - value: "caSecret"
+      file: "ca.crt"
       items:
         - key: "ca.crt"
           path: "ca.crt"
     - value: "encryptionKeySecret"
+      file: "key"
       items:
         - key: "key"
           path: "key"
   GCS:
     - value: "credentialsSecret"
+      file: "serviceAccount"
       items:
         - key: "serviceAccount"
           path: "serviceAccount"
@@ -1427,11 +1442,13 @@ storeSecrets:
         - key: "key.json"
           path: "serviceAccount.2"
     - value: "encryptionKeySecret"
+      file: "key"
       items:
         - key: "key"
           path: "key"
   Azure:
     - value: "credentialsSecret"
+      file: "accountKey"
       items:
         - key: "accountKey"
           path: "accountKey"
@@ -1440,17 +1457,20 @@ storeSecrets:
         - key: "AZURE_STORAGE_ACCOUNT_KEY"
           path: "accountKey.2"
     - value: "credentialsSecret"
+      file: "sasToken"
       items:
         - key: "sasToken"
           path: "sasToken"
         - key: "AZURE_STORAGE_SAS_TOKEN"
           path: "sasToken.1"
     - value: "encryptionKeySecret"
+      file: "key"
       items:
         - key: "key"
           path: "key"
   Local:
     - value: "encryptionKeySecret"
+      file: "key"
       items:
         - key: "key"
           path: "key"

@@ -619,14 +619,14 @@ rows:
         default: "Etc/UTC"
       s3:
         kind: "honored"
-        description: "An S3 store: `bucket`, `path`, `region`, `endpoint`, `forcePathStyle`, `serverSideEncryption`, `kmsKeyID`."
+        description: "An S3 store: `bucket`, `region`, `endpoint`, `path`, `forcePathStyle`, `serverSideEncryption`, `kmsKeyID`."
         type: "object"
         default: {}
         keys:
           - "bucket"
-          - "path"
           - "region"
           - "endpoint"
+          - "path"
           - "forcePathStyle"
           - "serverSideEncryption"
           - "kmsKeyID"
@@ -670,9 +670,21 @@ rows:
           - "claimName"
       credentialsSecret:
         kind: "honored"
-        description: "The Secret with the credentials for the store, under the default key names of an EtcdBackup."
+        description: "The Secret with the credentials for the store."
         type: "text"
         default: ""
+      credentialsKeys:
+        kind: "honored"
+        description: "The key names in that Secret, if they are not the defaults of an EtcdBackup, such as `accessKey: id`."
+        type: "map"
+        default: {}
+        keys:
+          - "accessKey"
+          - "secretKey"
+          - "sessionToken"
+          - "serviceAccount"
+          - "accountKey"
+          - "sasToken"
       serviceAccountName:
         kind: "honored"
         description: "An existing ServiceAccount with a cloud identity, to use instead of a Secret."

@@ -39,6 +39,8 @@
 {{- $sources := list -}}
 {{- range get $parts.storeSecrets (fromJson $usesStore).storageType -}}
 {{- $items := .items -}}
+{{- $file := .file -}}
+{{- with get $values.backup.credentialsKeys $file }}{{ $items = list (dict "key" . "path" $file) }}{{ end -}}
 {{- with get $values.backup .value }}{{ $sources = append $sources (dict "secret" (dict "name" . "optional" true "items" $items)) }}{{ end -}}
 {{- end -}}
 {{- with $sources -}}

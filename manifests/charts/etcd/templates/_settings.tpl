@@ -71,8 +71,8 @@ true
 
 {{/* The same flags as the agent's options. */}}
 {{- define "quorate.options" -}}
-{{- $numbers := dict "quota-backend-bytes" "quotaBackendBytes" "snapshot-count" "snapshotCount" "heartbeat-interval" "heartbeatIntervalMs" "election-timeout" "electionTimeoutMs" -}}
-{{- $texts := dict "auto-compaction-mode" "autoCompactionMode" "auto-compaction-retention" "autoCompactionRetention" -}}
+{{- $numbers := .Parts.options.number -}}
+{{- $texts := .Parts.options.text -}}
 {{- $options := dict "extraArgs" dict -}}
 {{- range $name, $value := include "quorate.flags" . | fromJson -}}
 {{- $title := printf "The etcd flag %s (ETCD_%s) in extraArgs or extraEnvVars" $name (upper $name | replace "-" "_") -}}
@@ -138,7 +138,7 @@ true
 {{- with include "quorate.store" . -}}
 {{- $backup := pick $values.backup "credentialsSecret" "caSecret" "encryptionKeySecret" "compression" -}}
 {{- $_ := set $backup "store" (fromJson .) -}}
-{{- range $field := list "maxBackups" "maxAge" }}{{ with get $values.backup $field }}{{ $_ := set $backup $field . }}{{ end }}{{ end -}}
+{{- range $field := list "maxBackups" "maxAge" "credentialsKeys" }}{{ with get $values.backup $field }}{{ $_ := set $backup $field . }}{{ end }}{{ end -}}
 {{- $_ := set $config "backup" $backup -}}
 {{- end -}}
 {{- /* The kubelet would expand $(NAME) and $$ in a variable. */ -}}

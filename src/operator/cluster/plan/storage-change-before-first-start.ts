@@ -58,7 +58,7 @@ function wasNeverFormed({ record, cluster }: ObservedCluster): boolean {
     (record.record.phase === 'Unformed' || record.record.phase === 'Blocked') &&
     record.record.generation === 1 &&
     record.restore === undefined &&
-    record.returned === undefined &&
+    record.dataReturn === undefined &&
     cluster.status?.clusterID === undefined
   );
 }

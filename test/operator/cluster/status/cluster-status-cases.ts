@@ -230,7 +230,7 @@ export const CASES: readonly Case[] = [
     'an unreadable record while members serve',
     healthy.withRecord({ kind: 'unreadable', why: 'it is not JSON' }),
     'Running',
-    /demo-formation.*\(it is not JSON\).*Delete .*cluster ID c1/,
+    /demo-formation.*\(it is not JSON\).*delete .*cluster ID c1/,
   ],
   [
     'a missing record',

@@ -152,14 +152,14 @@ export function recordRemedy({ cluster, record }: ObservedCluster): string {
   const { clusterID } = cluster.status ?? {};
   const isMissing = record.kind !== 'unreadable';
   const state = isMissing ? 'is missing' : `cannot be read (${record.why})`;
-  return `The formation record (ConfigMap ${cluster.metadata.name}-formation) ${state}, so members without data cannot start. ${remedyFor(clusterID, isMissing)}.`;
+  return `The formation record (ConfigMap ${cluster.metadata.name}-formation) ${state}, so members without data ${isMissing ? 'cannot' : 'may be unable to'} start. ${remedyFor(clusterID, isMissing)}.`;
 }
 
 function remedyFor(clusterID: string | undefined, isMissing: boolean): string {
   if (clusterID !== undefined) {
     return isMissing
       ? `The operator re-creates the ConfigMap for cluster ID ${clusterID}`
-      : `Delete the ConfigMap; the operator then re-creates it for cluster ID ${clusterID}`;
+      : `Correct the ConfigMap, or delete it; the operator then re-creates it for cluster ID ${clusterID}`;
   }
   return isMissing
     ? 'Re-create the ConfigMap manually. If the cluster has data, use phase Formed and the cluster ID. Use phase Unformed only if the cluster never had data'

@@ -1,0 +1,63 @@
+/** Parses the ConfigMap `NAME-formation`. All programs use this parser, so they agree on whether it is usable. */
+
+import { ADOPTION_KEY, parseAdoptionRecord } from './adoption-record.ts';
+import { APPLIED_KEY, parseAppliedIndexRecord } from './applied-index-record.ts';
+import {
+  FORM_WITHOUT_KEY,
+  parseFormationRecord,
+  parseFormWithout,
+  type VersionedRecord,
+} from './cluster-formation-record.ts';
+import { MIGRATION_KEY, parseMigrationRecord } from './migration/migration-record.ts';
+import { HOLD_KEY, parseFenceRecord } from './recovery-fencing-record.ts';
+import { parseRollbackRecord, RETURN_KEY } from './restore-rollback-record.ts';
+import { parseRestoreSource, RESTORE_KEY } from './restored-data-location.ts';
+
+export type ConfigMapData = Readonly<Record<string, string>>;
+export type FormationData = Omit<VersionedRecord, 'resourceVersion'>;
+export type Invalid = { readonly invalid: string };
+
+type Entries<T> = {
+  readonly [Field in keyof T]-?: readonly [
+    key: string,
+    parse: (text: string) => NonNullable<T[Field]> | Invalid,
+  ];
+};
+
+/**
+ * None of these entries may be ignored. The seed would start empty instead of from a backup or next to a migration's
+ * source, members would quarantine the only valid data, or etcd would write to data that a recovery is reading.
+ */
+const ENTRIES: Entries<Omit<FormationData, 'formWithout' | 'applied'>> = {
+  record: ['record', parseFormationRecord],
+  restore: [RESTORE_KEY, parseRestoreSource],
+  dataReturn: [RETURN_KEY, parseRollbackRecord],
+  hold: [HOLD_KEY, parseFenceRecord],
+  adoption: [ADOPTION_KEY, parseAdoptionRecord],
+  migration: [MIGRATION_KEY, parseMigrationRecord],
+};
+
+/** Returns the entries that agents read, and those in `more`, or a clause that names the first invalid entry. */
+export function parseFormationData<More extends object = object>(
+  data: ConfigMapData,
+  more?: Entries<More>,
+): (FormationData & Partial<More>) | Invalid {
+  if (data['record'] === undefined) {
+    return { invalid: 'the entry "record" is missing' };
+  }
+  const entries: Record<string, object> = {};
+  for (const [field, [key, parse]] of Object.entries({ ...ENTRIES, ...more })) {
+    const text = data[key];
+    const value = text === undefined ? undefined : parse(text);
+    if (value !== undefined && 'invalid' in value) {
+      return { invalid: `the entry "${key}" is invalid: ${value.invalid}` };
+    }
+    Object.assign(entries, value && { [field]: value });
+  }
+  const formWithout = parseFormWithout(data[FORM_WITHOUT_KEY] ?? '');
+  return {
+    ...(entries as FormationData & Partial<More>),
+    ...(formWithout.length > 0 && { formWithout }),
+    ...parseAppliedIndexRecord(data[APPLIED_KEY]),
+  };
+}
