@@ -84,9 +84,11 @@ manifests: deps ## Generate the CRDs, docs/reference/api.md, standalone manifest
 # == Check and test
 
 .PHONY: check
-check: deps ## Check types, lint rules, formatting and prose
+check: deps ## Check types, lint rules, formatting, dead code and prose
 	$(NODE) node_modules/typescript/bin/tsc --noEmit -p .
 	node_modules/.bin/biome check --error-on-warnings .
+	$(NODE) node_modules/knip/bin/knip.js --no-progress
+	$(NODE) node_modules/knip/bin/knip.js --no-progress --production
 	$(NODE) scripts/check-prose.ts
 
 .PHONY: lint-manifests

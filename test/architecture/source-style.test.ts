@@ -6,7 +6,6 @@ import { readSources } from './source-files.ts';
 const SOURCES = readSources('src');
 const ALL_FILES = [...SOURCES, ...readSources('test'), ...readSources('scripts'), ...readSources('bench')];
 const LINES_MAX = 500;
-const EXPORTED = /^export (?:async )?(?:function\*?|const|class|type) (\w+)/gm;
 
 describe('a source file', () => {
   it('has at most 500 lines, unless it is generated', () => {
@@ -44,19 +43,6 @@ describe('a source file', () => {
       wrong.map(({ path }) => path),
       [],
     );
-  });
-
-  it('has no unused export, except for API types', () => {
-    const counts = new Map<string, number>();
-    for (const word of ALL_FILES.flatMap(({ code }) => [...new Set(code.match(/\w+/g))])) {
-      counts.set(word, (counts.get(word) ?? 0) + 1);
-    }
-    const unused = SOURCES.filter(({ path }) => !path.startsWith('src/api/')).flatMap(({ path, code }) =>
-      [...code.matchAll(EXPORTED)].flatMap(([, name = '']) =>
-        counts.get(name) === 1 ? [`${path}: ${name}`] : [],
-      ),
-    );
-    assert.deepEqual(unused, []);
   });
 
   it('has no spread that only packs lines', () => {
