@@ -2,7 +2,6 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { type Decision, STAGES } from '../model/agent-decision.ts';
 import type { AgentStatus } from '../model/agent-status.ts';
 import { registerProcessMetrics } from '../runtime/process-metrics.ts';
-import { MEMBER_CHANGES, type TimedChange } from './member-transition-timer.ts';
 
 /** The kinds of client request that the agent measures. Both need a quorum. */
 type ClientRequest = 'read' | 'write';
@@ -133,4 +132,51 @@ function createTimingMetrics(registers: Registry[]): Pick<AgentMetrics, 'recordR
     },
     recordChange: ({ change, durationMs }) => changes.observe({ change }, durationMs / 1_000),
   };
+}
+
+/** The ways in which a member becomes, or stops being, a serving voter. Used as a metric label. */
+const MEMBER_CHANGES = ['form', 'join', 'repair', 'resume', 'leave'] as const;
+type MemberChange = (typeof MEMBER_CHANGES)[number];
+
+export type TimedChange = { readonly change: MemberChange; readonly durationMs: number };
+
+/** Measures the time from the first decision in which this member is not serving until it serves. */
+export class ChangeTimer {
+  #sinceMs: number | undefined;
+  #change: MemberChange = 'resume';
+
+  /**
+   * Must be called with every decision; `nowMs` is monotonic time. Returns the measurement when the member serves
+   * again.
+   */
+  recordDecision(decision: Decision, nowMs: number): TimedChange | undefined {
+    if (decision.stage !== 'serving' && decision.stage !== 'out') {
+      this.#sinceMs ??= nowMs;
+      this.#change = changeAfter(this.#change, decision);
+      return undefined;
+    }
+    const sinceMs = this.#sinceMs;
+    const change = this.#change;
+    this.#sinceMs = undefined;
+    this.#change = 'resume';
+    return sinceMs === undefined || decision.stage === 'out'
+      ? undefined
+      : { change, durationMs: nowMs - sinceMs };
+  }
+}
+
+/** Classifies the change. A join counts as a repair if the member first discarded its data or its registration. */
+function changeAfter(before: MemberChange, { kind }: Decision): MemberChange {
+  switch (kind) {
+    case 'set-data-aside':
+    case 'remove-lost-identity':
+      return 'repair';
+    case 'seed':
+      return 'form';
+    case 'join-as-learner':
+    case 'start-joined':
+      return before === 'repair' ? before : 'join';
+    default:
+      return before;
+  }
 }

@@ -37,7 +37,7 @@ import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { trackOutboundSockets } from '../runtime/outbound-sockets.ts';
 import type { PerformDeps } from './act/apply-decision.ts';
-import { fetchRestored } from './act/download-restored-data.ts';
+import { fetchRestored } from './act/apply-volume-decision.ts';
 import { stopEtcd } from './act/stop-etcd.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';

@@ -9,18 +9,15 @@ import type { Clock } from '../runtime/clock.ts';
 import type { Log } from '../runtime/logger.ts';
 import { perform } from './act/apply-decision.ts';
 import { createMembershipCalls } from './act/membership-calls.ts';
-import type { AgentMetrics } from './agent-metrics.ts';
+import { type AgentMetrics, ChangeTimer } from './agent-metrics.ts';
 import type { AgentConfig } from './config.ts';
 import { Cycle } from './control-loop.ts';
 import type { AgentAdapters } from './create-adapters.ts';
 import { RULES, type Rules } from './decide/decision-functions.ts';
 import { migrationOf } from './decide/migration/join-source.ts';
-import { canAcceptClients } from './http/can-etcd-accept-clients.ts';
-import { createRemovalRecorder } from './leave/record-member-removal.ts';
+import { canAcceptClients } from './http/readiness.ts';
+import { createRemovalRecorder, waitForEtcdExit } from './leave/finish-removal.ts';
 import { leave } from './leave/run-prestop-hook.ts';
-import { type SingleFlight, singleFlight } from './leave/single-flight.ts';
-import { waitForEtcdExit } from './leave/wait-for-exit.ts';
-import { ChangeTimer } from './member-transition-timer.ts';
 import { Observer } from './observe/collect-observations.ts';
 import { HashComparison } from './observe/hash-comparison.ts';
 import { LocalEtcdProbe } from './observe/local-etcd-probe.ts';
@@ -146,4 +143,21 @@ export function createLoop(
   const hasStarted = async (requestSignal: AbortSignal): Promise<boolean> =>
     canAcceptClients(await ports.maintenance.status(clientUrl, requestSignal), cycle.isDefragDue);
   return { run: () => cycle.run(signal), hook, hasStarted, recheck: () => observer.requestRecheck() };
+}
+
+/** Concurrent calls to `run` share one result. */
+type SingleFlight<T> = { readonly run: () => Promise<T>; readonly isRunning: () => boolean };
+
+/** Runs at most one `start` at a time. The kubelet may call a hook more than once. */
+export function singleFlight<T>(start: () => Promise<T>): SingleFlight<T> {
+  let current: Promise<T> | undefined;
+  return {
+    isRunning: () => current !== undefined,
+    run: () => {
+      current ??= start().finally(() => {
+        current = undefined;
+      });
+      return current;
+    },
+  };
 }

@@ -52,3 +52,6 @@ export type VotersReport =
       readonly leader: LeaderReport | null;
       readonly observedAtMs: number;
     };
+
+/** A linearizable member list, with a leader that accepts membership changes. */
+export type Quorum = Extract<VotersReport, { kind: 'linearizable' }> & { readonly leader: LeaderReport };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { GateState } from '../../src/adapters/etcd/startup-gate-interface.ts';
-import { abortOnEtcdRestart } from '../../src/agent/abort-on-etcd-restart.ts';
+import { abortOnEtcdRestart } from '../../src/agent/act/apply-decision.ts';
 
 const IDLE: GateState = { kind: 'idle' };
 const ASKED: GateState = { kind: 'asked', sinceMs: 0 };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ChangeTimer, type TimedChange } from '../../src/agent/member-transition-timer.ts';
+import { ChangeTimer, type TimedChange } from '../../src/agent/agent-metrics.ts';
 import type { Decision, Stage } from '../../src/model/agent-decision.ts';
 
 /** Returns the measurements for decisions that are one second apart, each written like `seed starting`. */

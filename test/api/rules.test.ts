@@ -8,12 +8,7 @@ import {
   validateScaleRequest,
 } from '../../src/api/validation/evaluate-admission-rules.ts';
 import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/validation/restore-rules.ts';
-import {
-  findViolatedRule,
-  findViolatedTransition,
-  type Rule,
-  type Transition,
-} from '../../src/api/validation/rule-definition.ts';
+import { findViolatedRule, type Rule, type Transition } from '../../src/api/validation/rule-definition.ts';
 import { KIND_RULES } from '../../src/api/validation/rules-by-resource-kind.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../src/api/validation/security-rules.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from './backup-cases.ts';
@@ -48,7 +43,7 @@ function describeRules<Spec>(
           .filter((rule) => !rule.isSatisfied(next, before))
           .map(({ name }) => name);
         assert.deepEqual(violated, breaks === undefined ? [] : [breaks]);
-        assert.equal(findViolatedTransition(transitions, next, before)?.name, breaks);
+        assert.equal(transitions.find((each) => !each.isSatisfied(next, before))?.name, breaks);
       });
     }
 

@@ -7,7 +7,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createFolderStore } from '../../src/adapters/backup-store/local-directory-store.ts';
 import { moveToDataDirectory } from '../../src/adapters/volume/move-data-directory.ts';
-import { fetchRestored } from '../../src/agent/act/download-restored-data.ts';
+import { fetchRestored } from '../../src/agent/act/apply-volume-decision.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';

@@ -7,7 +7,7 @@ import { createEtcd3Clients } from '../../src/adapters/etcd/etcd3-clients.ts';
 import {
   indicatesDamagedData,
   indicatesEtcdTooOld,
-} from '../../src/agent/decide/data/termination-message.ts';
+} from '../../src/agent/decide/startup/handle-failed-etcd-starts.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { temporaryFolder } from '../support/local-cluster-fixture.ts';
 import { claimLoopbackAddresses } from '../support/loopback-address.ts';

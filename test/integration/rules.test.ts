@@ -8,12 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import { BACKUP_RULES, BACKUP_TRANSITIONS } from '../../src/api/validation/backup-rules.ts';
 import { CLUSTER_RULES, CLUSTER_TRANSITIONS } from '../../src/api/validation/cluster-rules.ts';
 import { RESTORE_RULES, RESTORE_TRANSITIONS } from '../../src/api/validation/restore-rules.ts';
-import {
-  findViolatedRule,
-  findViolatedTransition,
-  type Rule,
-  type Transition,
-} from '../../src/api/validation/rule-definition.ts';
+import { findViolatedRule, type Rule, type Transition } from '../../src/api/validation/rule-definition.ts';
 import { backupCronJob } from '../../src/resources/backup/backup-job.ts';
 import { BACKUP_CASES, BACKUP_CHANGES } from '../api/backup-cases.ts';
 import { CLUSTER_CASES, CLUSTER_CHANGES } from '../api/cluster-cases.ts';
@@ -72,7 +67,7 @@ function describeSameVerdicts<Spec>(
           metadata,
         });
         await server.client.send('DELETE', pathOf(made.body));
-        assertSameVerdict(answer, findViolatedTransition(transitions, next, old)?.message, 200);
+        assertSameVerdict(answer, transitions.find((each) => !each.isSatisfied(next, old))?.message, 200);
       });
     }
   });

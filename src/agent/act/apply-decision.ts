@@ -9,21 +9,20 @@ import { assertNever } from '../../model/assert-never.ts';
 import { fitOptionsToVolume } from '../../model/disk-space-budget.ts';
 import type { EtcdOptions } from '../../model/etcd-options.ts';
 import { clientUrlOf } from '../../model/member-names-and-urls.ts';
+import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { abortOnEtcdRestart } from '../abort-on-etcd-restart.ts';
 import type { AgentConfig } from '../config.ts';
 import type { Rules } from '../decide/decision-functions.ts';
 import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { markerOf } from '../decide/startup/volume-data-ownership.ts';
 import type { ClusterApi, SwapOutcome } from '../kubernetes/kubernetes-client-interface.ts';
 import type { HashComparison } from '../observe/hash-comparison.ts';
-import { etcdTlsOf } from '../tls/etcd-tls.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
+import { etcdTlsOf } from '../tls/tls-settings.ts';
 import type { ActionResult } from './action-result.ts';
 import { type ChangeVolumeDeps, changeVolume } from './apply-volume-decision.ts';
 import type { MembershipCalls } from './membership-calls.ts';
-import { proposeNoOpEntries } from './propose-no-op-entries.ts';
 
 export type PerformDeps = ChangeVolumeDeps & {
   readonly rules: Pick<Rules, 'isOutdated'>;
@@ -286,4 +285,49 @@ function sendMembershipCall(
 
 function resultOfAnswer(answer: Answer<void>): ActionResult {
   return answer.kind === 'answered' ? { kind: 'done' } : { kind: 'failed', why: answer.why };
+}
+
+/** etcd writes concurrent proposals with one disk sync. */
+const PROPOSALS_AT_ONCE = 50;
+
+/** Proposes `count` no-op raft entries through the member at `clientUrl`, and stops at the first failure. */
+async function proposeNoOpEntries(
+  members: Pick<MemberApi, 'flushChanges'>,
+  clientUrl: string,
+  count: number,
+  signal: AbortSignal,
+): Promise<ActionResult> {
+  for (let left = count; left > 0; left -= PROPOSALS_AT_ONCE) {
+    const length = Math.min(left, PROPOSALS_AT_ONCE);
+    const written = await Promise.all(Array.from({ length }, () => members.flushChanges(clientUrl, signal)));
+    if (written.includes(false)) {
+      return { kind: 'failed', why: 'etcd did not acknowledge a no-op raft entry' };
+    }
+  }
+  return { kind: 'done' };
+}
+
+type AbortOnRestartDeps = { readonly gate: Pick<EtcdGate, 'state'>; readonly clock: Pick<Clock, 'pause'> };
+
+/** The polling interval, which is also the longest that `work` can delay a restart of etcd. */
+const POLL_MS = 500;
+
+/**
+ * Runs `work`, which may take minutes, and aborts it as soon as the local etcd waits at the gate for its configuration.
+ */
+export function abortOnEtcdRestart<T>(
+  { gate, clock }: AbortOnRestartDeps,
+  signal: AbortSignal,
+  work: (scope: AbortSignal) => Promise<T>,
+): Promise<T> {
+  return withAbortScope(signal, async (scope, stop) => {
+    const watch = async (): Promise<void> => {
+      while (!scope.aborted && gate.state().kind !== 'asked') {
+        await clock.pause(POLL_MS, scope);
+      }
+      stop();
+    };
+    const [done] = await Promise.all([work(scope).finally(() => stop()), watch()]);
+    return done;
+  });
 }

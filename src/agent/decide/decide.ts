@@ -27,6 +27,7 @@ import type { FormationRecord } from '../../model/cluster-formation-record.ts';
 import type { LocalEtcd } from '../../model/local-etcd-state.ts';
 import type { Denial, Volume } from '../../model/member-volume-state.ts';
 import type { Marker } from '../../model/volume-identity-marker.ts';
+import { stayOut, wait } from './build-decisions.ts';
 import { guardAgainstLostData } from './migration/detect-lost-source-data.ts';
 import { guardVersion, waitForPreparation } from './migration/join-source.ts';
 import { decideAbort } from './migration/leave-source.ts';
@@ -38,7 +39,6 @@ import { decideJoining } from './startup/join-existing-cluster.ts';
 import { decideUnreadableData, decideWithData } from './startup/start-with-existing-data.ts';
 import { isMarkedAsFormed, markerOf } from './startup/volume-data-ownership.ts';
 import { decideStarting, describeQueryError } from './startup/wait-while-etcd-starts.ts';
-import { stayOut, wait } from './wait-decisions.ts';
 
 /** Returns the agent's next decision for `view`. */
 export function decide(view: MemberView): Decision {

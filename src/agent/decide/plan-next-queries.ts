@@ -10,8 +10,7 @@ import { lacksFreeSpace } from './disk-space/low-disk-space-protection.ts';
 import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { isListedElsewhere } from './membership/correct-peer-url.ts';
 import { mayBeMigrating } from './migration/join-source.ts';
-import { needsHealthierLeader } from './running/move-leader-on-late-heartbeats.ts';
-import { needsFasterLeaderDisk } from './running/move-leader-on-slow-disk.ts';
+import { needsFasterLeaderDisk, needsHealthierLeader } from './running/move-slow-leader.ts';
 import { isOwnWithoutRecord, markerOf } from './startup/volume-data-ownership.ts';
 
 /**

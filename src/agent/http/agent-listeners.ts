@@ -6,9 +6,21 @@ import { setServerTlsMaterial } from '../../runtime/http-server-with-limits.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { listenAt } from '../../runtime/listen-address.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { AddressInUseError } from '../address-in-use-error.ts';
 import type { TlsSettings } from '../tls/tls-settings.ts';
 import { createSecureStatusServer, createStatusServer, type StatusServerDeps } from './status-server.ts';
+
+/** The agent cannot listen on `address` (host and port). The message includes the remedy. */
+class AddressInUseError extends Error {
+  override readonly name = 'AddressInUseError';
+  readonly code = 'ADDRESS_IN_USE';
+
+  constructor(address: string, cause: unknown) {
+    super(
+      `the agent cannot listen on ${address} (${errorText(cause)}); stop the program that uses this address, or set QUORATE_AGENT_PORT or QUORATE_LISTEN_ADDRESS`,
+      { cause },
+    );
+  }
+}
 
 type AgentListenersDeps = StatusServerDeps & {
   readonly listenAddress: string;

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { Decision } from '../../model/agent-decision.ts';
 import type { MemberView, Self } from '../../model/agent-observed-state.ts';
-import type { AgentStatus } from '../../model/agent-status.ts';
+import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
 import { loweredSettings } from '../../model/disk-space-budget.ts';
 import { DEFAULT_ETCD_OPTIONS } from '../../model/etcd-options.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
+import { type EtcdId, isStarted, type Member } from '../../model/member.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import type { Volume } from '../../model/member-volume-state.ts';
 import { isHistoryUncompacted } from '../../model/uncompacted-history.ts';
@@ -13,13 +14,12 @@ import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { isFormerMember } from '../decide/data/adopted-data.ts';
 import { foreignPeerUrlOf, needsRebuild } from '../decide/data/detect-copied-volume.ts';
-import { isLogMarkedClean } from '../decide/data/record-wal-free-of-v2-entries.ts';
 import { isMarkedAsRemoved } from '../decide/data/removed-member-data.ts';
+import { isLogMarkedClean } from '../decide/data/wal-with-v2-entries.ts';
 import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
-import { migrationOf } from '../decide/migration/join-source.ts';
+import { mayBeMigrating, migrationOf } from '../decide/migration/join-source.ts';
 import { awaitsAdoption, markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
-import { membersOf, migrationFactsOf } from './reported-members.ts';
 
 /** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
 const WAITERS_MAX = 32;
@@ -271,3 +271,43 @@ function etagOf({ room: _room, diskPace: _diskPace, ...status }: StatusContent):
 }
 
 const ETAG_CHARACTERS = 16;
+
+// The member list in the agent's status, from which the operator decides a migration.
+
+function membersOf(view: MemberView): AgentStatusMember[] | undefined {
+  const { voters } = view;
+  if (!('members' in voters)) {
+    return undefined;
+  }
+  const leaderId = voters.kind === 'linearizable' ? voters.leader?.id : undefined;
+  return voters.members.map((member) => ({
+    id: member.id,
+    name: member.name,
+    peerUrl: member.peerUrls[0] ?? '',
+    clientUrl: member.clientUrls[0] ?? '',
+    role: roleOf(member, leaderId),
+    ...(isConfirmed(view) ? { responds: member.contact.kind === 'answers' } : {}),
+  }));
+}
+
+function roleOf(member: Member, leaderId: EtcdId | undefined): AgentStatusMember['role'] {
+  if (!isStarted(member)) {
+    return 'Unstarted';
+  }
+  if (member.isLearner) {
+    return 'Learner';
+  }
+  return member.id === leaderId ? 'Leader' : 'Voter';
+}
+
+function migrationFactsOf(view: MemberView): Pick<AgentStatus, 'source' | 'areMembersConfirmed'> {
+  return {
+    ...(view.source && { source: { endpoints: migrationOf(view)?.endpoints ?? [], report: view.source } }),
+    ...((view.self.isMigrating || mayBeMigrating(view)) && { areMembersConfirmed: isConfirmed(view) }),
+  };
+}
+
+/** Without the record, the agent cannot mark the members of the source. */
+function isConfirmed(view: MemberView): boolean {
+  return view.voters.kind === 'linearizable' && migrationOf(view) !== undefined;
+}

@@ -3,6 +3,7 @@ import type { Server as SecureServer } from 'node:https';
 import { TLSSocket } from 'node:tls';
 import type { Registry } from 'prom-client';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import {
   createBoundedSecureServer,
@@ -14,8 +15,6 @@ import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import type { LeaveVerdict } from '../decide/leave/prestop-decision-types.ts';
 import type { RecoveryDataEndpoints } from './recovery-data-endpoints.ts';
 import type { StatusPublisher } from './status-long-poll-publisher.ts';
-import type { StartedDeps } from './wait-until-started.ts';
-import { waitUntilStarted } from './wait-until-started.ts';
 
 export type StatusServerDeps = StartedDeps & {
   readonly board: StatusPublisher;
@@ -253,4 +252,34 @@ function json(statusCode: number, value: unknown): Reply {
 
 function text(statusCode: number, body: string): Reply {
   return { status: statusCode, body, contentType: 'text/plain; charset=utf-8' };
+}
+
+type StartedDeps = {
+  readonly board: Pick<StatusPublisher, 'status' | 'waitForChange'>;
+  /** Checks whether etcd serves its client port and has no startup defragmentation pending. */
+  readonly hasStarted: (signal: AbortSignal) => Promise<boolean>;
+};
+
+/** An etcd that rejects its agent can start without any change of the status. */
+const RECHECK_MS = 1_000;
+
+/**
+ * Returns whether etcd has started, after waiting up to `waitMs` for it. The wait includes the promotion of a learner,
+ * so that the readiness probe that follows succeeds too.
+ */
+async function waitUntilStarted(
+  { board, hasStarted }: StartedDeps,
+  waitMs: number,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const deadline = signalWithTimeout(signal, waitMs);
+  // The count also ends the loop if the board has too many waiters and returns immediately.
+  for (let rechecks = 0; rechecks * RECHECK_MS < waitMs && !deadline.aborted; ) {
+    const { etag, etcd } = board.status;
+    if (etcd.state !== 'at-gate' && !etcd.isLearner && (await hasStarted(signal))) {
+      return true;
+    }
+    rechecks += (await board.waitForChange(etag, RECHECK_MS, deadline)).etag === etag ? 1 : 0;
+  }
+  return hasStarted(signal);
 }

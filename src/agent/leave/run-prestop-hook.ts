@@ -12,14 +12,16 @@ import { errorText } from '../../runtime/error-text.ts';
 import type { Log } from '../../runtime/logger.ts';
 import type { MembershipCalls } from '../act/membership-calls.ts';
 import type { Rules } from '../decide/decision-functions.ts';
-import { memberListSources } from '../decide/leave/choose-member-list-sources.ts';
-import { leaveBudgetMs, staysInCluster } from '../decide/leave/decide-prestop-action.ts';
+import { leaveBudgetMs, memberListSources, staysInCluster } from '../decide/leave/decide-prestop-action.ts';
 import type { LeaveRequests, LeaveVerdict, LeaveView } from '../decide/leave/prestop-decision-types.ts';
 import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
-import { surveyVoters, type VotersSurveyDeps } from '../observe/query-voters-for-membership.ts';
+import {
+  statusesOfVoters,
+  surveyVoters,
+  type VotersSurveyDeps,
+} from '../observe/query-voters-for-membership.ts';
 import { readIntent } from '../observe/read-desired-state.ts';
-import { statusesOfVoters } from '../observe/voter-statuses.ts';
 
 export type LeaveDeps = VotersSurveyDeps & {
   readonly rules: Pick<Rules, 'decideLeave' | 'isOutdated'>;

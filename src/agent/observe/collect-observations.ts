@@ -23,19 +23,17 @@ import { mayReuseApiAnswers } from '../decide/plan-next-queries.ts';
 import { mayHaveLostAllData } from '../decide/startup/replace-lost-ephemeral-cluster.ts';
 import type { ClusterApi } from '../kubernetes/kubernetes-client-interface.ts';
 import type { MemberCertificates } from '../tls/member-certificates.ts';
-import { WalEndMonitor } from './last-wal-entry-monitor.ts';
+import type { OwnNameDeps } from './host-name-resolver.ts';
+import { resolveOwnName } from './host-name-resolver.ts';
 import type { LocalEtcdProbe } from './local-etcd-probe.ts';
 import { EtcdPerformanceMonitor } from './performance-monitor.ts';
 import { type SiblingSurveyDeps, surveySiblings } from './query-other-pods.ts';
-import { surveyVoters, type VotersSurveyDeps } from './query-voters-for-membership.ts';
+import { statusesOfVoters, surveyVoters, type VotersSurveyDeps } from './query-voters-for-membership.ts';
 import { readIntent } from './read-desired-state.ts';
 import { RecentApiAnswers } from './recent-api-answers.ts';
-import type { OwnNameDeps } from './resolve-own-name.ts';
-import { resolveOwnName } from './resolve-own-name.ts';
 import type { SourceMonitorDeps } from './source-monitor.ts';
 import { SourceMonitor } from './source-monitor.ts';
-import { statusesOfVoters } from './voter-statuses.ts';
-import { WalMonitor } from './wal-v2-entry-monitor.ts';
+import { WalEndMonitor, WalMonitor } from './wal-monitors.ts';
 
 export type ObserverDeps = VotersSurveyDeps &
   SourceMonitorDeps &

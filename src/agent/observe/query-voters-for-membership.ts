@@ -1,12 +1,12 @@
 import type { MaintenanceApi, MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import type { SourceApi } from '../../adapters/etcd/source-api.ts';
+import type { VoterStatus } from '../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
-import type { EtcdId, Member } from '../../model/member.ts';
+import { type EtcdId, type Member, votersOf } from '../../model/member.ts';
 import type { LeaderReport, VotersReport } from '../../model/member-list-query-result.ts';
 import { type ClusterNames, clientUrlOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
-import type { MigrationRecord } from '../../model/migration/migration-record.ts';
-import { trustedSourceUrls } from '../../model/migration/migration-record.ts';
+import { type MigrationRecord, trustedSourceUrls } from '../../model/migration/migration-record.ts';
 import { withSourceMembers } from '../../model/migration/source-members.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
@@ -224,4 +224,37 @@ function leaderAmong(members: readonly Member[], statuses: readonly EtcdStatus[]
   }
   const raftIndex = statuses.map((status) => status.raftIndex).toSorted((a, b) => Number(b - a))[0] ?? 0n;
   return { id: leader.id, clientUrl, raftIndex, raftTerm: latest.raftTerm };
+}
+
+/**
+ * Returns the status of each responding voter. Skips voters whose peer port does not respond. With `flushes`, each
+ * voter first finishes its compaction and updates its size in use.
+ */
+export async function statusesOfVoters(
+  { maintenance }: { readonly maintenance: MaintenanceApi },
+  voters: VotersReport,
+  flushes: boolean,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<EtcdId, VoterStatus>> {
+  const statuses = new Map<EtcdId, VoterStatus>();
+  if (voters.kind !== 'linearizable') {
+    return statuses;
+  }
+  const answering = votersOf(voters.members).filter((voter) => voter.contact.kind === 'answers');
+  await Promise.all(
+    answering.map(async ({ id, clientUrls: [clientUrl] }) => {
+      if (clientUrl === undefined) {
+        return;
+      }
+      const flush = flushes ? await maintenance.flushCompaction(clientUrl, signal) : undefined;
+      const answer = await maintenance.status(clientUrl, signal);
+      if (answer.kind === 'answered') {
+        statuses.set(id, {
+          ...answer.value,
+          ...(flush?.kind === 'unknown' ? { flushError: flush.why } : {}),
+        });
+      }
+    }),
+  );
+  return statuses;
 }

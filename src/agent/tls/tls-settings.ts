@@ -1,6 +1,10 @@
 /** The agent's TLS settings, and the environment variables that they come from. */
+
+import { join } from 'node:path';
 import * as v from 'valibot';
+import type { EtcdTls, TlsFiles } from '../../adapters/etcd/render-config.ts';
 import type { EtcdSide, Side } from '../../model/mounted-certificate-state.ts';
+import { TLS_FILES } from '../../runtime/tls-material.ts';
 
 export type TlsSettings = {
   /** The mount path of each side's Secret. Sides without TLS are omitted. */
@@ -90,4 +94,28 @@ export function findMissingTlsDirectories(
     ({ variable, folder: needed }) =>
       `${variable} is "${environment[variable]}", but ${needed} is not set; set ${needed} to the directory where the certificates are mounted.`,
   );
+}
+
+/** Returns the TLS part of etcd's configuration for these settings. */
+export function etcdTlsOf({
+  folders: { client, peer },
+  takesPlainClients,
+  peerName,
+  hasPeerAutoTls,
+}: TlsSettings): EtcdTls {
+  return {
+    ...(client === undefined ? {} : { client: tlsFilesIn(client) }),
+    ...(peer === undefined ? {} : { peer: tlsFilesIn(peer) }),
+    ...(peerName === undefined ? {} : { peerName }),
+    ...(hasPeerAutoTls ? { hasPeerAutoTls } : {}),
+    takesPlainClients,
+  };
+}
+
+function tlsFilesIn(directory: string): TlsFiles {
+  return {
+    certFile: join(directory, TLS_FILES.certificate),
+    keyFile: join(directory, TLS_FILES.key),
+    trustedCaFile: join(directory, TLS_FILES.ca),
+  };
 }

@@ -79,12 +79,3 @@ export function findViolatedRule<Spec>(
 ): Rule<Spec> | undefined {
   return rules.find((rule) => !rule.isSatisfied(object));
 }
-
-/** Returns the first rule that the update from `before` to `next` violates, or undefined if the update is valid. */
-export function findViolatedTransition<Spec>(
-  transitions: readonly Transition<Spec>[],
-  next: RuleSubject<Spec>,
-  before: RuleSubject<Spec>,
-): Transition<Spec> | undefined {
-  return transitions.find((transition) => !transition.isSatisfied(next, before));
-}

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { serveData } from '../../../src/adapters/transfer/serve-data-directory.ts';
-import { fetchRestored } from '../../../src/agent/act/download-restored-data.ts';
+import { fetchRestored } from '../../../src/agent/act/apply-volume-decision.ts';
 import type { RestoreSource } from '../../../src/model/restored-data-location.ts';
 import type { TlsMaterial } from '../../../src/runtime/tls-material.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';

@@ -13,7 +13,7 @@ import type { RequestListener } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { fetchRestored } from '../../../src/agent/act/download-restored-data.ts';
+import { fetchRestored } from '../../../src/agent/act/apply-volume-decision.ts';
 import type { RestoreSource } from '../../../src/model/restored-data-location.ts';
 import { refusingOrigin, serveHttp, serveTcp } from '../../support/http-origin.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { handlingOf } from '../../../src/agent/decide/recheck-before-acting.ts';
+import { handlingOf } from '../../../src/agent/decide/decision-functions.ts';
 import type { Decision, DecisionKind } from '../../../src/model/agent-decision.ts';
 import { keysOf } from '../../support/keys-of.ts';
 import { aMarker, memberId, RESTORE, unformed } from '../../support/member-view-fixture.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { canAcceptClients } from '../../../src/agent/http/can-etcd-accept-clients.ts';
+import { canAcceptClients } from '../../../src/agent/http/readiness.ts';
 
 it('accepts no clients while defragmentation is pending or etcd does not respond', () => {
   assert.equal(canAcceptClients({ kind: 'answered', value: undefined }, false), true);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { canReach } from '../../../src/agent/http/check-member-reachable.ts';
+import { canReach } from '../../../src/agent/http/readiness.ts';
 import { etcdIdOfHex } from '../../../src/model/member.ts';
 import { hostOf, peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { createRemovalRecorder } from '../../../src/agent/leave/record-member-removal.ts';
+import { createRemovalRecorder } from '../../../src/agent/leave/finish-removal.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
 import { aMarker, memberId } from '../../support/member-view-fixture.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import type { LeaveVerdict } from '../../../src/agent/decide/leave/prestop-decision-types.ts';
-import { waitForEtcdExit } from '../../../src/agent/leave/wait-for-exit.ts';
+import { waitForEtcdExit } from '../../../src/agent/leave/finish-removal.ts';
 import type { LocalEtcd } from '../../../src/model/local-etcd-state.ts';
 import { aManualClock } from '../../support/manual-clock.ts';
 import { memberId } from '../../support/member-view-fixture.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { WalEndMonitor } from '../../../src/agent/observe/last-wal-entry-monitor.ts';
+import { WalEndMonitor } from '../../../src/agent/observe/wal-monitors.ts';
 import { aFakeVolume } from '../../support/fake-volume-store.ts';
 import { aManualClock } from '../../support/manual-clock.ts';
 import { aMemberView, CLUSTER, memberId, running } from '../../support/member-view-fixture.ts';

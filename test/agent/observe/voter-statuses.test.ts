@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { statusesOfVoters } from '../../../src/agent/observe/voter-statuses.ts';
+import { statusesOfVoters } from '../../../src/agent/observe/query-voters-for-membership.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 import { aMember, aQuorum, memberId } from '../../support/member-view-fixture.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { WalMonitor } from '../../../src/agent/observe/wal-v2-entry-monitor.ts';
+import { WalMonitor } from '../../../src/agent/observe/wal-monitors.ts';
 import type { MemberView } from '../../../src/model/agent-observed-state.ts';
 import { peerUrlOf } from '../../../src/model/member-names-and-urls.ts';
 import type { LogTail } from '../../../src/model/wal-v2-entry-scan-result.ts';

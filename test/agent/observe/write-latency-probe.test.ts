@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { WriteProbe } from '../../../src/agent/observe/write-latency-probe.ts';
+import { WriteProbe } from '../../../src/agent/observe/performance-monitor.ts';
 import type { Decision } from '../../../src/model/agent-decision.ts';
 import { aManualClock } from '../../support/manual-clock.ts';
 import { aMemberView, memberId, running } from '../../support/member-view-fixture.ts';

@@ -4,9 +4,9 @@ import { adoptionInEffect } from '../../../model/adoption-record.ts';
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { EtcdId } from '../../../model/member.ts';
+import { wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
-import { wait } from '../wait-decisions.ts';
 import { isStillListedLocally } from './removed-member-data.ts';
 
 /** Returns the Pod from whose data the adopted cluster is rebuilt, or undefined if no rebuild is due. */

@@ -11,7 +11,7 @@ import {
   peerUrlOf,
   podOfUrl,
 } from '../../../model/member-names-and-urls.ts';
-import { wait } from '../wait-decisions.ts';
+import { wait } from '../build-decisions.ts';
 import { rebuildSourceOf } from './adopted-data.ts';
 
 /** Returns the Pod that wrote the data, as `namespace/name`, if that is another Pod and the data lists peers. */

@@ -7,7 +7,7 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { appliedBy, rolledBackFrom } from '../../../model/applied-index-record.ts';
-import { wait } from '../wait-decisions.ts';
+import { wait } from '../build-decisions.ts';
 
 /** Returns the decision for rolled-back data, or undefined if there is no evidence of a rollback. */
 export function decideRolledBack(view: MemberView): Decision | undefined {

@@ -7,11 +7,9 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { HashCheck, MemberView } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { type Member, votersOf } from '../../../model/member.ts';
-import type { Quorum } from '../membership/find-quorum-and-leader.ts';
-import { removeMember } from '../membership/remove-member.ts';
-import { decideLeadershipTransfer } from '../membership/transfer-leadership.ts';
+import type { Quorum } from '../../../model/member-list-query-result.ts';
+import { decideLeadershipTransfer, removeMember, wait } from '../build-decisions.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
 
 /** The name of the alarm in a member's `errors` (etcd 3.5–3.7). */
 const ALARM_CORRUPT = 'CORRUPT';

@@ -9,10 +9,10 @@ import type { EtcdId } from '../../../model/member.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
 import { lacksAgent } from '../../../model/peer-pod-state.ts';
 import type { Marker } from '../../../model/volume-identity-marker.ts';
+import { stayOut, wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { markerOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { stayOut, wait } from '../wait-decisions.ts';
 
 /** Returns the decision for own data whose member was removed, or undefined if there is no evidence of a removal. */
 export function decideRemovedData(

@@ -7,8 +7,8 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
+import { wait } from '../build-decisions.ts';
 import { isMarkedAsFormed, isSeedOf, markerOf, recordOf } from '../startup/volume-data-ownership.ts';
-import { wait } from '../wait-decisions.ts';
 
 /** Returns the decision for own data with a blank WAL, or undefined if etcd may start. */
 export function decideBlankLog(

@@ -3,10 +3,8 @@ import type { MemberView, VoterStatus } from '../../../model/agent-observed-stat
 import { LOG_SEGMENT_BYTES } from '../../../model/disk-space-budget.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { votersOf } from '../../../model/member.ts';
-import type { ContactedMember } from '../../../model/member-list-query-result.ts';
-import type { Quorum } from '../membership/find-quorum-and-leader.ts';
-import { decideLeadershipTransfer } from '../membership/transfer-leadership.ts';
-import { wait } from '../wait-decisions.ts';
+import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
+import { decideLeadershipTransfer, wait } from '../build-decisions.ts';
 import {
   describeFreeSpace,
   findLowVolume,

@@ -14,6 +14,7 @@
 import { type Intent, isOwnPodStaying, type Self } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus, LocalEtcd } from '../../../model/local-etcd-state.ts';
 import { votersOf } from '../../../model/member.ts';
+import { ORDINAL_MAX } from '../../../model/member-names-and-urls.ts';
 import type { Volume, Wal } from '../../../model/member-volume-state.ts';
 import { isMarkedAsRemoved } from '../data/removed-member-data.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
@@ -249,4 +250,21 @@ function waitForSuccessor(view: LeaveView, { reason, message }: LeaveCause, why:
   return view.nowMs - view.calledAtMs < SUCCESSOR_SEARCH_MS
     ? retryLeave(reason, `${message} Waiting to transfer leadership, because ${why}.`)
     : { kind: 'stay', reason, message: `${message} Leadership was not transferred, because ${why}.` };
+}
+
+const ALL_ORDINALS: readonly number[] = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);
+
+/**
+ * Returns the ordinals that a stopping member queries for the member list. This is normally its own etcd. A learner
+ * cannot list members (etcd 3.5–3.7), and a member that has requested its removal (`isLeaving`) may already be removed.
+ * In these cases all ordinals are queried, because the members that are also leaving may be the only voters.
+ */
+export function memberListSources(ordinal: number, etcd: LocalEtcd, isLeaving: boolean): readonly number[] {
+  if (isLeaving) {
+    return ALL_ORDINALS;
+  }
+  if (etcd.kind !== 'running') {
+    return [];
+  }
+  return etcd.status.isLearner ? ALL_ORDINALS.filter((other) => other !== ordinal) : [ordinal];
 }

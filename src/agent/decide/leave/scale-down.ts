@@ -2,10 +2,9 @@
 
 import type { Self } from '../../../model/agent-observed-state.ts';
 import { type EtcdId, quorumOf, votersOf } from '../../../model/member.ts';
-import type { ContactedMember } from '../../../model/member-list-query-result.ts';
+import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
 import { ordinalOfMember } from '../../../model/member-names-and-urls.ts';
-import { chooseVoterForChange } from '../membership/choose-voter-for-request.ts';
-import { findQuorum, type Quorum } from '../membership/find-quorum-and-leader.ts';
+import { chooseVoterForChange, findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { type LeaveVerdict, type LeaveView, retryLeave } from './prestop-decision-types.ts';
 
 /**

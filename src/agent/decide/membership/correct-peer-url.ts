@@ -3,7 +3,7 @@ import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import type { ContactedMember } from '../../../model/member-list-query-result.ts';
 import { peerUrlOf } from '../../../model/member-names-and-urls.ts';
-import { wait } from '../wait-decisions.ts';
+import { wait } from '../build-decisions.ts';
 import { findQuorum } from './find-quorum-and-leader.ts';
 
 /**

@@ -2,6 +2,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import { isOwnPodStaying, type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
+import type { Quorum } from '../../../model/member-list-query-result.ts';
 import {
   isListedAs,
   memberNameOf,
@@ -9,6 +10,7 @@ import {
   ordinalOfPeerUrl,
 } from '../../../model/member-names-and-urls.ts';
 import { lacksAgent } from '../../../model/peer-pod-state.ts';
+import { stayOut, wait } from '../build-decisions.ts';
 import { isMarkedAsRemoved, markRemoval } from '../data/removed-member-data.ts';
 import {
   hasInboundStreams,
@@ -19,8 +21,7 @@ import {
 import { decideAbort } from '../migration/leave-source.ts';
 import { markerOf, recordOf } from '../startup/volume-data-ownership.ts';
 import { PROMOTION_LAG_MAX, TIMEOUTS_MS } from '../timeouts.ts';
-import { stayOut, wait } from '../wait-decisions.ts';
-import { findQuorum, type Quorum } from './find-quorum-and-leader.ts';
+import { findQuorum } from './find-quorum-and-leader.ts';
 
 /**
  * Decides whether to promote this learner. Each agent promotes its own member, because only that agent can see that its

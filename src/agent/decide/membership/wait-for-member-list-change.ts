@@ -10,12 +10,11 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import { type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
 import { isStarted } from '../../../model/member.ts';
-import type { ContactedMember } from '../../../model/member-list-query-result.ts';
+import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
 import { isListedAs, memberNameOf } from '../../../model/member-names-and-urls.ts';
 import type { Sibling } from '../../../model/peer-pod-state.ts';
+import { wait } from '../build-decisions.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
-import type { Quorum } from './find-quorum-and-leader.ts';
 
 /**
  * Returns a wait for a first start if a sibling is about to change the member list, or has changed it since the list

@@ -9,10 +9,10 @@ import { type LastEntry, riskOfDiscarding } from '../../../model/last-wal-entry.
 import { isAlive } from '../../../model/local-etcd-state.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
+import { wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { waitForRecovery } from '../restore/keep-etcd-stopped-for-recovery.ts';
 import { recordOf } from '../startup/volume-data-ownership.ts';
-import { wait } from '../wait-decisions.ts';
 import { migrationOf } from './join-source.ts';
 import { decideAbort } from './leave-source.ts';
 

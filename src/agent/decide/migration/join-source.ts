@@ -7,6 +7,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { parseEtcdVersion } from '../../../model/etcd-version.ts';
 import { learnersOf, quorumOf, votersOf } from '../../../model/member.ts';
+import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { memberNameOf, ordinalListed, peerUrlOf } from '../../../model/member-names-and-urls.ts';
 import type { MigrationRecord } from '../../../model/migration/migration-record.ts';
 import {
@@ -16,10 +17,8 @@ import {
   votersBeforeCutover,
 } from '../../../model/migration/migration-record.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
-import type { Quorum } from '../membership/find-quorum-and-leader.ts';
-import { removeMember } from '../membership/remove-member.ts';
+import { removeMember, wait } from '../build-decisions.ts';
 import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
-import { wait } from '../wait-decisions.ts';
 
 export function migrationOf(view: Pick<MemberView, 'record'>): MigrationRecord | undefined {
   return migrationInEffect(versionedRecordOf(view));

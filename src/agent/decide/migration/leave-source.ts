@@ -2,13 +2,11 @@
 import type { Decision, Stage } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { quorumOf, votersOf } from '../../../model/member.ts';
-import type { ContactedMember } from '../../../model/member-list-query-result.ts';
+import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
 import { ORDINAL_MAX, ordinalListed } from '../../../model/member-names-and-urls.ts';
 import { isSourceMember } from '../../../model/migration/source-members.ts';
-import type { Quorum } from '../membership/find-quorum-and-leader.ts';
+import { removeMember, wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
-import { removeMember } from '../membership/remove-member.ts';
-import { wait } from '../wait-decisions.ts';
 import { migrationOf } from './join-source.ts';
 
 /**

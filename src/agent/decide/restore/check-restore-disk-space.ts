@@ -6,9 +6,9 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView, Self } from '../../../model/agent-observed-state.ts';
 import { memberNameOf } from '../../../model/member-names-and-urls.ts';
 import type { VolumeSpace } from '../../../model/member-volume-state.ts';
+import { wait } from '../build-decisions.ts';
 import { requiredFreeBytes } from '../disk-space/low-disk-space-protection.ts';
 import { versionedRecordOf } from '../startup/volume-data-ownership.ts';
-import { wait } from '../wait-decisions.ts';
 
 /**
  * Returns a wait that keeps this member from claiming the seed, or undefined if the data fits or the free space is

@@ -5,11 +5,11 @@
 
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
+import { wait } from '../build-decisions.ts';
 import { needsRebuild } from '../data/detect-copied-volume.ts';
 import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { migrationOf } from '../migration/join-source.ts';
 import { awaitsAdoption, versionedRecordOf } from '../startup/volume-data-ownership.ts';
-import { wait } from '../wait-decisions.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
 export function waitForRecovery(view: MemberView): Decision | undefined {

@@ -11,10 +11,10 @@ import { memberNameOf } from '../../../model/member-names-and-urls.ts';
 import type { DiscardedCopy } from '../../../model/member-volume-state.ts';
 import type { Sibling } from '../../../model/peer-pod-state.ts';
 import type { Marker } from '../../../model/volume-identity-marker.ts';
+import { wait } from '../build-decisions.ts';
 import { isMarkedAsRemoved, isStillListedLocally } from '../data/removed-member-data.ts';
 import { markerOf, recordOf, restoreRollbackOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
 
 /**
  * Returns the next rollback step for an empty volume, or undefined if it has no valid quarantined copy and the member

@@ -1,13 +1,14 @@
 import type { Decision } from '../../../model/agent-decision.ts';
+import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { FormingRecord, VersionedRecord } from '../../../model/cluster-formation-record.ts';
 import type { EtcdStatus, LocalEtcd } from '../../../model/local-etcd-state.ts';
 import { quorumOf, votersOf } from '../../../model/member.ts';
 import { memberNameOf, ordinalOfMember } from '../../../model/member-names-and-urls.ts';
-import { markLogClean } from '../data/record-wal-free-of-v2-entries.ts';
-import { decideFreeSpace, lacksFreeSpace } from '../disk-space/low-disk-space-protection.ts';
-import { isSpaceExhausted } from '../disk-space/nospace-alarm.ts';
-import { decideSnapshot } from '../disk-space/trigger-snapshot.ts';
+import { wait } from '../build-decisions.ts';
+import { markLogClean } from '../data/wal-with-v2-entries.ts';
+import { decideFreeSpace, decideSnapshot, lacksFreeSpace } from '../disk-space/low-disk-space-protection.ts';
+import { describeLowSpace, isSpaceExhausted } from '../disk-space/nospace-alarm.ts';
 import { decidePeerUrl } from '../membership/correct-peer-url.ts';
 import { decidePromotion } from '../membership/promotion.ts';
 import { mayBeMigrating } from '../migration/join-source.ts';
@@ -16,9 +17,8 @@ import { decideCutover } from '../migration/retire-source.ts';
 import { defragBeforeReady } from '../startup/defrag-at-start.ts';
 import { isSeedOf, markerOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
 import { QUARANTINE_KEEP, TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
 import { decideHousekeeping } from './leader-maintenance-tasks.ts';
-import { settled } from './no-action-needed.ts';
+import { describeLateHeartbeats, describeSlowDisk } from './move-slow-leader.ts';
 
 /** Returns the decision while etcd is running: seal the formation record, promote the learner, or serve. */
 export function decideRunning(view: MemberView, etcd: Extract<LocalEtcd, { kind: 'running' }>): Decision {
@@ -201,4 +201,31 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
   }
   const housekeeping = status.leaderId === status.memberId ? decideHousekeeping(view, status) : undefined;
   return housekeeping ?? correction ?? markLogClean(view, status) ?? settled(view, status);
+}
+
+/**
+ * Returns the decision for a serving member that needs no action. It includes an early warning if a problem is
+ * developing.
+ */
+export function settled(view: MemberView, status: EtcdStatus): Decision {
+  const role =
+    status.leaderId === status.memberId
+      ? 'Serving as leader.'
+      : `Serving as voter; the leader is ${status.leaderId}.`;
+  const [reason, warning] = warningOf(view, status) ?? ['Serving', ''];
+  return { kind: 'settled', stage: 'serving', reason, message: `${role} ${warning}`.trimEnd() };
+}
+
+function warningOf(view: MemberView, status: EtcdStatus): readonly [Reason, string] | undefined {
+  const warnings: readonly (readonly [Reason, string | undefined])[] = [
+    ['SpaceLow', describeLowSpace(view, status)],
+    ['DiskSlow', describeSlowDisk(view)],
+    ['HeartbeatsLate', describeLateHeartbeats(view)],
+  ];
+  for (const [reason, warning] of warnings) {
+    if (warning !== undefined) {
+      return [reason, warning];
+    }
+  }
+  return undefined;
 }

@@ -2,17 +2,15 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import { type Intent, isLocalEtcdLeader, type MemberView } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { isStarted, learnersOf } from '../../../model/member.ts';
-import type { PeerContact } from '../../../model/member-list-query-result.ts';
+import type { PeerContact, Quorum } from '../../../model/member-list-query-result.ts';
 import { ordinalListed } from '../../../model/member-names-and-urls.ts';
+import { removeMember, wait } from '../build-decisions.ts';
 import { compareHashes, resolveCorruptAlarm } from '../data/inconsistent-data.ts';
 import { decideSpaceAlarm, disarmSpaceAlarm } from '../disk-space/nospace-alarm.ts';
-import { findQuorum, type Quorum } from '../membership/find-quorum-and-leader.ts';
-import { removeMember } from '../membership/remove-member.ts';
+import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { recordOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
-import { moveLeaderToHealthierNode } from './move-leader-on-late-heartbeats.ts';
-import { moveLeaderToFasterDisk } from './move-leader-on-slow-disk.ts';
+import { moveLeaderToFasterDisk, moveLeaderToHealthierNode } from './move-slow-leader.ts';
 
 /**
  * Returns the next maintenance action, or undefined if there is none. Only the leader's agent does this, one action at

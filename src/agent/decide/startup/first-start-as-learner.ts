@@ -1,13 +1,12 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import { type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
 import { type FormedRecord, tokenOf } from '../../../model/cluster-formation-record.ts';
-import type { ContactedMember } from '../../../model/member-list-query-result.ts';
+import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
 import { memberNameOf, ordinalOfPeerUrl } from '../../../model/member-names-and-urls.ts';
 import { hasSourceMark } from '../../../model/migration/source-members.ts';
-import type { Quorum } from '../membership/find-quorum-and-leader.ts';
+import { wait } from '../build-decisions.ts';
 import { maySiblingRegister, waitForListChange } from '../membership/wait-for-member-list-change.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
 
 /**
  * Starts etcd as the registered learner `self` when no listed peer would block the start. Each peer URL must resolve,

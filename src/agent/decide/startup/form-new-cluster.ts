@@ -1,12 +1,17 @@
 import type { Decision } from '../../../model/agent-decision.ts';
-import { type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
-import { type FormingRecord, tokenOf, type UnformedRecord } from '../../../model/cluster-formation-record.ts';
+import { type MemberView, type Self, waitedMs } from '../../../model/agent-observed-state.ts';
+import {
+  FORM_WITHOUT_KEY,
+  type FormingRecord,
+  tokenOf,
+  type UnformedRecord,
+} from '../../../model/cluster-formation-record.ts';
 import { memberNameOf } from '../../../model/member-names-and-urls.ts';
+import type { Sibling } from '../../../model/peer-pod-state.ts';
 import type { Marker } from '../../../model/volume-identity-marker.ts';
+import { wait } from '../build-decisions.ts';
 import { waitForRestoreSpace } from '../restore/check-restore-disk-space.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
-import { isLeftOut, waitForVolumes } from './confirm-all-volumes-empty.ts';
 import { isSeedOf, versionedRecordOf } from './volume-data-ownership.ts';
 
 /** Returns the decision for an empty volume if the record shows that the cluster was never formed. */
@@ -168,4 +173,47 @@ function claimSeed(
       seed: { ordinal: view.self.ordinal, podUid: view.self.podUid, volumeId: marker.volumeId, attempt },
     },
   };
+}
+
+// Prevents a new cluster from replacing data that a volume may hold. A late Pod or an unresponsive agent proves
+// nothing. Each desired member must report that its volume is empty, unless the user allows the cluster to form without
+// that member.
+
+/** Returns a wait for the members that have not reported an empty volume, or undefined if there are none. */
+function waitForVolumes(view: MemberView, record: UnformedRecord): Decision | undefined {
+  // Discarding the data on the volumes also covers members that do not respond.
+  const unconfirmed = record.discarding === true ? [] : unconfirmedMembers(view);
+  const volumes = unconfirmed.length === 1 ? 'its volume is' : 'their volumes are';
+  return unconfirmed.length === 0
+    ? undefined
+    : wait(
+        'forming',
+        'VolumeUnheard',
+        `Waiting for ${unconfirmed.join(', ')} to confirm that ${volumes} empty before creating the cluster. A volume could hold data of an earlier cluster. If this wait continues, find out why those Pods are not running. If you do not need any data that their volumes may hold, run \`${commandFor(view.self, unconfirmed)}\`.`,
+      );
+}
+
+/** Returns whether the user allows the cluster to form without a report from the member with this ordinal. */
+function isLeftOut(view: MemberView, ordinal: number): boolean {
+  const { formWithout = [] } = versionedRecordOf(view) ?? {};
+  return formWithout.includes(memberNameOf(view.self.names, ordinal));
+}
+
+function unconfirmedMembers(view: MemberView): readonly string[] {
+  const desiredSize = view.intent.known ? view.intent.value.replicas : 0;
+  return Array.from({ length: desiredSize }, (_, ordinal) => ordinal)
+    .filter((ordinal) => ordinal !== view.self.ordinal && !isLeftOut(view, ordinal))
+    .filter((ordinal) => !view.siblings.some((sibling) => sibling.ordinal === ordinal && isEmpty(sibling)))
+    .map((ordinal) => memberNameOf(view.self.names, ordinal));
+}
+
+function isEmpty({ agent }: Sibling): boolean {
+  return agent.kind === 'answers' && agent.isEmpty;
+}
+
+function commandFor({ names, formCommand }: Self, members: readonly string[]): string {
+  const patch = JSON.stringify({ data: { [FORM_WITHOUT_KEY]: members.join(' ') } });
+  return formCommand === undefined
+    ? `kubectl --namespace ${names.namespace} patch configmap ${names.cluster}-formation --type=merge --patch '${patch}'`
+    : `${formCommand} ${members.join(' ')}`;
 }

@@ -3,7 +3,7 @@ import { type MemberView, waitedMs } from '../../../model/agent-observed-state.t
 import type { FormedRecord } from '../../../model/cluster-formation-record.ts';
 import { parseEtcdVersion } from '../../../model/etcd-version.ts';
 import { learnersOf, votersOf } from '../../../model/member.ts';
-import type { ContactedMember } from '../../../model/member-list-query-result.ts';
+import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
 import {
   dnsNameOf,
   isListedAs,
@@ -12,12 +12,11 @@ import {
   ordinalOfPeerUrl,
   peerUrlOf,
 } from '../../../model/member-names-and-urls.ts';
-import { chooseVoterForChange } from '../membership/choose-voter-for-request.ts';
-import type { Quorum } from '../membership/find-quorum-and-leader.ts';
+import { wait } from '../build-decisions.ts';
+import { chooseVoterForChange } from '../membership/find-quorum-and-leader.ts';
 import { waitForFirstStarts } from '../membership/wait-for-member-list-change.ts';
 import { waitForMigrationTurn } from '../migration/join-source.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
 
 /** Registers this member as a learner when that cannot block other members or conflict with their changes. */
 export function decideRegistration(view: MemberView, record: FormedRecord, quorum: Quorum): Decision {

@@ -6,7 +6,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { memberNameOf, ORDINAL_MAX, ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import type { Marker } from '../../../model/volume-identity-marker.ts';
-import { wait } from '../wait-decisions.ts';
+import { wait } from '../build-decisions.ts';
 import { versionedRecordOf } from './volume-data-ownership.ts';
 
 /** Returns whether all copies of the data may be lost. The agent then queries every possible Pod. */

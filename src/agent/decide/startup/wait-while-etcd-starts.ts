@@ -1,8 +1,8 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { LocalEtcd } from '../../../model/local-etcd-state.ts';
+import { wait } from '../build-decisions.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { wait } from '../wait-decisions.ts';
 import { markerOf } from './volume-data-ownership.ts';
 
 /** Returns the decision while etcd is starting. The agent always waits; only the reason differs. */

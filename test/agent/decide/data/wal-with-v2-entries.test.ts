@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { needsCleanLogMark } from '../../../../src/agent/decide/data/record-wal-free-of-v2-entries.ts';
-import { needsLogScan } from '../../../../src/agent/decide/data/wal-with-v2-entries.ts';
+import { needsCleanLogMark, needsLogScan } from '../../../../src/agent/decide/data/wal-with-v2-entries.ts';
 import { decide } from '../../../../src/agent/decide/decide.ts';
 import { planObservation } from '../../../../src/agent/decide/plan-next-queries.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';

@@ -1,12 +1,48 @@
+/** Caches the facts that the agent reads from the WAL, because each read is expensive. */
+
 import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
 import type { MemberView } from '../../model/agent-observed-state.ts';
+import type { LogEnd } from '../../model/last-wal-entry.ts';
 import { phaseOf } from '../../model/local-etcd-state.ts';
 import { peerUrlOf } from '../../model/member-names-and-urls.ts';
 import type { LogTail } from '../../model/wal-v2-entry-scan-result.ts';
 import type { Clock } from '../../runtime/clock.ts';
-import { needsCleanLogMark } from '../decide/data/record-wal-free-of-v2-entries.ts';
-import { needsLogScan } from '../decide/data/wal-with-v2-entries.ts';
+import { needsCleanLogMark, needsLogScan } from '../decide/data/wal-with-v2-entries.ts';
+import { needsLogEnd } from '../decide/restore/keep-etcd-stopped-for-recovery.ts';
+
+type WalEndMonitorDeps = { readonly volume: VolumeStore; readonly clock: Clock };
+
+/**
+ * Without a leader, the WAL only grows briefly, by entries that the last leader sent. A read may cover 64 MB on disk.
+ */
+const LAST_ENTRY_REFRESH_MS = 15_000;
+
+/** Reads the last WAL entry if a decision depends on it, and caches the result between observations. */
+export class WalEndMonitor {
+  readonly #deps: WalEndMonitorDeps;
+  #cached: { readonly end: LogEnd; readonly key: string; readonly readAtMs: number } | undefined;
+
+  constructor(deps: WalEndMonitorDeps) {
+    this.#deps = deps;
+  }
+
+  async observe(view: MemberView, signal: AbortSignal): Promise<Pick<MemberView, 'logEnd'>> {
+    if (!needsLogEnd(view)) {
+      this.#cached = undefined;
+      return {};
+    }
+    const { clock, volume } = this.#deps;
+    const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+    const place = wal?.kind === 'present' ? wal.place : undefined;
+    // The rollback of a restore replaces the data while etcd stays stopped.
+    const key = `${phaseOf(view.etcd)} ${wal?.kind === 'present' ? wal.memberId : ''}`;
+    if (this.#cached?.key !== key || clock.nowMs() - this.#cached.readAtMs >= LAST_ENTRY_REFRESH_MS) {
+      this.#cached = { end: await volume.readLastEntry(signal, place), key, readAtMs: clock.nowMs() };
+    }
+    return { logEnd: this.#cached.end };
+  }
+}
 
 type WalMonitorDeps = {
   readonly volume: VolumeStore;
@@ -15,7 +51,7 @@ type WalMonitorDeps = {
 };
 
 /** While etcd runs, only a snapshot clears old entries from the WAL, and the next snapshot may be hours away. */
-const REFRESH_MS = 60_000;
+const V2_SCAN_REFRESH_MS = 60_000;
 
 type WalFacts = Pick<MemberView, 'log' | 'clusterMinor'>;
 
@@ -55,7 +91,7 @@ export class WalMonitor {
   async #observeWhileRunning(view: MemberView, signal: AbortSignal): Promise<WalFacts> {
     const { minor } = view.self.etcdVersion;
     const before = this.#cachedFor(view);
-    if (before !== undefined && this.#deps.clock.nowMs() - before.readAtMs < REFRESH_MS) {
+    if (before !== undefined && this.#deps.clock.nowMs() - before.readAtMs < V2_SCAN_REFRESH_MS) {
       return before.finding;
     }
     const { names, ordinal } = view.self;

@@ -1,8 +1,33 @@
+/** What a member does after its removal from the cluster: it records that, and waits for etcd to exit. */
+
+import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
 import { isAlive } from '../../model/local-etcd-state.ts';
+import type { EtcdId } from '../../model/member.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import type { AgentConfig } from '../config.ts';
 import type { LeaveVerdict } from '../decide/leave/prestop-decision-types.ts';
 import type { LocalEtcdProbe } from '../observe/local-etcd-probe.ts';
+
+/**
+ * Returns a function that records in the volume marker that a member was removed from the cluster. Call it only after a
+ * quorum has confirmed the removal, because the next start trusts the marker. `onWritten` is called after a write.
+ * @throws {VolumeUnwritableError}
+ */
+export function createRemovalRecorder(
+  volume: VolumeStore,
+  onWritten: () => void,
+  signal: AbortSignal,
+): (memberId: EtcdId) => Promise<void> {
+  return async (memberId) => {
+    const found = await volume.read(signal);
+    if (found.kind !== 'readable' || found.marker.kind !== 'present') {
+      return;
+    }
+    const { volumeId: _volumeId, ...fields } = found.marker.marker;
+    await volume.writeMarker({ ...fields, removedMember: memberId });
+    onWritten();
+  };
+}
 
 type WaitForExitDeps = {
   readonly clock: Clock;
