@@ -20,7 +20,7 @@ export type KubeConfigSource = { readonly context?: string } & (
 );
 
 /** An entry as it is written, and the directory to which its paths are relative. */
-export type Entry = { readonly directory: string; readonly fields: Readonly<Record<string, unknown>> };
+type Entry = { readonly directory: string; readonly fields: Readonly<Record<string, unknown>> };
 
 export type Context = {
   readonly name: string;
