@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import * as v from 'valibot';
+import { readLockFile } from './lock-file.ts';
 
 /** npm only reads one file, but starts slowly on a loaded machine. */
 const NPM_TIMEOUT_MS = 60_000;
@@ -22,17 +23,30 @@ export type Bom = v.InferOutput<typeof bomSchema>;
  * @throws Error if npm fails
  */
 export function billOfMaterials(root: string, name: string): Bom {
-  const flags = ['--package-lock-only', '--omit=dev', '--sbom-format=cyclonedx', '--loglevel=error'];
+  const flags = ['--package-lock-only', '--sbom-format=cyclonedx', '--loglevel=error'];
   const text = execFileSync('npm', ['sbom', ...flags], {
     cwd: root,
     encoding: 'utf8',
     timeout: NPM_TIMEOUT_MS,
     maxBuffer: OUTPUT_BYTES_MAX,
   });
-  return withoutVariableFields(
-    withoutSources(v.parse(v.pipe(v.string(), v.parseJson(), bomSchema), text)),
-    name,
-  );
+  const bom = v.parse(v.pipe(v.string(), v.parseJson(), bomSchema), text);
+  return withoutVariableFields(withoutSources(withoutDevelopment(bom, root)), name);
+}
+
+/** npm's `--omit=dev` would also drop a shipped package if a development tool uses it too. */
+function withoutDevelopment(bom: Bom, root: string): Bom {
+  const refsOf = (packages: ReturnType<typeof readLockFile>) =>
+    new Set(packages.map(({ name, version }) => `${name}@${version}`));
+  const all = readLockFile(root);
+  const omitted = refsOf(all).difference(refsOf(all.filter(({ isDevelopment }) => !isDevelopment)));
+  return {
+    ...bom,
+    components: bom.components.filter((component) => !omitted.has(component['bom-ref'])),
+    dependencies: bom.dependencies
+      .filter(({ ref }) => !omitted.has(ref))
+      .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((each) => !omitted.has(each)) })),
+  };
 }
 
 /** Removes the `src` workspace, which npm lists as a package between quorate and its libraries. */
