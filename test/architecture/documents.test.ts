@@ -10,7 +10,13 @@ const PAGES = [...MANUAL, ...globSync(['*.md', 'test/**/*.md', 'manifests/**/*.m
 const INDEX = 'docs/README.md';
 
 /** The old paths of pages that have moved. A redirect page at each path keeps existing links working. */
-const REDIRECTS = ['docs/operations.md', 'docs/errors.md', 'docs/backups.md', 'docs/api.md'];
+const REDIRECTS = [
+  'docs/operations.md',
+  'docs/errors.md',
+  'docs/backups.md',
+  'docs/api.md',
+  'docs/install/standalone.md',
+];
 
 /** The pages that the index must list. ADRs and runbooks are found through their directories. */
 const GUIDES = MANUAL.filter(
@@ -84,8 +90,8 @@ describe('the documentation', () => {
     );
   });
 
-  it('names only source paths that exist', () => {
-    const missing = ['CONTRIBUTING.md', 'test/e2e/README.md', ...MANUAL].flatMap((page) =>
+  it('names only source paths that exist', () => {    const pages = ['CONTRIBUTING.md', 'test/e2e/README.md', 'manifests/standalone/README.md', ...MANUAL];
+    const missing = pages.flatMap((page) =>
       sourcePathsOf(page)
         .filter((path) => globSync(path, { cwd: ROOT }).length === 0)
         .map((path) => `${page} → ${path}`),
