@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:68d70c7e8134fbbdc4cac4080cab76a96b2c0567d5e69edbd765b97c8a4b0dcb
+# Sources: sha256:4b28c30fe6896fd0d895d993f3139eac06f190447663152ea5aa16af3ce03af6
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

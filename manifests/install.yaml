@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:68d70c7e8134fbbdc4cac4080cab76a96b2c0567d5e69edbd765b97c8a4b0dcb
+# Sources: sha256:4b28c30fe6896fd0d895d993f3139eac06f190447663152ea5aa16af3ce03af6
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -2737,9 +2737,9 @@ spec:
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
                     pointInTime:
-                      description: "The time or revision to recover to. With continuous backup, exactly this point is restored.
-                        Otherwise, the newest scheduled backup at or before this point is restored. Not used
-                        with `from: Survivor`."
+                      description: "The time or revision to recover to. With a revision, and with continuous backup, exactly this
+                        point is restored. Otherwise, a time selects the newest backup at or before that time.
+                        Not used with `from: Survivor`."
                       type: object
                       properties:
                         time:
@@ -2762,7 +2762,8 @@ spec:
                         request that was already used: to correct a value that is too high, remove recovery
                         and then add it again"
                 pause:
-                  description: If true, the operator makes no changes to the cluster and only observes it.
+                  description: If true, the operator applies no changes of the spec. It still reports the status and renews
+                    certificates, and the agents still repair members.
                   type: boolean
                   default: false
               default: {}
@@ -5379,9 +5380,9 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         pointInTime:
-                          description: "The time or revision to recover to. With continuous backup, exactly this point is restored.
-                            Otherwise, the newest scheduled backup at or before this point is restored. Not
-                            used with `from: Survivor`."
+                          description: "The time or revision to recover to. With a revision, and with continuous backup, exactly this
+                            point is restored. Otherwise, a time selects the newest backup at or before that
+                            time. Not used with `from: Survivor`."
                           type: object
                           properties:
                             time:
@@ -5399,7 +5400,8 @@ spec:
                           type: string
                           maxLength: 32
                     pause:
-                      description: If true, the operator makes no changes to the cluster and only observes it.
+                      description: If true, the operator applies no changes of the spec. It still reports the status and renews
+                        certificates, and the agents still repair members.
                       type: boolean
                       default: false
                   x-kubernetes-validations:

@@ -30,7 +30,10 @@ cluster.
 
 ## Install from the repository
 
-    helm install etcd-operator manifests/charts/etcd-operator --namespace quorate-system --create-namespace
+[Build and push the image](${DOCS}/install/installation.md#build-the-image), and run:
+
+    helm install etcd-operator manifests/charts/etcd-operator --namespace quorate-system --create-namespace \\
+      --set image.repository=registry.example/quorate
 
 To install without Helm, apply \`manifests/install.yaml\`, which is this chart rendered with its default values. On Kubernetes 1.30
 and later, also apply \`manifests/admission.yaml\`.
@@ -55,7 +58,8 @@ ValidatingAdmissionPolicies, and no other cluster-scoped objects unless you enab
 a cluster administrator installs them once, and you pass \`--skip-crds\` to Helm:
 
     kubectl apply --server-side -f manifests/crd/
-    helm install etcd-operator manifests/charts/etcd-operator --namespace my-team --skip-crds --set 'namespaces={my-team}'
+    helm install etcd-operator manifests/charts/etcd-operator --namespace my-team --skip-crds \\
+      --set image.repository=registry.example/quorate --set 'namespaces={my-team}'
 
 Two releases must never manage the same namespace, because their operators would overwrite each other's changes. A release that
 manages all namespaces must therefore be the only release. Releases that manage different namespaces can be installed in the same
@@ -72,8 +76,9 @@ the API calls that the operator makes. See also the [security model](${DOCS}/con
 - The operator reads, creates and updates the objects of each cluster. The objects that it deletes include StatefulSets,
   NetworkPolicies, outdated Pods, and the empty EtcdCluster of a failed restore.
 - The operator deletes the PVC of a member that was removed by a scale-down if \`retentionPolicy.whenScaled\` is \`Delete\`. It also
-  deletes PVCs that were never bound when you correct the storage settings, and PVCs of local volumes on nodes that you have declared
-  lost. To detect lost nodes, an operator that manages all namespaces can read Nodes and PersistentVolumes.
+  deletes PVCs that were never bound when you correct the storage settings, PVCs that \`storage.updateStrategy: Replace\` replaces, and
+  PVCs of local volumes on nodes that you have declared lost. To detect lost nodes, an operator that manages all namespaces can read
+  Nodes and PersistentVolumes.
 - With \`admission.webhook.enabled\`, the operator can also read and update one Secret and read one ConfigMap in its own namespace, and
   patch its own ValidatingWebhookConfiguration. These permissions are restricted by name.
 

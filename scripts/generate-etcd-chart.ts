@@ -18,6 +18,8 @@ This Helm chart runs a self-organizing etcd cluster in one namespace, without an
 dependency of other charts. See [Run etcd with Helm](../../../docs/install/etcd-chart.md) and
 [Switch from the Bitnami chart](../../../docs/how-to/switch-from-bitnami.md).
 
+**By default, the root password and all data cross the network unencrypted.** To encrypt them, set \`tls.enabled\` when you install.
+
 ## How values are read
 
 - Each value of Bitnami's charts 6 to 12 is [honored](#values), [without effect](#values-without-effect) or [refused](#refused-values). One

@@ -1922,9 +1922,9 @@ spec:
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                           maxLength: 253
                         pointInTime:
-                          description: "The time or revision to recover to. With continuous backup, exactly this point is restored.
-                            Otherwise, the newest scheduled backup at or before this point is restored. Not
-                            used with `from: Survivor`."
+                          description: "The time or revision to recover to. With a revision, and with continuous backup, exactly this
+                            point is restored. Otherwise, a time selects the newest backup at or before that
+                            time. Not used with `from: Survivor`."
                           type: object
                           properties:
                             time:
@@ -1942,7 +1942,8 @@ spec:
                           type: string
                           maxLength: 32
                     pause:
-                      description: If true, the operator makes no changes to the cluster and only observes it.
+                      description: If true, the operator applies no changes of the spec. It still reports the status and renews
+                        certificates, and the agents still repair members.
                       type: boolean
                       default: false
                   x-kubernetes-validations:

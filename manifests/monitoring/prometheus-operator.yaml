@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:68d70c7e8134fbbdc4cac4080cab76a96b2c0567d5e69edbd765b97c8a4b0dcb
+# Sources: sha256:4b28c30fe6896fd0d895d993f3139eac06f190447663152ea5aa16af3ce03af6
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

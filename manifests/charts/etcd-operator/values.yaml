@@ -5,10 +5,10 @@
 # operators must never manage the same namespace.
 namespaces: []
 
-# The namespaces in which the operator can manage Secrets, which clusters with `security.tls` require. They
-# must already exist, and the chart creates a RoleBinding in each. Ignored if `namespaces` is set, because the
-# operator can then manage Secrets in all of those namespaces. To allow another namespace later, run the
-# command in the cluster's TLSReady condition.
+# The namespaces in which the operator can manage Secrets, which clusters with TLS, authentication or a
+# connection Secret require. They must already exist, and the chart creates a RoleBinding in each. Ignored if
+# `namespaces` is set, because the operator can then manage Secrets in all of those namespaces. To allow
+# another namespace later, run the command in the cluster's TLSReady condition.
 certificateNamespaces: []
 
 # The number of operator Pods. One is active, and the others wait for the leader election Lease. etcd clusters
@@ -54,7 +54,7 @@ workers: 8
 logLevel: info
 
 # Node.js flags for the operator. The default limits the young generation of the heap to 1 MiB. Together with
-# the default `env`, this reduces resident memory from 100 MB to 81 MB with five clusters.
+# the default `env`, this reduces resident memory.
 nodeFlags:
   - --max-semi-space-size=1
 

@@ -96,7 +96,7 @@ skipHealthChecks: false
 auth:
   # The root user. The chart leaves other users and roles alone.
   rbac:
-    # Whether to enable authentication.
+    # Whether to enable authentication. Without `tls.enabled`, clients send the password unencrypted.
     create: true
     # If false, the chart refuses to run without authentication.
     allowNoneAuthentication: true
@@ -165,7 +165,8 @@ usePasswordFiles: true
 
 # Mutual TLS for clients and members. Only `extraSANs` can change after the installation.
 tls:
-  # Whether to use TLS. By default, the chart generates a CA and certificates that are valid for ten years.
+  # Whether to use TLS, which cannot change after the installation. By default, the chart generates a CA and
+  # certificates that are valid for ten years.
   enabled: false
   # A Secret with the server certificate (`tls.crt`, `tls.key` and `ca.crt`). It must be valid for
   # `*.NAME-headless.NAMESPACE.svc.DOMAIN`.
@@ -332,7 +333,7 @@ clusterDomain: cluster.local
 
 # The ports of etcd.
 containerPorts:
-  # The client port. It cannot change after the installation.
+  # The client port. It can change only while no member runs.
   client: 2379
   # The peer port. It cannot change after the installation.
   peer: 2380

@@ -13,7 +13,7 @@ export const NETWORK_VALUES: Rows = {
     format: ['^[-a-z0-9]+(\\.[-a-z0-9]+)*$', 'a DNS domain, such as cluster.local'],
   }),
   containerPorts: section('The ports of etcd.', {
-    client: value(PORTS.client, 'The client port. It cannot change after the installation.', PORT),
+    client: value(PORTS.client, 'The client port. It can change only while no member runs.', PORT),
     peer: value(PORTS.peer, 'The peer port. It cannot change after the installation.', PORT),
     metrics: value(
       SEPARATE_METRICS_PORT,

@@ -41,7 +41,11 @@ function bitnamiTls(port: string): Row {
 export const SECURITY_VALUES: Rows = {
   auth: section('etcd authentication.', {
     rbac: section('The root user. The chart leaves other users and roles alone.', {
-      create: value(true, 'Whether to enable authentication.', NULLABLE),
+      create: value(
+        true,
+        'Whether to enable authentication. Without `tls.enabled`, clients send the password unencrypted.',
+        NULLABLE,
+      ),
       enabled: optional('boolean', 'If true, enables authentication even if `create` is false.'),
       allowNoneAuthentication: value(true, 'If false, the chart refuses to run without authentication.'),
       rootPassword: value(
@@ -93,7 +97,7 @@ export const SECURITY_VALUES: Rows = {
     {
       enabled: value(
         false,
-        'Whether to use TLS. By default, the chart generates a CA and certificates that are valid for ten years.',
+        'Whether to use TLS, which cannot change after the installation. By default, the chart generates a CA and certificates that are valid for ten years.',
       ),
       existingSecret: value(
         '',

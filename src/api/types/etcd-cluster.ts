@@ -139,7 +139,8 @@ export interface EtcdClusterSpec {
   /** Requests a recovery from quorum loss. The operator never starts such a recovery automatically. */
   readonly recovery?: RecoverySpec;
   /**
-   * If true, the operator makes no changes to the cluster and only observes it.
+   * If true, the operator applies no changes of the spec. It still reports the status and renews certificates, and the
+   * agents still repair members.
    * @default false
    */
   readonly pause?: boolean;
@@ -224,8 +225,8 @@ export interface RecoverySpec {
    */
   readonly backupName?: SubdomainName;
   /**
-   * The time or revision to recover to. With continuous backup, exactly this point is restored. Otherwise, the newest
-   * scheduled backup at or before this point is restored. Not used with `from: Survivor`.
+   * The time or revision to recover to. With a revision, and with continuous backup, exactly this point is restored.
+   * Otherwise, a time selects the newest backup at or before that time. Not used with `from: Survivor`.
    */
   readonly pointInTime?: PointInTime;
   /**

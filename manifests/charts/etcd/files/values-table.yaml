@@ -323,7 +323,7 @@ rows:
         rows:
           create:
             kind: "honored"
-            description: "Whether to enable authentication."
+            description: "Whether to enable authentication. Without `tls.enabled`, clients send the password unencrypted."
             type: "boolean"
             default: true
             isNullable: true
@@ -516,7 +516,7 @@ rows:
     rows:
       enabled:
         kind: "honored"
-        description: "Whether to use TLS. By default, the chart generates a CA and certificates that are valid for ten years."
+        description: "Whether to use TLS, which cannot change after the installation. By default, the chart generates a CA and certificates that are valid for ten years."
         type: "boolean"
         default: false
       existingSecret:
@@ -1118,7 +1118,7 @@ rows:
     rows:
       client:
         kind: "honored"
-        description: "The client port. It cannot change after the installation."
+        description: "The client port. It can change only while no member runs."
         type: "integer"
         default: 2379
         format:
