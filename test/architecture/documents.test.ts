@@ -90,7 +90,8 @@ describe('the documentation', () => {
     );
   });
 
-  it('names only source paths that exist', () => {    const pages = ['CONTRIBUTING.md', 'test/e2e/README.md', 'manifests/standalone/README.md', ...MANUAL];
+  it('names only source paths that exist', () => {
+    const pages = ['CONTRIBUTING.md', 'test/e2e/README.md', 'manifests/standalone/README.md', ...MANUAL];
     const missing = pages.flatMap((page) =>
       sourcePathsOf(page)
         .filter((path) => globSync(path, { cwd: ROOT }).length === 0)
