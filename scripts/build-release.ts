@@ -13,7 +13,6 @@ import { parseArgs } from 'node:util';
 import { normalizeFileAttributes } from './image/normalize-file-attributes.ts';
 import { checkReleasePreconditions } from './release/preconditions.ts';
 import type { Release } from './release/release.ts';
-import { runTool } from './release/run-tool.ts';
 import { setImageRepository, stageSources } from './release/stage-sources.ts';
 import { writeCharts } from './release/write-chart.ts';
 import { writeChecksums } from './release/write-checksums.ts';
@@ -22,6 +21,7 @@ import { writeManifests } from './release/write-manifests.ts';
 import { writePackage } from './release/write-package.ts';
 import { writePlugin } from './release/write-plugin.ts';
 import { writeSbom } from './release/write-sbom.ts';
+import { runTool } from './run-command.ts';
 import { ensureGoTool } from './tools/ensure-go-tool.ts';
 import { HELM } from './tools/go-tools.ts';
 
@@ -64,7 +64,7 @@ function normalizeEnvironment(): void {
 
 async function build(): Promise<void> {
   const helm = await ensureGoTool(HELM);
-  const lastCommit = await runTool('git', ['log', '-1', '--no-show-signature', '--format=%H %ct'], root);
+  const lastCommit = runTool('git', ['log', '-1', '--no-show-signature', '--format=%H %ct'], root);
   const [commit = '', time = ''] = lastCommit.split(' ');
   const epochSeconds = Number(time);
   await mkdir(join(root, 'dist'), { recursive: true });

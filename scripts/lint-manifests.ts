@@ -40,7 +40,7 @@ async function runKubeconform(sources: readonly ManifestSource[]): Promise<reado
   const unused = [...skippedTypes].filter((type) => !all.some((object) => typeOf(object) === type));
   const lines = unused.map((type) => `kubeconform: the exception for ${type} is unused`);
   for (const source of sources) {
-    const violations = await kubeconform(program, source, schemas, skippedTypes);
+    const violations = kubeconform(program, source, schemas, skippedTypes);
     lines.push(...violations.map((text) => `${source.name}: ${text} (kubeconform)`));
   }
   return lines;
@@ -51,7 +51,7 @@ async function runKubeScore(sources: readonly ManifestSource[]): Promise<readonl
   const used = new Set<KubeScoreException>();
   const lines: string[] = [];
   for (const source of sources) {
-    const findings = await kubeScore(program, source, KUBERNETES_VERSION);
+    const findings = kubeScore(program, source, KUBERNETES_VERSION);
     const remaining = applyKubeScoreExceptions(findings, KUBE_SCORE_EXCEPTIONS, used);
     lines.push(...remaining.map(({ check, text }) => `${source.name}: ${text} (kube-score ${check})`));
   }

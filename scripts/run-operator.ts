@@ -8,8 +8,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { mustRun } from './e2e/run-command.ts';
 import { findRunningOperators } from './e2e/running-operators.ts';
+import { mustRun } from './run-command.ts';
 
 const root = join(import.meta.dirname, '..');
 const program = process.env['KUBECTL'] ?? 'kubectl';

@@ -1,7 +1,7 @@
 /** Removes the operator and the CRDs from the cluster in KUBECONFIG. `FORCE=1` also deletes all etcd clusters. */
 import { join } from 'node:path';
 import { uninstall } from './cluster/uninstall.ts';
-import { runCommand } from './e2e/run-command.ts';
+import { runCommand } from './run-command.ts';
 
 /** A backstop, because kubectl enforces its own timeouts. */
 const KUBECTL_TIMEOUT_MS = 15 * 60_000;

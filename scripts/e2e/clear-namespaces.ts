@@ -1,4 +1,4 @@
-import { runCommand } from './run-command.ts';
+import { runCommand } from '../run-command.ts';
 
 /** A label on every namespace that a run creates. Its value identifies the run. */
 export const RUN_LABEL = 'quorate.test/run';

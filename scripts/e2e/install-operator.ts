@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIST_ADMISSION_RESOURCES, supportsAdmissionPolicies } from '../cluster/admission-policies.ts';
+import { mustRun, runCommand } from '../run-command.ts';
 import type { E2eSettings } from './e2e-settings.ts';
 import { type DeploymentRef, withImage } from './operator-manifest.ts';
-import { mustRun, runCommand } from './run-command.ts';
 import { findRunningOperators } from './running-operators.ts';
 
 const root = join(import.meta.dirname, '..', '..');

@@ -5,13 +5,13 @@ import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../src/model/etcd-ver
 import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { installEtcd } from '../../src/playground/install/find-etcd.ts';
 import { installDeps } from '../../src/playground/install/install-deps.ts';
+import { mustRun } from '../run-command.ts';
 import { ETCD_3_4, ensureEtcd34 } from '../tools/ensure-conda-tool.ts';
 import { ensureGoTool } from '../tools/ensure-go-tool.ts';
 import { folderHash } from '../tools/folder-hash.ts';
 import { VERSITYGW } from '../tools/go-tools.ts';
 import type { E2eSettings } from './e2e-settings.ts';
 import { isOnEveryNode } from './node-images.ts';
-import { mustRun } from './run-command.ts';
 
 /** The default etcd image repository in the API. */
 const ETCD_REPOSITORY = 'quay.io/coreos/etcd';

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
+import { runLinter } from '../run-command.ts';
 import type { KubeScoreException } from './kube-score-exceptions.ts';
 import { type ManifestSource, streamOf } from './manifest-source.ts';
-import { runLinter } from './run-linter.ts';
 
 /** kube-score's grades: 1 is critical, 5 is a warning, 7 is almost OK, and 10 is OK. */
 const PASSING_GRADE = 7;
@@ -29,14 +29,14 @@ const reportSchema = v.nullable(
 );
 
 /** Runs kube-score on the objects of `source`, and returns its findings. */
-export async function kubeScore(
+export function kubeScore(
   program: string,
   source: ManifestSource,
   kubernetesVersion: string,
-): Promise<readonly Finding[]> {
+): readonly Finding[] {
   const minor = kubernetesVersion.split('.').slice(0, 2).join('.');
   const args = ['score', '--kubernetes-version', minor, '--output-format', 'json', '-'];
-  return findingsIn(await runLinter(program, args, streamOf(source)));
+  return findingsIn(runLinter(program, args, streamOf(source)));
 }
 
 /** Returns the findings in a kube-score report (JSON format, version 2). */

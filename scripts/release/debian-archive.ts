@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runTool } from './run-tool.ts';
+import { runTool } from '../run-command.ts';
 
 /**
  * Downloads packages for any architecture from this machine's apt sources, with apt's signature checks. Each entry of
@@ -24,6 +24,6 @@ export async function downloadPackages(
     'APT::Sandbox::User=root',
     'Acquire::Languages=none',
   ].flatMap((setting) => ['-o', setting]);
-  await runTool('apt-get', ['update', '-qq', ...settings], folder);
-  await runTool('apt-get', ['download', '-qq', ...settings, ...packages], folder);
+  runTool('apt-get', ['update', '-qq', ...settings], folder);
+  runTool('apt-get', ['download', '-qq', ...settings, ...packages], folder);
 }

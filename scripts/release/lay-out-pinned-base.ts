@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { layOutFolders } from '../image/base-files.ts';
+import { runTool } from '../run-command.ts';
 import { readLockFile } from '../supply/lock-file.ts';
 import { type Architecture, filesOfPackages, readPins } from './base-packages.ts';
 import { downloadPackages } from './debian-archive.ts';
 import { cachePinnedFile, isPinnedFileCached, pathOfPinned } from './pinned-file.ts';
-import { runTool } from './run-tool.ts';
 
 export type BaseLayout = {
   /** The checkout, whose lock file determines the Node version. */
@@ -22,14 +22,14 @@ export type BaseLayout = {
 export async function layOutPinnedBase({ root, architecture, folder, scratch }: BaseLayout): Promise<void> {
   layOutFolders(folder);
   const node = await nodePackage(root, architecture, scratch);
-  await runTool('tar', ['--extract', '--no-same-owner', `--file=${node}`], scratch);
+  runTool('tar', ['--extract', '--no-same-owner', `--file=${node}`], scratch);
   await copyTo(join(scratch, 'package', 'bin', 'node'), join(folder, 'usr/local/bin/node'));
   await copyTo(join(scratch, 'package', 'LICENSE'), join(folder, 'usr/share/doc/node/copyright'));
 
   const packages = await debianPackages(root, architecture, scratch);
   for (const [name, files] of Object.entries(filesOfPackages(architecture))) {
     const unpacked = join(scratch, name);
-    await runTool('dpkg-deb', ['--extract', packages.get(name) ?? '', unpacked], scratch);
+    runTool('dpkg-deb', ['--extract', packages.get(name) ?? '', unpacked], scratch);
     for (const [from, to] of Object.entries(files)) {
       await copyTo(join(unpacked, from), join(folder, to));
     }
@@ -54,7 +54,7 @@ async function nodePackage(root: string, { node }: Architecture, scratch: string
   }
   const file = { name: `${node}-${locked.version}.tgz`, integrity: locked.integrity };
   if (!(await isPinnedFileCached(file))) {
-    await runTool('npm', ['pack', '--prefer-offline', `${node}@${locked.version}`], scratch);
+    runTool('npm', ['pack', '--prefer-offline', `${node}@${locked.version}`], scratch);
     await cachePinnedFile(file, join(scratch, file.name));
   }
   return pathOfPinned(file);

@@ -5,9 +5,9 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runTool } from '../run-command.ts';
 import { ARCHITECTURES, filesOfPackages, PINS_FILE, type Pin } from './base-packages.ts';
 import { downloadPackages } from './debian-archive.ts';
-import { runTool } from './run-tool.ts';
 
 const pins = await Promise.all(
   ARCHITECTURES.map(async (architecture) => {
@@ -15,7 +15,7 @@ const pins = await Promise.all(
     try {
       await downloadPackages(architecture.name, Object.keys(filesOfPackages(architecture)), folder);
       const files = readdirSync(folder).filter((name) => name.endsWith('.deb'));
-      const found = await Promise.all(files.map((name) => pinOf(join(folder, name))));
+      const found = files.map((name) => pinOf(join(folder, name)));
       return [architecture.name, Object.fromEntries(found)];
     } finally {
       rmSync(folder, { recursive: true, force: true });
@@ -26,8 +26,8 @@ const path = join(import.meta.dirname, '..', '..', PINS_FILE);
 writeFileSync(path, `${JSON.stringify(Object.fromEntries(pins), undefined, 2)}\n`);
 process.stdout.write(`${PINS_FILE}\n`);
 
-async function pinOf(file: string): Promise<readonly [name: string, pin: Pin]> {
-  const fields = await runTool('dpkg-deb', ['--field', file, 'Package', 'Version'], '/');
+function pinOf(file: string): readonly [name: string, pin: Pin] {
+  const fields = runTool('dpkg-deb', ['--field', file, 'Package', 'Version'], '/');
   const [name = '', version = ''] = [...fields.matchAll(/: (.+)$/gm)].map(([, value = '']) => value);
   const sha256 = createHash('sha256').update(readFileSync(file)).digest('hex');
   return [name, { version, sha256 }];

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { runTool } from './run-tool.ts';
+import { runCommand } from '../run-command.ts';
 import { checkReleaseVersion } from './version.ts';
 
 export type ReleaseRequest = {
@@ -65,8 +65,8 @@ function checkPlatform(): string | undefined {
 
 async function checkTools(root: string): Promise<string | undefined> {
   for (const { name, versionPattern, remedy } of TOOLS) {
-    const output = await runTool(name, ['--version'], root).catch(() => '');
-    if (!versionPattern.test(output)) {
+    const { code, stdout } = runCommand([name, '--version'], { cwd: root });
+    if (code !== 0 || !versionPattern.test(stdout)) {
       return `A release needs ${name}, which is missing or is an unsupported version: ${remedy}.`;
     }
   }
@@ -75,8 +75,8 @@ async function checkTools(root: string): Promise<string | undefined> {
 
 /** Returns a message if `root` is not a git repository or has uncommitted changes. */
 export async function checkUncommittedChanges(root: string): Promise<string | undefined> {
-  const status = await runTool('git', ['status', '--porcelain'], root).catch(() => undefined);
-  if (status === undefined) {
+  const { code, stdout: status } = runCommand(['git', 'status', '--porcelain'], { cwd: root });
+  if (code !== 0) {
     return `A release is built from a commit, but ${root} is not a git repository. Run this command in a clone.`;
   }
   const [first, ...others] = status.split('\n').filter((line) => line !== '');

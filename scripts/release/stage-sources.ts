@@ -2,7 +2,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CHART } from '../generate-chart.ts';
 import { ETCD_CHART } from '../generate-etcd-chart.ts';
-import { runTool } from './run-tool.ts';
+import { runTool } from '../run-command.ts';
 
 /** Exports files exactly as they are in the repository, regardless of the user's git configuration. */
 const AS_COMMITTED = ['-c', 'core.autocrlf=false', '-c', 'core.eol=lf', '-c', 'tar.umask=022'];
@@ -15,14 +15,14 @@ const BUILD_SCRIPTS = ['scripts/bundle.ts', 'scripts/build-api-types.ts'];
 export async function stageSources(root: string, folder: string, version: string): Promise<void> {
   await mkdir(folder, { recursive: true });
   const archive = join(folder, 'sources.tar');
-  await runTool('git', [...AS_COMMITTED, 'archive', `--output=${archive}`, 'HEAD'], root);
-  await runTool('tar', ['--extract', '--no-same-owner', `--file=${archive}`], folder);
+  runTool('git', [...AS_COMMITTED, 'archive', `--output=${archive}`, 'HEAD'], root);
+  runTool('tar', ['--extract', '--no-same-owner', `--file=${archive}`], folder);
   await rm(archive);
   // node_modules is about 500 MB and is not modified here, so hard-link it, which takes a second.
-  await runTool('cp', ['--archive', '--link', join(root, 'node_modules'), folder], root);
+  runTool('cp', ['--archive', '--link', join(root, 'node_modules'), folder], root);
   await setVersion(folder, version);
   for (const script of BUILD_SCRIPTS) {
-    await runTool(process.execPath, [join(folder, script)], folder);
+    runTool(process.execPath, [join(folder, script)], folder);
   }
 }
 

@@ -6,7 +6,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { PassThrough, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { runTool } from './run-tool.ts';
+import { runTool } from '../run-command.ts';
 
 /** Makes the archive independent of the current user and of the file order on disk. */
 const REPRODUCIBLE_FLAGS = ['--format=ustar', '--sort=name', '--owner=0', '--group=0', '--numeric-owner'];
@@ -73,6 +73,6 @@ function createHashingStream(hash: Hash): Transform {
 /** Unpacks an archive from another tool into `folder`, which must not exist, and returns `folder`. */
 export async function unpackArchive(file: string, folder: string): Promise<string> {
   await mkdir(folder);
-  await runTool('tar', ['--extract', '--no-same-owner', '--no-same-permissions', `--file=${file}`], folder);
+  runTool('tar', ['--extract', '--no-same-owner', '--no-same-permissions', `--file=${file}`], folder);
   return folder;
 }

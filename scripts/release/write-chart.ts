@@ -2,8 +2,8 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { CHART } from '../generate-chart.ts';
 import { ETCD_CHART } from '../generate-etcd-chart.ts';
+import { runTool } from '../run-command.ts';
 import type { Release } from './release.ts';
-import { runTool } from './run-tool.ts';
 import { unpackArchive, writeArchive } from './write-archive.ts';
 
 /** Writes the chart archives, and the index that makes the release directory a Helm repository. */
@@ -14,13 +14,13 @@ export async function writeCharts(release: Release): Promise<void> {
   await mkdir(repository);
   for (const chart of [CHART, ETCD_CHART]) {
     const name = `${basename(chart)}-${version}.tgz`;
-    await runTool(helm, ['package', join(root, chart), '--destination', packed], root);
+    runTool(helm, ['package', join(root, chart), '--destination', packed], root);
     // Repack the chart, because Helm sets the file timestamps to the current time.
     const unpacked = await unpackArchive(join(packed, name), join(scratch, `${name}-files`));
     await writeArchive({ folder: unpacked, file: join(repository, name), epochSeconds, isCompressed: true });
     await writeFile(join(folder, name), await readFile(join(repository, name)));
   }
-  await runTool(helm, ['repo', 'index', repository], root);
+  runTool(helm, ['repo', 'index', repository], root);
   const index = await readFile(join(repository, 'index.yaml'), 'utf8');
   await writeFile(join(folder, 'index.yaml'), withFixedTimestamps(index, release.created));
 }

@@ -1,12 +1,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { runTool } from '../run-command.ts';
 import type { Release } from './release.ts';
-import { runTool } from './run-tool.ts';
 import { unpackArchive, writeArchive } from './write-archive.ts';
 
 /** Writes the npm package with the programs that run on the user's machine. */
 export async function writePackage({ root, folder, scratch, version, epochSeconds }: Release): Promise<void> {
-  await runTool('npm', ['pack', '--ignore-scripts', '--pack-destination', scratch], root);
+  runTool('npm', ['pack', '--ignore-scripts', '--pack-destination', scratch], root);
   const name = `quorate-${version}.tgz`;
   // Repack the package, because npm uses this machine's file modes and zlib.
   const unpacked = await unpackArchive(join(scratch, name), join(scratch, 'npm-package'));

@@ -1,12 +1,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { runTool } from '../run-command.ts';
 import { type Pin, readPins } from './base-packages.ts';
 import type { Release } from './release.ts';
-import { runTool } from './run-tool.ts';
 
 /** Writes the SBOM, which lists the third-party npm packages and the Debian packages in the base of the image. */
 export async function writeSbom({ root, folder }: Release): Promise<void> {
-  await runTool(process.execPath, [join(root, 'scripts', 'build-sbom.ts'), folder], root);
+  runTool(process.execPath, [join(root, 'scripts', 'build-sbom.ts'), folder], root);
   const path = join(folder, 'sbom.cdx.json');
   const sbom = JSON.parse(await readFile(path, 'utf8'));
   const base = Object.entries(readPins(root)).flatMap(([architecture, pins]) =>

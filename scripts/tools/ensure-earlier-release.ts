@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mustRun } from '../e2e/run-command.ts';
+import { mustRun } from '../run-command.ts';
 import { cacheDirectoryOf } from './cache-directory.ts';
 import { assertPrepared } from './prepared-tools.ts';
 
