@@ -1,6 +1,7 @@
 import type { Failure, Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
-import { isLiveObject, type KubeObject, type LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { RecordClient } from '../../../../src/adapters/kube/object-client-interface.ts';
+import { ObjectStore } from '../../../simulation/operator/object-store.ts';
 
 /** How the fake responds. */
 export type FakeMode =
@@ -13,29 +14,18 @@ export type FakeMode =
   | 'lost-response'
   | 'lost-response-once';
 
-/** An in-memory `RecordClient` that behaves like the API server. `kube-client.test.ts` runs the same contract. */
+/** A `RecordClient` over the model of the API server, with faults. `kube-client.test.ts` runs the same contract. */
 export type FakeRecords = RecordClient & {
   mode: FakeMode;
   /** Every call, such as `update ns/name`. */
   readonly calls: string[];
   readonly get: (name: string) => LiveObject | undefined;
-  /** Replaces or deletes an object directly, like `kubectl edit` or `kubectl delete`. */
+  /** Replaces or deletes an object directly, like `kubectl replace` or `kubectl delete`. The default kind is Secret. */
   readonly put: (name: string, object: LiveObject | undefined) => void;
 };
 
 export function fakeRecords(): FakeRecords {
-  const objects = new Map<string, LiveObject>();
-  let version = 0;
-  const store = (name: string, object: KubeObject, uid: string): Outcome<LiveObject> => {
-    version += 1;
-    const metadata = { ...object.metadata, uid, resourceVersion: String(version) };
-    const stored = structuredClone({ ...object, metadata });
-    if (!isLiveObject(stored)) {
-      return { kind: 'refused', status: 422, reason: 'Invalid', message: 'no object' };
-    }
-    objects.set(name, stored);
-    return { kind: 'done', value: stored };
-  };
+  const store = new ObjectStore(() => 0);
   const call = async (
     what: string,
     name: string,
@@ -65,44 +55,29 @@ export function fakeRecords(): FakeRecords {
   const fake: FakeRecords = {
     mode: 'healthy',
     calls: [],
-    get: (name) => objects.get(name),
+    get: (name) => store.all().find(({ metadata }) => metadata.name === name),
     put: (name, object) => {
-      if (object === undefined) {
-        objects.delete(name);
-      } else {
-        store(name, object, object.metadata.uid);
+      store.purge(fake.get(name)?.kind ?? '', name);
+      if (object !== undefined) {
+        store.create(
+          { kind: 'Secret', ...object, metadata: { ...object.metadata, name } },
+          object.metadata.uid,
+        );
       }
     },
-    read: (_, { name }, signal) =>
-      call('read', name, signal, () => {
-        const object = objects.get(name);
-        return object === undefined ? notFound(name) : { kind: 'done', value: structuredClone(object) };
-      }),
-    create: (_, object, signal) => {
-      const { name } = object.metadata;
-      return call('create', name, signal, () =>
-        objects.has(name)
-          ? { kind: 'conflict', reason: 'AlreadyExists', message: `"${name}" already exists` }
-          : store(name, object, `uid-${version + 1}`),
-      );
-    },
-    update: (_, object, signal) => {
+    read: ({ kind }, { name }, signal) =>
+      call('read', name, signal, () => structuredClone(store.read(kind, name))),
+    create: ({ kind }, object, signal) =>
+      call('create', object.metadata.name, signal, () => store.create({ ...object, kind })),
+    update: ({ kind }, object, signal) => {
       const { name, resourceVersion } = object.metadata;
-      return call('update', name, signal, () => {
-        const current = objects.get(name);
-        if (current === undefined) {
-          // An update can create a Lease or an Event (registry strategies, `AllowCreateOnUpdate`).
-          return resourceVersion === undefined ? store(name, object, `uid-${version + 1}`) : notFound(name);
-        }
-        return resourceVersion !== undefined && resourceVersion !== current.metadata.resourceVersion
-          ? { kind: 'conflict', reason: 'Conflict', message: 'the object has been modified' }
-          : store(name, object, current.metadata.uid);
-      });
+      // An update can create a Lease or an Event (registry strategies, `AllowCreateOnUpdate`).
+      return call('update', name, signal, () =>
+        resourceVersion === undefined && store.get(kind, name) === undefined
+          ? store.create({ ...object, kind })
+          : store.update({ ...object, kind }),
+      );
     },
   };
   return fake;
-}
-
-function notFound(name: string): Failure {
-  return { kind: 'not-found', message: `"${name}" not found` };
 }
