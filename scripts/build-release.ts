@@ -37,7 +37,7 @@ const { values } = parseArgs({
 const { version, repository } = values;
 const folder = resolve(values.folder || join(root, 'dist', 'release', version));
 
-const problem = await checkReleasePreconditions({ version, repository, folder, root });
+const problem = checkReleasePreconditions({ version, repository, folder, root });
 if (problem !== undefined) {
   process.stderr.write(`${problem}\n`);
   process.exit(2);

@@ -24,19 +24,19 @@ const TOOLS: readonly { readonly name: string; readonly versionPattern: RegExp; 
   ];
 
 /** Returns why the release cannot be built and what to do, or undefined if all preconditions are met. */
-export async function checkReleasePreconditions({
+export function checkReleasePreconditions({
   version,
   repository = '',
   folder,
   root,
-}: ReleaseRequest): Promise<string | undefined> {
+}: ReleaseRequest): string | undefined {
   return (
     checkReleaseVersion(version) ??
     checkRepository(repository) ??
     checkOutputDirectory(folder) ??
-    (await checkTools(root)) ??
+    checkTools(root) ??
     checkPlatform() ??
-    (await checkUncommittedChanges(root))
+    checkUncommittedChanges(root)
   );
 }
 
@@ -63,7 +63,7 @@ function checkPlatform(): string | undefined {
     : `Releases must be built on Linux x64, but this machine is ${machine}. Use a Linux x64 machine or virtual machine.`;
 }
 
-async function checkTools(root: string): Promise<string | undefined> {
+function checkTools(root: string): string | undefined {
   for (const { name, versionPattern, remedy } of TOOLS) {
     const { code, stdout } = runCommand([name, '--version'], { cwd: root });
     if (code !== 0 || !versionPattern.test(stdout)) {
@@ -74,7 +74,7 @@ async function checkTools(root: string): Promise<string | undefined> {
 }
 
 /** Returns a message if `root` is not a git repository or has uncommitted changes. */
-export async function checkUncommittedChanges(root: string): Promise<string | undefined> {
+export function checkUncommittedChanges(root: string): string | undefined {
   const { code, stdout: status } = runCommand(['git', 'status', '--porcelain'], { cwd: root });
   if (code !== 0) {
     return `A release is built from a commit, but ${root} is not a git repository. Run this command in a clone.`;

@@ -46,29 +46,29 @@ describe('a version', () => {
 describe('a release', () => {
   it('requires a git repository without uncommitted changes', async (t) => {
     const root = aFolder(t);
-    assert.match((await checkUncommittedChanges(root)) ?? '', /not a git repository.* clone/);
+    assert.match(checkUncommittedChanges(root) ?? '', /not a git repository.* clone/);
     execFileSync('git', ['init', '--quiet'], { cwd: root });
-    assert.equal(await checkUncommittedChanges(root), undefined);
+    assert.equal(checkUncommittedChanges(root), undefined);
     writeFileSync(join(root, 'a'), '');
     assert.match(
-      (await checkUncommittedChanges(root)) ?? '',
+      checkUncommittedChanges(root) ?? '',
       /uncommitted changes in a\. .*git stash --include-untracked/,
     );
     writeFileSync(join(root, 'b'), '');
-    assert.match((await checkUncommittedChanges(root)) ?? '', /uncommitted changes in a and 1 more\b/);
+    assert.match(checkUncommittedChanges(root) ?? '', /uncommitted changes in a and 1 more\b/);
   });
 
   it('rejects an image repository with a tag, a digest or uppercase letters', async (t) => {
     const folder = join(aFolder(t), 'release');
     for (const repository of ['registry.example/quorate:1', 'quorate@sha256:00', 'Org/quorate', 'a b']) {
-      const problem = await checkReleasePreconditions({ version: '1.2.3', repository, root: ROOT, folder });
+      const problem = checkReleasePreconditions({ version: '1.2.3', repository, root: ROOT, folder });
       assert.match(problem ?? '', /is not an image repository/, repository);
     }
   });
 
   it('does not overwrite an existing directory', async (t) => {
     const folder = aFolder(t);
-    const problem = await checkReleasePreconditions({ version: '1.2.3', root: ROOT, folder });
+    const problem = checkReleasePreconditions({ version: '1.2.3', root: ROOT, folder });
     assert.match(problem ?? '', /already exists.*DIR=/);
   });
 
