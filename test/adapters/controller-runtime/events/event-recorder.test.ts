@@ -91,6 +91,7 @@ describe('the event recorder', () => {
     const { metadata, ...rest } = events.get(name) ?? { metadata: undefined };
     assert.equal(metadata?.namespace, 'ns');
     assert.deepEqual(rest, {
+      kind: 'Event',
       involvedObject: SUBJECT,
       ...HELD,
       source: { component: 'quorate-operator' },
