@@ -2,7 +2,7 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
 import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
-import { WriteLedger } from '../../src/playground/demo/track-write-acknowledgments.ts';
+import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
 
 export type Traffic = {
   readonly writer: Writer;

@@ -86,7 +86,11 @@ test('F13: after the loss of two of three volumes, nothing changes, the survivor
     .prefix('w/')
     .serializable(true)
     .strings();
-  assert.deepEqual(new Map(Object.entries(kept)), new Map(writer.acknowledged));
+  const { keyOf, textOf } = writer.keys;
+  assert.deepEqual(
+    Object.entries(kept),
+    [...writer.acknowledged].map((number) => [keyOf(number), textOf(number)]),
+  );
 });
 
 test('F14: after the loss of every volume, no member starts an empty cluster, and all agents report PeersUnreachable', async (t) => {

@@ -8,7 +8,7 @@ import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-nam
 import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
 import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
 import { MemberWatch } from '../../src/playground/demo/track-member-states.ts';
-import { WriteLedger } from '../../src/playground/demo/track-write-acknowledgments.ts';
+import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
 import { addressBlockOf, namesOf, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
 import { anAgentStatus } from './agent-status-fixture.ts';

@@ -2,6 +2,7 @@
  * The demo steps that replace the cluster's data: back up, delete keys and restore; or lose quorum and recover from the
  * surviving member.
  */
+
 import { unlessAborted } from '../../runtime/abort-signals.ts';
 import type { SupervisedCluster } from '../local/local-cluster.ts';
 import type { RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
@@ -13,11 +14,10 @@ import type { KeyValueApi } from './key-value-api.ts';
 import { killEtcds } from './kill-etcds.ts';
 import { roleOf } from './member-role.ts';
 import { endpointsOf, membersOf } from './member-states.ts';
-import type { NumberRanges } from './number-ranges.ts';
-import { KEY_END, KEY_PREFIX, keyOf, writeNumberOfKey } from './test-key-format.ts';
 import type { MemberWatch } from './track-member-states.ts';
-import type { WriteLedger } from './track-write-acknowledgments.ts';
 import { readBack } from './verify-acknowledged-writes.ts';
+import type { NumberRanges, WriteLedger } from './write-ledger.ts';
+import { DEMO_KEYS } from './write-ledger.ts';
 
 export type BackupStepsDeps = {
   readonly cluster: Pick<
@@ -84,7 +84,7 @@ export class BackupSteps {
   async #deleteKeys(signal: AbortSignal): Promise<string> {
     const { ledger, history } = this.#deps;
     const last = ledger.acknowledged.largest;
-    const range = [KEY_PREFIX, keyOf(last + 1)] as const;
+    const range = [DEMO_KEYS.prefix, DEMO_KEYS.keyOf(last + 1)] as const;
     const { deleted, revision } = await history.deleteKeys(this.#endpoint(), range, signal);
     ledger.discarded.recordDeleted(last, revision);
     this.#beforeDeletion = revision - 1n;
@@ -122,7 +122,7 @@ export class BackupSteps {
    */
   async #lastWriteAt(revision: bigint, first: bigint, signal: AbortSignal): Promise<number> {
     const { history } = this.#deps;
-    const range = [KEY_PREFIX, KEY_END] as const;
+    const range = [DEMO_KEYS.prefix, DEMO_KEYS.end] as const;
     const { newest } = await history.lastKeyAt(this.#endpoint(), range, 0n, signal);
     if (revision < first || revision > newest) {
       throw new Error(
@@ -130,7 +130,7 @@ export class BackupSteps {
       );
     }
     const { key } = await history.lastKeyAt(this.#endpoint(), range, revision, signal);
-    return key === undefined ? 0 : writeNumberOfKey(key);
+    return key === undefined ? 0 : (DEMO_KEYS.numberOf(key) ?? Number.NaN);
   }
 
   /**

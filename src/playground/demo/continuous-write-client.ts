@@ -2,10 +2,11 @@
  * A client that writes continuously to the serving members, one put at a time and each under a new key. A put that gets
  * no response is counted as unknown and is not retried. The next put immediately goes to the next member.
  */
+
 import { pause } from '../../runtime/abort-signals.ts';
 import type { KeyValueApi } from './key-value-api.ts';
-import { keyOf, textOf } from './test-key-format.ts';
-import type { WriteLedger } from './track-write-acknowledgments.ts';
+import type { WriteLedger } from './write-ledger.ts';
+import { DEMO_KEYS } from './write-ledger.ts';
 
 /** About 200 puts per second: enough to detect a gap of 10 ms, while leaving most of the machine to etcd. */
 const PUT_INTERVAL_MS = 5;
@@ -132,9 +133,9 @@ export class Writer {
   async #put(endpoint: string, signal: AbortSignal): Promise<boolean> {
     const { api, ledger, nowMs, onGap } = this.#deps;
     const number = this.#nextNumber++;
-    const answer = await api.put(endpoint, keyOf(number), textOf(number), signal);
+    const answer = await api.put(endpoint, DEMO_KEYS.keyOf(number), DEMO_KEYS.textOf(number), signal);
     if (answer.kind === 'unknown') {
-      ledger.recordUnanswered();
+      ledger.recordUnanswered(answer.why);
       this.#failedInARow += 1;
       this.#reportUnanswered(endpoint, answer.why);
       this.#failOver(endpoint);

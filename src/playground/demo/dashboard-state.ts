@@ -3,7 +3,7 @@
 import type { TimelineEntry } from './event-display-lines.ts';
 import { type MemberRole, roleOf } from './member-role.ts';
 import type { DemoMemberState } from './member-states.ts';
-import type { WriteTotals } from './track-write-acknowledgments.ts';
+import type { WriteTotals } from './write-ledger.ts';
 
 export type DashboardMember = {
   readonly name: string;

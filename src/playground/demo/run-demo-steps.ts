@@ -12,7 +12,7 @@ import { membersOf } from './member-states.ts';
 import { type MembershipCallCount, totalOf } from './membership-call-count.ts';
 import { runStep, type StepDeps } from './run-step.ts';
 import { StepDeadline } from './step-deadline.ts';
-import type { WriteLedger } from './track-write-acknowledgments.ts';
+import type { WriteLedger } from './write-ledger.ts';
 
 export type RunStepsDeps = Pick<StepDeps, 'cluster' | 'watch' | 'writer' | 'maintenance' | 'random'> & {
   readonly members: MemberApi;

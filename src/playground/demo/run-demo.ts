@@ -27,7 +27,7 @@ import { endpointsOf } from './member-states.ts';
 import { memberCountAfter } from './plan-steps.ts';
 import { createRandom } from './random.ts';
 import { type RunStepsDeps, runDemoSteps } from './run-demo-steps.ts';
-import { WriteLedger } from './track-write-acknowledgments.ts';
+import { WriteLedger } from './write-ledger.ts';
 
 export type DemoOptions = {
   /** The state directory of the cluster. `runDemo` does not remove it. */

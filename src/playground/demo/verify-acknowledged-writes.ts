@@ -1,8 +1,9 @@
 /** Reads back every acknowledged write with linearizable reads, and counts the missing writes. */
+
 import { pause } from '../../runtime/abort-signals.ts';
 import type { KeyValueApi, Page, PageRequest } from './key-value-api.ts';
-import type { NumberRanges } from './number-ranges.ts';
-import { KEY_END, KEY_PREFIX, numberOf } from './test-key-format.ts';
+import type { NumberRanges } from './write-ledger.ts';
+import { DEMO_KEYS, WriteCheck } from './write-ledger.ts';
 
 type ReadBack =
   | {
@@ -28,14 +29,14 @@ export async function readBack(
   acknowledged: NumberRanges,
   signal: AbortSignal,
 ): Promise<ReadBack> {
-  let from = KEY_PREFIX;
+  let from = DEMO_KEYS.prefix;
   let revision = 0n;
-  let found = 0;
+  const check = new WriteCheck(DEMO_KEYS);
   for (;;) {
     const answer = await readPage(
       api,
       clientUrls,
-      { from, end: KEY_END, limit: PAGE_KEYS, revision },
+      { from, end: DEMO_KEYS.end, limit: PAGE_KEYS, revision },
       signal,
     );
     if ('why' in answer) {
@@ -43,10 +44,10 @@ export async function readBack(
     }
     // Read the first page at the current revision and all later pages at that same revision, for consistency.
     revision = revision === 0n ? answer.revision : revision;
-    found += countFound(answer, acknowledged);
+    check.recordStored(answer.entries.map(({ key, value }) => [key, value]));
     const last = answer.entries.at(-1)?.key;
     if (!answer.hasMore || last === undefined) {
-      return { kind: 'read', lost: acknowledged.total - found, revision };
+      return { kind: 'read', lost: check.lostOf(acknowledged).length, revision };
     }
     from = `${last}\0`;
   }
@@ -72,15 +73,4 @@ async function readPage(
     await pause(RETRY_PAUSE_MS, signal);
   }
   return { why };
-}
-
-function countFound(page: Page, acknowledged: NumberRanges): number {
-  let found = 0;
-  for (const { key, value } of page.entries) {
-    const number = numberOf(key, value);
-    if (number !== undefined && acknowledged.has(number)) {
-      found += 1;
-    }
-  }
-  return found;
 }

@@ -1,13 +1,15 @@
 /**
  * Runs in a Pod, and writes one key after another through etcd's gRPC API, with the settings of etcdctl. After an error
- * it dials the next endpoint. `GET /` reports the acknowledged keys, and `GET /stop` also stops writing.
+ * it dials the next endpoint. `GET /` reports the acknowledged writes, and `GET /stop` also stops writing.
  */
+
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { keysBelow, WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 
 const TIMEOUT_MS = 1_000;
 /** etcd hashes the password. On a busy machine, abandoned attempts would keep it too busy to finish any. */
@@ -26,7 +28,8 @@ const tls =
   ETCDCTL_CACERT === undefined
     ? {}
     : { ca: readFileSync(ETCDCTL_CACERT), cert: readFileSync(ETCDCTL_CERT), key: readFileSync(ETCDCTL_KEY) };
-const report = { keys: [] as string[], gapMs: 0, gapAt: '', gapErrors: [] as string[] };
+const keys = keysBelow('/w');
+const ledger = new WriteLedger(Date.now());
 let isStopped = false;
 
 /** Sends a message whose fields 1 and 2 are short strings. */
@@ -69,7 +72,7 @@ function tokenIn(response: Buffer): string {
 }
 
 async function write(): Promise<void> {
-  let [sequence, lastMs, errors] = [0, 0, [] as string[]];
+  let number = 0;
   for (let attempt = 0; !isStopped; attempt++) {
     const session = connect(endpoints[attempt % endpoints.length] ?? '', tls).on('error', () => undefined);
     try {
@@ -80,18 +83,13 @@ async function write(): Promise<void> {
           : await call(session, 'Auth/Authenticate', ETCDCTL_USER.split(':'));
       const token = response && tokenIn(response);
       while (!isStopped) {
-        const key = `/w/${String(sequence++).padStart(7, '0')}`;
-        await call(session, 'KV/Put', [key, 'x'], token);
-        const gapMs = report.keys.push(key) === 1 ? 0 : Math.round(performance.now() - lastMs);
-        Object.assign(
-          report,
-          gapMs > report.gapMs ? { gapMs, gapAt: new Date().toISOString(), gapErrors: errors } : {},
-        );
-        [lastMs, errors] = [performance.now(), []];
+        number += 1;
+        await call(session, 'KV/Put', [keys.keyOf(number), keys.textOf(number)], token);
+        ledger.recordAcknowledged(number, undefined, Date.now());
         await delay(PAUSE_MS);
       }
     } catch (error) {
-      errors.push(String(error));
+      ledger.recordUnanswered(String(error));
       await delay(PAUSE_MS);
     } finally {
       session.destroy();
@@ -105,7 +103,10 @@ createServer(async ({ url }, response) => {
     isStopped = true;
     await writing;
   }
+  const { acknowledged, steps } = ledger;
   response
-    .writeHead(report.keys.length === 0 ? 503 : 200)
-    .end(url === '/ready' ? '' : JSON.stringify(report));
+    .writeHead(acknowledged.total === 0 ? 503 : 200)
+    .end(
+      url === '/ready' ? '' : JSON.stringify({ acknowledged: [...acknowledged], gap: steps[0]?.longestGap }),
+    );
 }).listen(Number(PORT));

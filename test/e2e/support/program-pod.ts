@@ -1,6 +1,6 @@
 /** Runs a test program in a Pod, as a client of a cluster. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { bareContainer, barePod } from './bare-pod.ts';
 import { clientSecretFor } from './nameless-client.ts';
 import { ETCD_USER, userSecretOf } from './security-mode.ts';
@@ -8,7 +8,7 @@ import type { ClusterRef, TestCluster } from './test-cluster.ts';
 
 export type ProgramPod = {
   readonly pod: string;
-  /** The program, followed by its imports. All files are in this directory. */
+  /** The program, followed by its imports. The paths are relative to this directory. */
   readonly files: readonly [string, ...string[]];
   readonly environment?: Readonly<Record<string, string>>;
   /** The path of the readiness probe. */
@@ -24,6 +24,16 @@ export const PROGRAM_PORT = 8080;
 const FOLDER = '/work';
 const TLS_FOLDER = '/tls';
 
+/** The path of the ledger of acknowledged writes, for `programFiles`. */
+export const LEDGER_FILE = '../../../src/playground/demo/write-ledger.ts';
+
+/** Returns the data of a ConfigMap with `files`. A ConfigMap has no directories, so they are removed from the imports. */
+export function programFiles(files: readonly string[]): Readonly<Record<string, string>> {
+  const textOf = (file: string): string =>
+    readFileSync(join(import.meta.dirname, file), 'utf8').replaceAll(/from '\.[^']*\//g, "from './");
+  return Object.fromEntries(files.map((file) => [basename(file), textOf(file)]));
+}
+
 /** Starts the Pod and waits until it is ready. */
 export async function startProgram({ testbed, space, name }: ClusterRef, program: ProgramPod): Promise<void> {
   const { pod, files } = program;
@@ -31,9 +41,7 @@ export async function startProgram({ testbed, space, name }: ClusterRef, program
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: { name: pod },
-    data: Object.fromEntries(
-      files.map((file) => [file, readFileSync(join(import.meta.dirname, file), 'utf8')]),
-    ),
+    data: programFiles(files),
   };
   const tlsSecret = program.connection ?? (await clientSecretFor(space, name));
   const items = [scripts, podOf(program, testbed.facts.image, name, tlsSecret)];

@@ -1,16 +1,18 @@
 /** A writer, a watcher and a lease holder that keep the addresses and the credentials of a foreign etcd cluster. */
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { keysBelow, WriteCheck } from '../../../src/playground/demo/write-ledger.ts';
 import { bareContainer, barePod } from './bare-pod.ts';
 import type { ForeignEtcd } from './foreign-etcd.ts';
-import { PROGRAM_PORT } from './program-pod.ts';
+import { LEDGER_FILE, PROGRAM_PORT, programFiles } from './program-pod.ts';
 import type { Testbed } from './testbed.ts';
+import { gapText } from './writer.ts';
 
 const POD = 'clients';
 const PROGRAM = 'grpc-writer-program.ts';
+/** Written after the writer has stopped. When the watcher reports this key, it has seen all writes. */
+const LAST_KEY = '/w/last';
 /** A container needs the ID of the lease before it starts, so the lease must outlast that start. */
 const LEASE_SECONDS = 20;
 
@@ -86,7 +88,7 @@ export async function startClients(
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: { name: POD },
-    data: { [PROGRAM]: readFileSync(join(import.meta.dirname, PROGRAM), 'utf8') },
+    data: programFiles([PROGRAM, LEDGER_FILE]),
   };
   await space.kubectl.must(['create', '-f', '-'], {
     input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items: [program, pod] }),
@@ -127,26 +129,25 @@ async function verifyWrites(
   const place = { namespace: space.namespace, pod: POD, port: PROGRAM_PORT };
   const answer = await access.askPod(place, { method: 'GET', path: '/stop', timeoutMs: 30_000 }, signal);
   assert.ok(answer.kind === 'answered', JSON.stringify(answer));
-  const { keys, gapMs, gapAt, gapErrors } = JSON.parse(answer.body);
-  note(
-    `${keys.length} writes; longest gap ${gapMs} ms, until ${gapAt} (${[...new Set(gapErrors)].join('; ')})`,
+  const { acknowledged, gap } = JSON.parse(answer.body);
+  note(`${acknowledged.length} writes; longest gap ${gapText(gap)}`);
+  await etcdctl('put', LAST_KEY, 'x');
+  // etcdctl prints each key on one line, and its value on the next.
+  const output = await etcdctl('get', '--prefix', '/w/');
+  const entries = [...output.matchAll(/^(\/w\/.*)\n(.*)/gm)].map(
+    ([, key = '', value = '']) => [key, value] as const,
   );
-  await etcdctl('put', '/w/last', 'x');
-  const stored = keysIn(await etcdctl('get', '--prefix', '/w/', '--keys-only'));
-  const storedSet = new Set(stored);
-  assert.deepEqual(
-    keys.filter((key: string) => !storedSet.has(key)),
-    [],
-    'lost writes',
-  );
-  return stored;
+  const check = new WriteCheck(keysBelow('/w')).recordStored(entries.filter(([key]) => key !== LAST_KEY));
+  assert.deepEqual(check.lostOf(acknowledged), [], 'lost writes');
+  assert.deepEqual(check.changed, [], 'changed values');
+  return keysIn(output);
 }
 
 async function verify(testbed: Testbed, etcdctl: Clients['etcdctl']): Promise<void> {
   const { space, signal } = testbed;
   const stored = await verifyWrites(testbed, etcdctl);
   let watched: string[] = [];
-  while (!watched.includes('/w/last') && space.view.pod(POD)?.ready) {
+  while (!watched.includes(LAST_KEY) && space.view.pod(POD)?.ready) {
     await delay(500, undefined, { signal });
     watched = keysIn(await space.kubectl.must(['logs', POD, '-c', 'watch']));
   }

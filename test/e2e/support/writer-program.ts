@@ -5,10 +5,11 @@
  * - `POST /section?name=…` starts a new section.
  * - `POST /finish` stops writing, reads all keys linearizably, and returns a report.
  */
+
 import { createServer, type ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { keysBelow, WriteCheck, WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 import { GatewayClient } from './gateway-client.ts';
-import { keyOf, Ledger, PREFIX, valueOfKey, verifyWrites } from './ledger.ts';
 
 const {
   HOST: host = '',
@@ -28,7 +29,9 @@ const READ_AGAIN_MS = 500;
 const WAIT_SECONDS_MAX = 20;
 const WHY_CHARS_MAX = 120;
 
-const ledger = new Ledger(Date.now(), 'start');
+const keys = keysBelow('e2e');
+const ledger = new WriteLedger(Date.now());
+ledger.recordResumed(Date.now());
 const waiting = new Set<() => void>();
 const etcd = new GatewayClient({
   host,
@@ -53,9 +56,9 @@ async function handle(url: URL, response: ServerResponse): Promise<void> {
   switch (url.pathname) {
     case '/progress':
       await untilMore(Number(url.searchParams.get('more') ?? 0), Number(url.searchParams.get('wait') ?? 0));
-      return answer(response, { acknowledged: ledger.acknowledged.length });
+      return answer(response, { acknowledged: ledger.acknowledged.total });
     case '/section':
-      ledger.openSection(url.searchParams.get('name') ?? '');
+      ledger.beginStep(url.searchParams.get('name') ?? '');
       return answer(response, {});
     case '/finish':
       isFinishing = true;
@@ -71,10 +74,10 @@ function answer(response: ServerResponse, value: unknown): void {
 }
 
 async function untilMore(more: number, waitSeconds: number): Promise<void> {
-  const target = ledger.acknowledged.length + more;
+  const target = ledger.acknowledged.total + more;
   const { promise, resolve } = Promise.withResolvers<void>();
   const check = (): void => {
-    if (ledger.acknowledged.length >= target) {
+    if (ledger.acknowledged.total >= target) {
       resolve();
     }
   };
@@ -88,16 +91,16 @@ async function untilMore(more: number, waitSeconds: number): Promise<void> {
 
 /** Writes until the test finishes. No key is written twice, so that the outcome of each write is unambiguous. */
 async function write(): Promise<void> {
-  for (let number = 0; !isFinishing; number++) {
-    const key = keyOf(number);
+  for (let number = 1; !isFinishing; number++) {
+    const put = { key: base64(keys.keyOf(number)), value: base64(keys.textOf(number)) };
     try {
-      await etcd.ask('/v3/kv/put', { key: base64(key), value: base64(valueOfKey(key)) }, WRITE_MS_MAX);
-      ledger.recordAcknowledged(number, Date.now());
+      await etcd.ask('/v3/kv/put', put, WRITE_MS_MAX);
+      ledger.recordAcknowledged(number, undefined, Date.now());
       for (const check of waiting) {
         check();
       }
     } catch (error) {
-      ledger.recordFailure(error instanceof Error ? error.message.slice(0, WHY_CHARS_MAX) : 'unknown');
+      ledger.recordUnanswered(error instanceof Error ? error.message.slice(0, WHY_CHARS_MAX) : 'unknown');
     }
     await sleep(PACE_MS);
   }
@@ -105,25 +108,26 @@ async function write(): Promise<void> {
 
 async function report(): Promise<unknown> {
   const startedMs = Date.now();
-  const found = await readAll();
-  const { lost, changed } = verifyWrites(ledger.acknowledged, found);
-  const acknowledged = ledger.acknowledged.length;
-  return { acknowledged, lost, changed, sections: ledger.sections(), readMs: Date.now() - startedMs };
+  const check = await readAll();
+  return {
+    acknowledged: ledger.acknowledged.total,
+    lost: check.lostOf(ledger.acknowledged),
+    changed: check.changed,
+    sections: ledger.steps,
+    readMs: Date.now() - startedMs,
+  };
 }
 
 /** Reads all keys page by page. The pages are consistent, because the writes have stopped. */
-async function readAll(): Promise<ReadonlyMap<string, string>> {
-  const found = new Map<string, string>();
-  const end = base64(`${PREFIX.slice(0, -1)}0`);
-  let from = PREFIX;
+async function readAll(): Promise<WriteCheck> {
+  const check = new WriteCheck(keys);
+  let from = keys.prefix;
   for (;;) {
-    const page = await readPage(from, end);
-    for (const { key, value } of page) {
-      found.set(text(key), text(value));
-    }
+    const page = await readPage(from, base64(keys.end));
+    check.recordStored(page.map(({ key, value }) => [text(key), text(value)]));
     const last = page.at(-1);
     if (page.length < PAGE_KEYS || last === undefined) {
-      return found;
+      return check;
     }
     from = `${text(last.key)}\0`;
   }

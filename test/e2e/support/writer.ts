@@ -1,10 +1,11 @@
 /** Runs a client Pod that writes continuously through the Service, and verifies at the end that no write was lost. */
+
 import assert from 'node:assert/strict';
 import * as v from 'valibot';
+import type { Gap } from '../../../src/playground/demo/write-ledger.ts';
 import { PORTS } from '../../../src/resources/ports.ts';
 import { pause } from '../../../src/runtime/abort-signals.ts';
-import type { Gap } from './ledger.ts';
-import { PROGRAM_PORT, startProgram } from './program-pod.ts';
+import { LEDGER_FILE, PROGRAM_PORT, startProgram } from './program-pod.ts';
 import type { ClusterRef } from './test-cluster.ts';
 
 export type WriterReport = v.InferOutput<typeof reportSchema>;
@@ -18,7 +19,11 @@ export type Writer = {
   readonly finish: (lostMax?: number) => Promise<WriterReport>;
 };
 
-const gapSchema = v.object({ ms: v.number(), since: v.string(), failures: v.record(v.string(), v.number()) });
+const gapSchema = v.object({
+  ms: v.number(),
+  sinceMs: v.number(),
+  failures: v.record(v.string(), v.number()),
+});
 const reportSchema = v.object({
   acknowledged: v.number(),
   lost: v.array(v.string()),
@@ -46,7 +51,7 @@ export async function startWriter(
   const pod = `writer-${name}`;
   await startProgram(cluster, {
     pod,
-    files: ['writer-program.ts', 'ledger.ts', 'gateway-client.ts'],
+    files: ['writer-program.ts', LEDGER_FILE, 'gateway-client.ts'],
     environment:
       connection === undefined ? { HOST: `${name}-client.${space.namespace}:${PORTS.client}` } : {},
     connection,
@@ -133,9 +138,10 @@ function printReport(
   }
 }
 
-function gapText({ ms, since, failures }: Gap): string {
+/** Describes a write gap with its start time and its errors. */
+export function gapText({ ms, sinceMs, failures }: Gap): string {
   const why = Object.entries(failures)
     .map(([failure, count]) => `${count} × ${failure}`)
     .join(', ');
-  return `${(ms / 1000).toFixed(3)} s${since === '' ? '' : ` from ${since}`}${why === '' ? '' : ` (${why})`}`;
+  return `${(ms / 1000).toFixed(3)} s${ms === 0 ? '' : ` from ${new Date(sinceMs).toISOString()}`}${why === '' ? '' : ` (${why})`}`;
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BackupSteps } from '../../../src/playground/demo/backup-steps.ts';
 import type { BackupStep } from '../../../src/playground/demo/demo-step-types.ts';
-import { keyOf, textOf } from '../../../src/playground/demo/test-key-format.ts';
+import { DEMO_KEYS } from '../../../src/playground/demo/write-ledger.ts';
 import {
   aDemoCluster,
   aHappyWriter,
@@ -57,13 +57,16 @@ function createFixture(
     api: {
       put: () => Promise.reject(new Error('unexpected write')),
       readPage: async () => {
-        const entries = stored.map((number) => ({ key: keyOf(number), value: textOf(number) }));
+        const entries = stored.map((number) => ({
+          key: DEMO_KEYS.keyOf(number),
+          value: DEMO_KEYS.textOf(number),
+        }));
         return { kind: 'answered', page: { entries, hasMore: false, revision: 20n } };
       },
     },
     history: {
       deleteKeys: async () => ({ deleted: 10, revision: 12n }),
-      lastKeyAt: async (_, __, revision) => ({ key: keyOf(Number(revision) - 1), newest: 12n }),
+      lastKeyAt: async (_, __, revision) => ({ key: DEMO_KEYS.keyOf(Number(revision) - 1), newest: 12n }),
     },
     startBackup: () => ({
       begun: Promise.resolve(5n),

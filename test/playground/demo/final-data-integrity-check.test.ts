@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type FinalCheck, runFinalCheck } from '../../../src/playground/demo/final-data-integrity-check.ts';
-import { keyOf, textOf } from '../../../src/playground/demo/test-key-format.ts';
+import { DEMO_KEYS } from '../../../src/playground/demo/write-ledger.ts';
 import {
   aDemoCluster,
   aHappyWriter,
@@ -18,7 +18,7 @@ function checkOf(t: TestContext, stored: readonly number[]): Promise<FinalCheck>
     ledger.recordAcknowledged(number, 'c1', number);
   }
   ledger.discarded.recordRestored(4n, 3, 5);
-  const entries = stored.map((number) => ({ key: keyOf(number), value: textOf(number) }));
+  const entries = stored.map((number) => ({ key: DEMO_KEYS.keyOf(number), value: DEMO_KEYS.textOf(number) }));
   const hash = { hash: 1, revision: 9n, compactRevision: 0n };
   return runFinalCheck(
     {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NumberRanges } from '../../../src/playground/demo/number-ranges.ts';
+import { NumberRanges } from '../../../src/playground/demo/write-ledger.ts';
 import fc from '../../support/fast-check.ts';
 
 test('contains exactly the numbers that were added', () => {

@@ -12,8 +12,8 @@ import { compareHashes } from '../../../src/playground/demo/compare-hashes.ts';
 import { Writer } from '../../../src/playground/demo/continuous-write-client.ts';
 import { createEtcd3KeyValueApi } from '../../../src/playground/demo/etcd3-key-value-api.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
-import { WriteLedger } from '../../../src/playground/demo/track-write-acknowledgments.ts';
 import { readBack } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
+import { WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 import { type EtcdProcess, startEtcd } from '../../support/etcd-process.ts';
 import { claimLoopbackAddresses } from '../../support/loopback-address.ts';
 

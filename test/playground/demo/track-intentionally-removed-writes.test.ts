@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DiscardedWrites } from '../../../src/playground/demo/track-intentionally-removed-writes.ts';
+import { DiscardedWrites } from '../../../src/playground/demo/write-ledger.ts';
 
 function discardedOf(writes: DiscardedWrites, last: number): readonly number[] {
   return Array.from({ length: last }, (_, index) => index + 1).filter((number) => writes.has(number));

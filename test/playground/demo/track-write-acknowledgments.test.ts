@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BUCKET_MS, WriteLedger } from '../../../src/playground/demo/track-write-acknowledgments.ts';
+import { BUCKET_MS, WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 
 test('measures the gaps between acknowledgments, per step and overall', () => {
   const ledger = new WriteLedger(0);
@@ -48,7 +48,7 @@ test('an acknowledgment that arrives after the pause has begun ends no gap', () 
 test('separates acknowledged writes from writes without a response', () => {
   const ledger = new WriteLedger(0);
   ledger.recordAcknowledged(1, 'c1', 1);
-  ledger.recordUnanswered();
+  ledger.recordUnanswered('no leader');
   ledger.recordAcknowledged(3, 'c2', 2);
   assert.deepEqual(
     [1, 2, 3].map((number) => ledger.acknowledged.has(number)),

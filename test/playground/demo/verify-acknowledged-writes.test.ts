@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KeyValueApi, PageAnswer } from '../../../src/playground/demo/key-value-api.ts';
-import { NumberRanges } from '../../../src/playground/demo/number-ranges.ts';
-import { keyOf, textOf } from '../../../src/playground/demo/test-key-format.ts';
 import { readBack } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
+import { DEMO_KEYS, NumberRanges } from '../../../src/playground/demo/write-ledger.ts';
 
 function numbers(from: number, to: number): NumberRanges {
   const ranges = new NumberRanges();
@@ -28,8 +27,10 @@ function aStore(
       if (answer !== undefined) {
         return answer;
       }
-      const rest = keys.filter((number) => keyOf(number) >= from);
-      const entries = rest.slice(0, limit).map((number) => ({ key: keyOf(number), value: textOf(number) }));
+      const rest = keys.filter((number) => DEMO_KEYS.keyOf(number) >= from);
+      const entries = rest
+        .slice(0, limit)
+        .map((number) => ({ key: DEMO_KEYS.keyOf(number), value: DEMO_KEYS.textOf(number) }));
       return { kind: 'answered', page: { entries, hasMore: rest.length > limit, revision: 77n } };
     },
   };

@@ -1,3 +1,5 @@
+import type { KeyFormat } from '../../../src/playground/demo/write-ledger.ts';
+import { keysBelow, type NumberRanges, WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { Scenario } from './cluster-fixture.ts';
 import { WAIT_TIMEOUT_MS } from './journal.ts';
@@ -10,8 +12,9 @@ const PACE_AFTER_FAILURE_MS = 25;
 
 /** A client that writes continuously and records the acknowledged writes. */
 export type Writer = {
-  /** Key and value of each acknowledged write. */
-  readonly acknowledged: ReadonlyMap<string, string>;
+  readonly keys: KeyFormat;
+  /** The numbers of the acknowledged writes. */
+  readonly acknowledged: NumberRanges;
   /** Returns the longest time between two acknowledgments so far, in ms. */
   readonly longestGapMs: () => number;
   /** Resolves after `count` more writes are acknowledged. */
@@ -22,20 +25,17 @@ export type Writer = {
 
 /** Starts a writer that stops when the test ends. No key is written twice, so no response is ambiguous. */
 export function startWriter(scenario: Scenario, prefix = 'w'): Writer {
-  const acknowledged = new Map<string, string>();
+  const keys = keysBelow(prefix);
+  const ledger = new WriteLedger(performance.now());
+  ledger.recordResumed(performance.now());
+  const { acknowledged } = ledger;
   const stopping = new AbortController();
   const waiting = new Set<() => void>();
-  let lastMs = performance.now();
-  let gapMs = 0;
   const run = async (): Promise<void> => {
     let turn = 0;
-    for (let number = 0; !stopping.signal.aborted; number++) {
-      const key = `${prefix}/${String(number).padStart(8, '0')}`;
-      const value = `value of ${key}`;
-      if (await write(scenario, turn, key, value)) {
-        acknowledged.set(key, value);
-        gapMs = Math.max(gapMs, performance.now() - lastMs);
-        lastMs = performance.now();
+    for (let number = 1; !stopping.signal.aborted; number++) {
+      if (await write(scenario, turn, keys.keyOf(number), keys.textOf(number))) {
+        ledger.recordAcknowledged(number, undefined, performance.now());
         for (const check of waiting) {
           check();
         }
@@ -53,9 +53,10 @@ export function startWriter(scenario: Scenario, prefix = 'w'): Writer {
   };
   scenario.t.after(stop);
   return {
+    keys,
     acknowledged,
-    longestGapMs: () => gapMs,
-    waitForWrites: (count) => waitForSize(scenario, acknowledged, acknowledged.size + count, waiting),
+    longestGapMs: () => ledger.totals(performance.now()).longestGapInStepMs,
+    waitForWrites: (count) => waitForSize(scenario, acknowledged, acknowledged.total + count, waiting),
     stop,
   };
 }
@@ -78,17 +79,17 @@ async function write(scenario: Scenario, turn: number, key: string, value: strin
 
 async function waitForSize(
   scenario: Scenario,
-  acknowledged: ReadonlyMap<string, string>,
+  acknowledged: NumberRanges,
   size: number,
   waiting: Set<() => void>,
 ): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const timeout = setTimeout(() => {
-    const what = `only ${acknowledged.size} of ${size} writes were acknowledged within ${WAIT_TIMEOUT_MS / 1000} s`;
+    const what = `only ${acknowledged.total} of ${size} writes were acknowledged within ${WAIT_TIMEOUT_MS / 1000} s`;
     reject(new Error(`${what}\n${scenario.journal.describe()}`));
   }, WAIT_TIMEOUT_MS);
   const check = (): void => {
-    if (acknowledged.size >= size) {
+    if (acknowledged.total >= size) {
       resolve();
     }
   };

@@ -9,10 +9,12 @@
  * 7. Only the seed's etcd ever started a new cluster.
  * 8. No agent logged an error.
  */
+
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { ORDINAL_MAX } from '../../../src/model/member-names-and-urls.ts';
+import { WriteCheck } from '../../../src/playground/demo/write-ledger.ts';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 import { CONTAINERS, pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { Writer } from './acknowledged-writer.ts';
@@ -67,16 +69,20 @@ export async function assertInvariants(scenario: Scenario, expected: Expected): 
 
 /** Reads the acknowledged writes through each member, so that one member cannot mask a loss on another. */
 async function assertNothingLost(scenario: Scenario, writer: Writer): Promise<void> {
-  const prefix = [...writer.acknowledged.keys()][0]?.split('/')[0];
-  assert.ok(prefix !== undefined, 'no write was acknowledged');
+  assert.ok(writer.acknowledged.total > 0, 'no write was acknowledged');
   for (const ordinal of scenario.pods()) {
     const found = await scenario.clients
       .of(scenario.clientUrl(ordinal))
       .getAll()
-      .prefix(`${prefix}/`)
+      .prefix(writer.keys.prefix)
       .strings();
-    const lost = [...writer.acknowledged].filter(([key, value]) => found[key] !== value).map(([key]) => key);
-    assert.deepEqual(lost, [], `acknowledged writes that member ${ordinal} does not have`);
+    const check = new WriteCheck(writer.keys).recordStored(Object.entries(found));
+    assert.deepEqual(
+      check.lostOf(writer.acknowledged),
+      [],
+      `acknowledged writes that member ${ordinal} does not have`,
+    );
+    assert.deepEqual(check.changed, [], `keys that have another value on member ${ordinal}`);
   }
 }
 
