@@ -1,5 +1,5 @@
 /** The namespace in which the clusters are measured, with functions to observe them. Times are epoch milliseconds. */
-import { type AgentLine, parseAgentLine } from '../../src/playground/local/agent-log-line.ts';
+import { type AgentLine, parseAgentLine } from '../../src/playground/local/agent-log.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import type { ClusterAccess } from '../../test/e2e/support/cluster-access.ts';
 import { createEtcdGateway } from '../../test/e2e/support/etcd-gateway.ts';

@@ -1,5 +1,5 @@
 import { membershipCallIn } from '../../src/playground/demo/membership-call-count.ts';
-import type { AgentLine } from '../../src/playground/local/agent-log-line.ts';
+import type { AgentLine } from '../../src/playground/local/agent-log.ts';
 import type { KubeEnvironment } from './environment.ts';
 import { createHealthyCluster } from './measure-forming.ts';
 import type { ClusterKind } from './measured-cluster.ts';

@@ -9,7 +9,7 @@ import {
   memberNameOf,
   peerUrlOf,
 } from '../../src/model/member-names-and-urls.ts';
-import { SUPERVISOR_MARK } from '../../src/playground/local/orphaned-processes.ts';
+import { SUPERVISOR_MARK } from '../../src/playground/local/supervisor-processes.ts';
 import type { LocalBenchConfig } from './bench-config.ts';
 
 export type BareClusterConfig = LocalBenchConfig & {

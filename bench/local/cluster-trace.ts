@@ -1,6 +1,6 @@
 /** Records the actions of agents, with timestamps from this process's monotonic clock. */
 import { membershipCallIn } from '../../src/playground/demo/membership-call-count.ts';
-import type { AgentLine } from '../../src/playground/local/agent-log-line.ts';
+import type { AgentLine } from '../../src/playground/local/agent-log.ts';
 import type { ClusterEvent } from '../../src/playground/local/cluster-event.ts';
 
 export type TraceEntry = { readonly atMs: number; readonly ordinal: number } & (

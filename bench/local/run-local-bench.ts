@@ -2,8 +2,8 @@
 import { tmpdir } from 'node:os';
 import type { Command } from 'commander';
 import { type EtcdVersion, formatEtcdVersion, maxLearnersOf } from '../../src/model/etcd-version.ts';
-import { ensureEtcd } from '../../src/playground/commands/ensure-etcd.ts';
 import { agentProgram } from '../../src/playground/commands/program-paths.ts';
+import { ensureEtcd } from '../../src/playground/commands/run-etcd-install.ts';
 import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { runGroups } from '../harness/groups.ts';
 import { type BenchContext, runBenchmark, trackMachineLoad } from '../harness/runner.ts';

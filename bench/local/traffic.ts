@@ -1,7 +1,7 @@
 /** Uses the demo's writer as a client of the measured cluster. The client writes only during a step. */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
-import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
+import type { KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
 import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
 
 export type Traffic = {

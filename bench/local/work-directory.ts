@@ -2,8 +2,12 @@
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { killOrphans, supervisorMarkOf } from '../../src/playground/local/orphaned-processes.ts';
-import { runningSupervisor, takeSupervisorLock } from '../../src/playground/local/supervisor-lock.ts';
+import {
+  killOrphans,
+  runningSupervisor,
+  supervisorMarkOf,
+  takeSupervisorLock,
+} from '../../src/playground/local/supervisor-processes.ts';
 import { STATE_DIRECTORY_PREFIX } from './quorate-cluster.ts';
 
 const PREFIX = 'quorate-bench-';

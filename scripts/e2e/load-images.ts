@@ -2,9 +2,8 @@
 import { copyFileSync, cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
-import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
+import { installDeps, isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { installEtcd } from '../../src/playground/install/find-etcd.ts';
-import { installDeps } from '../../src/playground/install/install-deps.ts';
 import { mustRun } from '../run-command.ts';
 import { ETCD_3_4, ensureEtcd34 } from '../tools/ensure-conda-tool.ts';
 import { ensureGoTool } from '../tools/ensure-go-tool.ts';

@@ -12,9 +12,8 @@ import type { LocalBenchConfig } from '../../bench/local/bench-config.ts';
 import { makeMemberLeader, waitForLeaderAmong } from '../../bench/local/leadership.ts';
 import { waitForDesiredMemberList } from '../../bench/local/member-list.ts';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../src/model/etcd-version.ts';
-import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
+import { installDeps, isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../src/playground/install/find-etcd.ts';
-import { installDeps } from '../../src/playground/install/install-deps.ts';
 import { NAMES } from '../support/member-view-fixture.ts';
 
 async function aBenchConfig(t: TestContext, maxLearners = 8): Promise<LocalBenchConfig> {

@@ -1,11 +1,12 @@
 import type { TestContext } from 'node:test';
 import { createHttpClusterApi } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
 import { formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
-import type { ApiFault } from '../../src/playground/local/fake-api-fault-injection.ts';
+import type { ApiFault } from '../../src/playground/local/fake-api-server.ts';
 import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import {
   addPod,
   createApiState,
+  createApiStore,
   deleteStatefulSet,
   markPodDeleted,
   putConfigMap,
@@ -13,7 +14,6 @@ import {
   reportPod,
   scaleStatefulSet,
 } from '../../src/playground/local/fake-api-state.ts';
-import { createApiStore } from '../../src/playground/local/fake-api-state-store.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 import { aFakeClusterApi } from '../support/fake-cluster-api.ts';
 import { aManualClock } from '../support/manual-clock.ts';

@@ -21,8 +21,7 @@ import {
 } from '../../src/agent/http/status-server.ts';
 import { startControlServer } from '../../src/playground/local/control-server.ts';
 import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
-import { createApiState } from '../../src/playground/local/fake-api-state.ts';
-import { createApiStore } from '../../src/playground/local/fake-api-state-store.ts';
+import { createApiState, createApiStore } from '../../src/playground/local/fake-api-state.ts';
 import type { HttpServerTimeouts } from '../../src/runtime/http-server-with-limits.ts';
 import { captureLog } from '../support/captured-log.ts';
 import { aManualClock } from '../support/manual-clock.ts';

@@ -14,7 +14,7 @@ import {
 import { peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { type Marker, parseMarker } from '../../src/model/volume-identity-marker.ts';
 import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
-import type { ApiFault } from '../../src/playground/local/fake-api-fault-injection.ts';
+import type { ApiFault } from '../../src/playground/local/fake-api-server.ts';
 import { randomAddressSeed } from '../support/loopback-address.ts';
 import { startWriter, type Writer } from './support/acknowledged-writer.ts';
 import { makeFolder, type Scenario, startCluster } from './support/cluster-fixture.ts';

@@ -6,7 +6,7 @@ import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
-import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
+import type { KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
 import { MemberWatch } from '../../src/playground/demo/track-member-states.ts';
 import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
 import { addressBlockOf, namesOf, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';

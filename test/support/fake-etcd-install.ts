@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import type { InstallDeps, InstallEvent } from '../../src/playground/install/install-deps.ts';
+import type { InstallDeps, InstallEvent } from '../../src/playground/install/etcd-binaries.ts';
 
 const run = promisify(execFile);
 

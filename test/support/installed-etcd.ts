@@ -1,8 +1,7 @@
 import { dirname, join } from 'node:path';
 import { parseEtcdVersion, TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
-import { isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
+import { installDeps, isInstallProblem } from '../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../src/playground/install/find-etcd.ts';
-import { installDeps } from '../../src/playground/install/install-deps.ts';
 
 /** Returns the path of the installed etcd of `version`. Rejects with installation instructions if it is missing. */
 export async function installedEtcd(version: string, signal: AbortSignal): Promise<string> {

@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { AgentLine } from '../../src/playground/local/agent-log-line.ts';
+import type { AgentLine } from '../../src/playground/local/agent-log.ts';
 import type { ClusterEvent } from '../../src/playground/local/cluster-event.ts';
 import {
   type LocalCluster,

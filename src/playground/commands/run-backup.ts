@@ -1,13 +1,20 @@
-/** The implementation of `quorate backup`. */
+/** The implementation of `quorate backup`, with and without `--continuous`. */
 import type { Command } from 'commander';
 import { openStore } from '../../adapters/backup-store/open-store.ts';
+import { parseStoreUrl } from '../../adapters/backup-store/parse-store-url.ts';
 import { openBackupApis } from '../../adapters/etcd/etcd3-connect-for-backups.ts';
 import { takeBackup } from '../../jobs/backup/take-backup.ts';
+import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
+import {
+  applyArchiveNotification,
+  NO_ARCHIVE,
+} from '../../jobs/continuous-backup/continuous-backup-state.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
+import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
 import { parseBackupLocation } from './backup-location.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
@@ -63,4 +70,72 @@ export function runBackup(text: string, options: BackupArguments, command: Comma
       await store.close();
     }
   });
+}
+
+/** The same as the default in the API. */
+const MAX_LAG_MS = 10_000;
+
+/**
+ * Archives changes until Ctrl-C, and returns the exit code.
+ * @throws LocalClusterError if no cluster is running; StoreError
+ */
+export function runContinuousBackup(
+  text: string,
+  options: BackupArguments,
+  command: Command,
+): Promise<number> {
+  const settings = parseStoreUrl(text, process.env);
+  if (settings === undefined) {
+    command.error(
+      `"${text}" is not a valid location for a continuous backup; specify a directory or s3://BUCKET/PATH`,
+      {
+        exitCode: EXIT.usage,
+      },
+    );
+  }
+  return interruptible(async (signal) => {
+    const folder = stateFolderOf(options.state, process.env);
+    // This fails early if no cluster is running.
+    const { name } = statusReportOf(await fetchSnapshot(folder, signal));
+    const store = await openStore(settings);
+    let state = NO_ARCHIVE;
+    try {
+      const onNotification = (notification: ArchiveNotification): void => {
+        state = applyArchiveNotification(state, notification);
+        const line = lineOf(notification);
+        if (line !== undefined) {
+          process.stderr.write(`${line}\n`);
+        }
+      };
+      await archiveLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal);
+    } finally {
+      await store.close();
+    }
+    const revision = Number(state.newestRevision ?? 0n);
+    const restore = `quorate restore ${text} --revision ${revision}${stateFlagOf(options.state)}`;
+    printResult(
+      options.output,
+      { place: store.place, revision, segments: state.segments },
+      `Archived all changes up to revision ${revision}.\nYou can restore any archived revision. To restore the latest, run: ${restore}\n`,
+    );
+    return EXIT.ok;
+  });
+}
+
+/** Returns the line to print for a notification, or undefined for routine notifications. */
+function lineOf(notification: ArchiveNotification): string | undefined {
+  switch (notification.kind) {
+    case 'follows':
+      return `Archiving every change from ${notification.member.clientUrl}. Press Ctrl-C to stop.`;
+    case 'gap':
+      return `The changes after revision ${notification.after} and before revision ${notification.before} were not archived, and cannot be restored.`;
+    case 'needs-snapshot':
+      return `Taking a snapshot, because ${notification.why}.`;
+    case 'interrupted':
+      return `The continuous backup was interrupted: ${notification.why}. Retrying.`;
+    case 'upkeep-failed':
+      return `Failed to take or delete a snapshot, or to update the index: ${notification.why}. Changes are still archived.`;
+    default:
+      return undefined;
+  }
 }

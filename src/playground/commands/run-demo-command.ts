@@ -1,27 +1,37 @@
 /** The implementation of `quorate demo`. */
+
 import { randomInt } from 'node:crypto';
+import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Command } from 'commander';
+import { openStore } from '../../adapters/backup-store/open-store.ts';
+import { folderOf } from '../../backup-catalog/backup-names.ts';
+import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
+import {
+  applyArchiveNotification,
+  NO_ARCHIVE,
+} from '../../jobs/continuous-backup/continuous-backup-state.ts';
 import { type EtcdVersion, formatEtcdVersion, maxLearnersOf } from '../../model/etcd-version.ts';
+import { unlessAborted } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { paintFor } from '../../runtime/terminal/text-colors.ts';
-import { cleanUpKilledDemos, makeDemoFolder } from '../demo/demo-folder.ts';
-import type { DemoReport } from '../demo/demo-report.ts';
-import type { Step } from '../demo/demo-step-types.ts';
+import type { DemoBackup } from '../demo/backup-steps.ts';
+import { type DemoReport, renderDemoReport } from '../demo/demo-report.ts';
+import { defaultSteps, parseSteps, planDemoSteps, type Step } from '../demo/demo-steps.ts';
 import { type DemoView, liveView, plainView } from '../demo/demo-view.ts';
-import { parseSteps } from '../demo/parse-steps.ts';
-import { defaultSteps, planDemoSteps } from '../demo/plan-steps.ts';
-import { renderDemoReport } from '../demo/render-report.ts';
 import { runDemo } from '../demo/run-demo.ts';
-import { isInstallProblem } from '../install/etcd-binaries.ts';
+import { type EtcdBinaries, isInstallProblem } from '../install/etcd-binaries.ts';
+import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
+import { fetchSnapshot } from '../local/control-client.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
-import { buildLocalDataFromSurvivor } from './build-restored-data-directory.ts';
-import { ensureEtcd } from './ensure-etcd.ts';
-import { parseEtcdVersionArgument } from './etcd-version-arguments.ts';
-import { networkOf } from './network-argument.ts';
+import { killOrphans, runningSupervisor } from '../local/supervisor-processes.ts';
+import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
+import { buildLocalData, buildLocalDataFromSurvivor } from './build-restored-data-directory.ts';
+import { networkOf, parseEtcdVersionArgument } from './cluster-arguments.ts';
 import { agentProgram } from './program-paths.ts';
-import { startDemoBackup } from './start-demo-backup.ts';
+import { ensureEtcd } from './run-etcd-install.ts';
 import { unwritableReason, writeReport } from './write-demo-report-file.ts';
 
 export type DemoArguments = {
@@ -163,5 +173,83 @@ function printReport(options: DemoArguments, report: DemoReport, keptFolder: str
     process.stdout.write(json);
   } else if (options.json !== undefined) {
     writeReport(options.json, json);
+  }
+}
+
+/** Short, so that the demo does not pause while the last changes are archived. */
+const MAX_LAG_MS = 1_000;
+
+/** The subdirectory of the cluster's state directory that contains the backup. */
+const BACKUPS = 'backups';
+
+/** Immediately starts a continuous backup of the cluster in `folder`, like `quorate backup --continuous`. */
+export function startDemoBackup(folder: string, version: EtcdVersion, etcd: EtcdBinaries): DemoBackup {
+  const stopping = new AbortController();
+  const { signal } = stopping;
+  const begun = Promise.withResolvers<bigint>();
+  let state = NO_ARCHIVE;
+  let nextNotification = Promise.withResolvers<void>();
+  const onNotification = (each: ArchiveNotification): void => {
+    state = applyArchiveNotification(state, each);
+    if (each.kind === 'follows') {
+      begun.resolve(state.newestRevision ?? 0n);
+    }
+    nextNotification.resolve();
+    nextNotification = Promise.withResolvers();
+  };
+  const opened = openStore({ kind: 'folder', folder: join(folder, BACKUPS) });
+  const named = fetchSnapshot(folder, signal).then(({ name }) => name);
+  const running = Promise.all([opened, named]).then(([store, name]) =>
+    archiveLocalCluster({ folder, name, store, maxLagMs: MAX_LAG_MS, onNotification }, signal),
+  );
+  running.catch(begun.reject);
+  return {
+    begun: begun.promise,
+    dataAt: async (revision, target, callSignal) => {
+      while ((state.newestRevision ?? 0n) < revision) {
+        signal.throwIfAborted();
+        await unlessAborted(Promise.race([nextNotification.promise, running]), callSignal);
+      }
+      const pick = {
+        kind: 'newest',
+        folder: folderOf({ namespace: null, name: await named }),
+        untilRevision: Number(revision),
+      } as const;
+      return buildLocalData({ store: await opened, version, etcd }, pick, target, callSignal);
+    },
+    stop: async () => {
+      stopping.abort();
+      await running.catch(() => undefined);
+      await (await opened).close();
+    },
+  };
+}
+
+/** The prefix of directories that are removed when the demo ends. */
+const PREFIX = 'quorate-demo-';
+
+/** The prefix of directories that are kept (`--keep`). */
+const KEPT_PREFIX = 'quorate-kept-';
+
+/**
+ * Creates an empty directory in `parent`.
+ * @throws the file system error
+ */
+export function makeDemoFolder(parent: string, keep: boolean): string {
+  return mkdtempSync(join(parent, keep ? KEPT_PREFIX : PREFIX));
+}
+
+/**
+ * Kills the processes and removes the directories of demos that were killed before they could clean up. Such a
+ * directory has a lock file, but no process holds the lock.
+ */
+export async function cleanUpKilledDemos(parent: string, signal: AbortSignal): Promise<void> {
+  for (const name of readdirSync(parent).filter((each) => each.startsWith(PREFIX))) {
+    const folder = join(parent, name);
+    const { lockFile } = pathsOf(folder);
+    if (existsSync(lockFile) && runningSupervisor(lockFile) === undefined) {
+      await killOrphans(folder, signal);
+      await rm(folder, { recursive: true, force: true });
+    }
   }
 }

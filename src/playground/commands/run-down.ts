@@ -10,9 +10,12 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { sendCommand } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { killOrphans } from '../local/orphaned-processes.ts';
-import { isAlive, type ProcessIdentity } from '../local/process-identity.ts';
-import { runningSupervisor } from '../local/supervisor-lock.ts';
+import {
+  isAlive,
+  killOrphans,
+  type ProcessIdentity,
+  runningSupervisor,
+} from '../local/supervisor-processes.ts';
 import { stateFolderOf } from './state-folder.ts';
 
 export type DownArguments = {

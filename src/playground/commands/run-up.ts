@@ -13,20 +13,22 @@ import { errorText } from '../../runtime/error-text.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
+import { plainView } from '../demo/demo-view.ts';
+import { entryOfEvent, entryOfLine, type TimelineEntry } from '../demo/event-display-lines.ts';
 import { type EtcdBinaries, isInstallProblem } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { type LocalClusterSettings, openState } from '../local/load-or-initialize-cluster-state.ts';
+import { exitOnSignals } from '../local/exit-on-signals.ts';
+import { startLocalCluster } from '../local/local-cluster.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 import { rollBackAbandonedRestore } from '../local/restore-local-cluster.ts';
-import { runningSupervisor } from '../local/supervisor-lock.ts';
-import { ensureEtcd } from './ensure-etcd.ts';
-import { parseEtcdVersionArgument } from './etcd-version-arguments.ts';
-import { networkOf } from './network-argument.ts';
-import { thisProgram } from './program-paths.ts';
+import { type LocalClusterSettings, openState } from '../local/state-directory.ts';
+import { runningSupervisor } from '../local/supervisor-processes.ts';
+import { networkOf, parseEtcdVersionArgument } from './cluster-arguments.ts';
+import { agentProgram, thisProgram } from './program-paths.ts';
+import { ensureEtcd } from './run-etcd-install.ts';
 import { stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { type StatusReport, statusReportOf } from './status-report.ts';
-import { supervise } from './supervise-local-cluster.ts';
 import { waitForMembers, waitTimeoutText } from './wait-for-members.ts';
 
 export type UpArguments = {
@@ -211,4 +213,51 @@ Try these commands:
   quorate status --watch${flag}
   quorate down${flag}
 `;
+}
+
+type SuperviseOptions = LocalClusterSettings & {
+  readonly folder: string;
+  /** The name of the cluster in the state directory. */
+  readonly name: string;
+};
+
+/**
+ * Runs the cluster of a state directory in this process, and prints its events until `quorate down`, Ctrl-C or SIGTERM.
+ * Returns the exit code.
+ * @throws LocalClusterError the same errors as `startLocalCluster`
+ */
+async function supervise(options: SuperviseOptions, etcd: EtcdBinaries): Promise<number> {
+  const view = plainView((line) => process.stdout.write(line), Date.now());
+  const print = (entry: TimelineEntry | undefined): void => {
+    if (entry !== undefined) {
+      view.addEntry(entry);
+    }
+  };
+  const stopping = new AbortController();
+  const { name, ...start } = options;
+  const starting = startLocalCluster(
+    {
+      ...start,
+      keep: true,
+      agentEntry: [agentProgram()],
+      onEvent: (event) => print(entryOfEvent(event, name)),
+      onAgentLine: (ordinal, line) => print(entryOfLine(`${name}-${ordinal}`, line, Date.now())),
+    },
+    { findEtcd: () => Promise.resolve(etcd.etcd), environment: process.env },
+    stopping.signal,
+  );
+  const undo = exitOnSignals(async () => {
+    stopping.abort();
+    await starting.then(
+      (cluster) => cluster.stop(),
+      () => undefined,
+    );
+  });
+  try {
+    const cluster = await starting;
+    await cluster.stopped;
+    return EXIT.ok;
+  } finally {
+    undo();
+  }
 }

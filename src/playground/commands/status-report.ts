@@ -3,9 +3,14 @@
 import type { AgentStatus } from '../../model/agent-status.ts';
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import { type MissingVoters, missingVoters } from '../../model/voters-without-pods.ts';
-import { type MemberRole, roleOf } from '../demo/member-role.ts';
-import { type DemoMemberState, isAboutThisEtcd, type MemberStates } from '../demo/member-states.ts';
-import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-status-types.ts';
+import {
+  type DemoMemberState,
+  isAboutThisEtcd,
+  type MemberRole,
+  type MemberStates,
+  roleOf,
+} from '../demo/member-states.ts';
+import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-snapshot.ts';
 
 export type StatusReport = {
   readonly name: string;

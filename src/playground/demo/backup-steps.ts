@@ -5,19 +5,29 @@
 
 import { unlessAborted } from '../../runtime/abort-signals.ts';
 import type { SupervisedCluster } from '../local/local-cluster.ts';
-import type { RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
+import type { BuiltRevision, RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
 import type { Writer } from './continuous-write-client.ts';
-import type { DemoBackup } from './demo-backup.ts';
-import type { BackupStep } from './demo-step-types.ts';
-import type { KeyHistoryApi } from './etcd3-key-history-api.ts';
-import type { KeyValueApi } from './key-value-api.ts';
-import { killEtcds } from './kill-etcds.ts';
-import { roleOf } from './member-role.ts';
-import { endpointsOf, membersOf } from './member-states.ts';
+import type { BackupStep } from './demo-steps.ts';
+import type { KeyHistoryApi, KeyValueApi } from './etcd3-key-value-api.ts';
+import { endpointsOf, membersOf, roleOf } from './member-states.ts';
+import { killEtcds } from './run-step.ts';
 import type { MemberWatch } from './track-member-states.ts';
 import { readBack } from './verify-acknowledged-writes.ts';
-import type { NumberRanges, WriteLedger } from './write-ledger.ts';
-import { DEMO_KEYS } from './write-ledger.ts';
+import { DEMO_KEYS, type NumberRanges, type WriteLedger } from './write-ledger.ts';
+
+/** A running continuous backup of the demo cluster: a snapshot, and an archive of every later change. */
+export type DemoBackup = {
+  /** Resolves to the snapshot's revision when the snapshot is stored and archiving has begun. Rejects on failure. */
+  readonly begun: Promise<bigint>;
+  /** Waits until `revision` is archived, and then builds a data directory with the state at that revision. */
+  readonly dataAt: (
+    revision: bigint,
+    target: RestoreDataTarget,
+    signal: AbortSignal,
+  ) => Promise<BuiltRevision>;
+  /** Stops the backup. It is safe to call twice. */
+  readonly stop: () => Promise<void>;
+};
 
 export type BackupStepsDeps = {
   readonly cluster: Pick<

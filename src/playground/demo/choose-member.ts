@@ -1,6 +1,6 @@
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
-import type { MemberSelector } from './demo-step-types.ts';
+import type { MemberSelector } from './demo-steps.ts';
 import type { Random } from './random.ts';
 
 export type MemberAddress = { readonly ordinal: number; readonly clientUrl: string };

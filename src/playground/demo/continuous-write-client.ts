@@ -4,7 +4,7 @@
  */
 
 import { pause } from '../../runtime/abort-signals.ts';
-import type { KeyValueApi } from './key-value-api.ts';
+import type { KeyValueApi } from './etcd3-key-value-api.ts';
 import type { WriteLedger } from './write-ledger.ts';
 import { DEMO_KEYS } from './write-ledger.ts';
 

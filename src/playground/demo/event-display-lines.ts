@@ -1,7 +1,7 @@
 /** Converts each event of a demo to one line of text, for the live dashboard and for plain output. */
 import * as v from 'valibot';
 import type { HttpClientResult } from '../../runtime/http-client.ts';
-import type { AgentLine } from '../local/agent-log-line.ts';
+import type { AgentLine } from '../local/agent-log.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 import type { Exit } from '../local/container-process.ts';
 import { membershipCallIn } from './membership-call-count.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { AgentLine } from '../local/agent-log-line.ts';
+import type { AgentLine } from '../local/agent-log.ts';
 
 /** The number of etcd membership calls, by call name. */
 export type CallCounts = Readonly<Record<string, number>>;

@@ -1,4 +1,5 @@
 /** Runs the demo steps in order, and waits after each step until the cluster is fully healthy again. */
+
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
@@ -7,11 +8,10 @@ import type { LocalCluster } from '../local/local-cluster.ts';
 import type { BackupSteps } from './backup-steps.ts';
 import { type DesiredMember, findMemberProblems, verifyMemberLists } from './cluster-health.ts';
 import type { StepReport } from './demo-report.ts';
-import { isBackupStep, type Step } from './demo-step-types.ts';
+import { isBackupStep, type Step } from './demo-steps.ts';
 import { membersOf } from './member-states.ts';
 import { type MembershipCallCount, totalOf } from './membership-call-count.ts';
 import { runStep, type StepDeps } from './run-step.ts';
-import { StepDeadline } from './step-deadline.ts';
 import type { WriteLedger } from './write-ledger.ts';
 
 export type RunStepsDeps = Pick<StepDeps, 'cluster' | 'watch' | 'writer' | 'maintenance' | 'random'> & {
@@ -214,4 +214,41 @@ function limitOf(step: Step, replicas: number): number {
 
 function rounded(seconds: number): number {
   return Math.round(seconds * 1000) / 1000;
+}
+
+/** The timeout of a step. It can be extended for expected delays, such as a restart backoff. */
+export class StepDeadline implements Disposable {
+  readonly #controller = new AbortController();
+  readonly #startedMs = performance.now();
+  #limitMs: number;
+  #timer: NodeJS.Timeout;
+
+  constructor(limitMs: number) {
+    this.#limitMs = limitMs;
+    this.#timer = this.#arm();
+  }
+
+  /** Aborted when the deadline is reached. */
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  get limitMs(): number {
+    return this.#limitMs;
+  }
+
+  extend(ms: number): void {
+    clearTimeout(this.#timer);
+    this.#limitMs += ms;
+    this.#timer = this.#arm();
+  }
+
+  [Symbol.dispose](): void {
+    clearTimeout(this.#timer);
+  }
+
+  #arm(): NodeJS.Timeout {
+    const leftMs = this.#startedMs + this.#limitMs - performance.now();
+    return setTimeout(() => this.#controller.abort(), Math.max(0, leftMs));
+  }
 }

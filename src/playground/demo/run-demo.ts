@@ -10,23 +10,26 @@ import { createPeerHttp, type PeerHttp } from '../../adapters/etcd/peer-http.ts'
 import { createHttpClient } from '../../runtime/http-client.ts';
 import type { AddressBlock } from '../local/cluster-paths-and-addresses.ts';
 import { type LocalCluster, startLocalCluster } from '../local/local-cluster.ts';
+import type { DemoBackup } from './backup-steps.ts';
 import { BackupSteps, type BackupStepsDeps } from './backup-steps.ts';
 import { Writer } from './continuous-write-client.ts';
-import type { DashboardState } from './dashboard-state.ts';
-import type { DemoBackup } from './demo-backup.ts';
+import type { DashboardState } from './dashboard.ts';
 import { DemoEventRouter } from './demo-event-router.ts';
 import type { DemoReport, StepReport } from './demo-report.ts';
-import type { Step } from './demo-step-types.ts';
+import type { Step } from './demo-steps.ts';
+import { memberCountAfter } from './demo-steps.ts';
 import type { DemoView } from './demo-view.ts';
-import { createEtcd3KeyHistoryApi, type KeyHistoryApi } from './etcd3-key-history-api.ts';
-import { createEtcd3KeyValueApi } from './etcd3-key-value-api.ts';
+import type { KeyValueApi } from './etcd3-key-value-api.ts';
+import {
+  createEtcd3KeyHistoryApi,
+  createEtcd3KeyValueApi,
+  type KeyHistoryApi,
+} from './etcd3-key-value-api.ts';
 import { collectClusterIds, type FinalCheck, runFinalCheck } from './final-data-integrity-check.ts';
-import type { KeyValueApi } from './key-value-api.ts';
-import { killEtcds } from './kill-etcds.ts';
 import { endpointsOf } from './member-states.ts';
-import { memberCountAfter } from './plan-steps.ts';
 import { createRandom } from './random.ts';
 import { type RunStepsDeps, runDemoSteps } from './run-demo-steps.ts';
+import { killEtcds } from './run-step.ts';
 import { WriteLedger } from './write-ledger.ts';
 
 export type DemoOptions = {

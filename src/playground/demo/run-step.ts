@@ -4,9 +4,10 @@ import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { clientUrlOf } from '../../model/member-names-and-urls.ts';
 import { pause, unlessAborted } from '../../runtime/abort-signals.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
+import { LocalClusterError } from '../local/local-cluster-error.ts';
 import { chooseMember, findLeader, type MemberAddress } from './choose-member.ts';
 import type { Writer } from './continuous-write-client.ts';
-import type { BackupStep, MemberStep, Step } from './demo-step-types.ts';
+import type { BackupStep, MemberStep, Step } from './demo-steps.ts';
 import { type DemoMemberState, membersOf } from './member-states.ts';
 import type { Random } from './random.ts';
 import type { MemberWatch } from './track-member-states.ts';
@@ -115,5 +116,21 @@ async function waitForMember(
   while (!condition(watch.states.get(ordinal))) {
     signal.throwIfAborted();
     await watch.changed(signal);
+  }
+}
+
+/**
+ * Kills the etcd processes of these members, because a graceful stop takes a leader up to five seconds. Processes that
+ * have already exited are ignored.
+ */
+export function killEtcds(cluster: Pick<LocalCluster, 'killContainer'>, ordinals: Iterable<number>): void {
+  for (const ordinal of ordinals) {
+    try {
+      cluster.killContainer(ordinal, 'etcd', 'SIGKILL');
+    } catch (error) {
+      if (!(error instanceof LocalClusterError)) {
+        throw error;
+      }
+    }
   }
 }

@@ -1,7 +1,7 @@
 /** Reads back every acknowledged write with linearizable reads, and counts the missing writes. */
 
 import { pause } from '../../runtime/abort-signals.ts';
-import type { KeyValueApi, Page, PageRequest } from './key-value-api.ts';
+import type { KeyValueApi, Page, PageRequest } from './etcd3-key-value-api.ts';
 import type { NumberRanges } from './write-ledger.ts';
 import { DEMO_KEYS, WriteCheck } from './write-ledger.ts';
 

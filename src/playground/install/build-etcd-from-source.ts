@@ -1,10 +1,8 @@
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type CommandResult, runCommand } from '../../runtime/run-external-command.ts';
-import { publishToCache } from './binary-cache.ts';
-import type { EtcdSourceResult } from './etcd-binaries.ts';
-import type { InstallDeps } from './install-deps.ts';
-import { makeStagingFolder } from './staging-folder.ts';
+import { makeStagingFolder, publishToCache } from './binary-cache.ts';
+import type { EtcdSourceResult, InstallDeps } from './etcd-binaries.ts';
 
 /**
  * A build takes about 100 s on two cores with cached modules. One slow core that also downloads about 500 MB of modules

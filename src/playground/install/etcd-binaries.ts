@@ -1,4 +1,5 @@
-import { join } from 'node:path';
+import { homedir } from 'node:os';
+import { isAbsolute, join } from 'node:path';
 
 /** The sources of etcd binaries, in the order in which they are tried. */
 export const ETCD_SOURCES = ['ETCD_BIN', 'cache', 'go-build', 'release'] as const;
@@ -42,4 +43,55 @@ export function binariesIn(directory: string, version: string, source: EtcdSourc
     etcdctl: join(directory, 'etcdctl'),
     etcdutl: join(directory, 'etcdutl'),
   };
+}
+
+/** The dependencies for finding and installing etcd. */
+export type InstallDeps = {
+  /** ETCD_BIN, PATH, XDG_CACHE_HOME, HTTP_PROXY, HTTPS_PROXY and NO_PROXY are read. Commands inherit all variables. */
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Contains one directory for each installed version. It is created when needed. */
+  readonly cacheDirectory: string;
+  /** The base URL of `vX/etcd-vX-linux-ARCH.tar.gz` and `vX/SHA256SUMS`, without a trailing slash. */
+  readonly releaseBaseUrl: string;
+  /** The values of `process.platform` and `process.arch`. */
+  readonly platform: string;
+  readonly arch: string;
+  /** Called for each step, in order. It must not throw. */
+  readonly report: (event: InstallEvent) => void;
+};
+
+/** A progress event of the search for a version. `text` and `why` are clauses that are shown to the user. */
+export type InstallEvent = { readonly version: string; readonly source: EtcdSource } & (
+  | { readonly kind: 'step'; readonly text: string }
+  /** This source failed. `next` is the source that is tried next, or null if none is left. */
+  | { readonly kind: 'refused'; readonly why: string; readonly next: EtcdSource | null }
+  | { readonly kind: 'found'; readonly directory: string }
+);
+
+const OFFICIAL_RELEASES = 'https://github.com/etcd-io/etcd/releases/download';
+
+/** Returns the dependencies for this process. `environment` is usually `process.env`. */
+export function installDeps(
+  environment: InstallDeps['environment'],
+  report: InstallDeps['report'],
+): InstallDeps {
+  return {
+    environment,
+    cacheDirectory: cacheDirectoryOf(environment),
+    releaseBaseUrl: OFFICIAL_RELEASES,
+    platform: process.platform,
+    arch: process.arch,
+    report,
+  };
+}
+
+/** Returns `$XDG_CACHE_HOME/quorate/etcd`. A relative XDG_CACHE_HOME is ignored (XDG Base Directory 0.8). */
+function cacheDirectoryOf(environment: InstallDeps['environment']): string {
+  const configured = environment['XDG_CACHE_HOME'];
+  const home = environment['HOME'];
+  const base =
+    configured !== undefined && isAbsolute(configured)
+      ? configured
+      : join(home === undefined || home === '' ? homedir() : home, '.cache');
+  return join(base, 'quorate', 'etcd');
 }

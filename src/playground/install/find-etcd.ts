@@ -1,9 +1,9 @@
 import { dirname } from 'node:path';
 import { type EtcdVersion, formatEtcdVersion } from '../../model/etcd-version.ts';
-import { binariesFromEnvironment } from './binaries-from-environment.ts';
 import { binariesFromCache } from './binary-cache.ts';
 import { buildFromGo } from './build-etcd-from-source.ts';
 import { downloadRelease } from './download-release.ts';
+import type { InstallDeps } from './etcd-binaries.ts';
 import {
   ETCD_SOURCES,
   type EtcdBinaries,
@@ -11,7 +11,7 @@ import {
   type EtcdSourceResult,
   type InstallProblem,
 } from './etcd-binaries.ts';
-import type { InstallDeps } from './install-deps.ts';
+import { binariesFromEnvironment } from './verify-binaries.ts';
 
 /**
  * Finds an installed `version` in `$ETCD_BIN` or else in the cache. It does not build or download anything.

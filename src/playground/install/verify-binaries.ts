@@ -1,4 +1,5 @@
-import { dirname } from 'node:path';
+import { stat } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
 import { runCommand } from '../../runtime/run-external-command.ts';
 import {
   binariesIn,
@@ -6,8 +7,8 @@ import {
   type EtcdProgram,
   type EtcdSource,
   type EtcdSourceResult,
+  type InstallDeps,
 } from './etcd-binaries.ts';
-import type { InstallDeps } from './install-deps.ts';
 
 /** Allows for a cold start from a slow disk. Each binary is about 30 MB. */
 const VERSION_TIMEOUT_MS = 30_000;
@@ -57,4 +58,28 @@ async function checkBinary(
     return `${file} did not report its version`;
   }
   return reported === version ? undefined : `${file} is version ${reported}`;
+}
+
+/**
+ * Returns the binaries that `$ETCD_BIN` points to. Its value is a directory, or the path of the etcd binary with
+ * etcdctl and etcdutl in the same directory. Returns undefined if the variable is not set.
+ */
+export async function binariesFromEnvironment(
+  version: string,
+  deps: InstallDeps,
+  signal: AbortSignal,
+): Promise<EtcdSourceResult | undefined> {
+  const named = deps.environment['ETCD_BIN'];
+  if (named === undefined || named === '') {
+    return undefined;
+  }
+  const path = resolve(named);
+  const isFolder = await stat(path).then(
+    (entry) => entry.isDirectory(),
+    () => undefined,
+  );
+  if (isFolder === undefined) {
+    return { refused: `ETCD_BIN=${named} does not exist` };
+  }
+  return verifyBinaries(isFolder ? path : dirname(path), version, 'ETCD_BIN', deps, signal);
 }

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import { type AddressBlock, blockToTry, MEMBER_PORTS, podAddressOf } from './cluster-paths-and-addresses.ts';
-import { listenOn } from './listen-on.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
+import { listenOn } from './server-sockets.ts';
 
 /** One machine does not run this many clusters. If all attempts fail, a port is probably in use on all addresses. */
 const BLOCK_TRIES_MAX = 24;

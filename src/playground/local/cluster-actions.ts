@@ -1,6 +1,7 @@
 /** The operations on a running local cluster. An operation that is rejected throws a LocalClusterError. */
 import { FORM_WITHOUT_KEY } from '../../model/cluster-formation-record.ts';
 import { type ContainerName, formationNameOf } from './cluster-paths-and-addresses.ts';
+import type { ApiStore } from './fake-api-state.ts';
 import {
   type ApiState,
   deleteStatefulSet,
@@ -11,10 +12,9 @@ import {
   scaleStatefulSet,
   setDesiredSize,
 } from './fake-api-state.ts';
-import type { ApiStore } from './fake-api-state-store.ts';
 import type { Kubelet } from './kubelet.ts';
-import { checkSize } from './load-or-initialize-cluster-state.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
+import { checkSize } from './state-directory.ts';
 
 export type ClusterActions = {
   /**

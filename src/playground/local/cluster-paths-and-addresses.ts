@@ -1,7 +1,7 @@
 /**
  * The files, addresses and ports of a local cluster. All functions are pure.
  *
- *     FOLDER/cluster.json           the identity of the cluster (see cluster-identity-file.ts)
+ *     FOLDER/cluster.json           the identity of the cluster (see state-directory.ts)
  *            api.json               the state of the fake Kubernetes API server
  *            supervisor.json        the lock file, which identifies the running supervisor
  *            control.sock           the socket on which the supervisor receives commands

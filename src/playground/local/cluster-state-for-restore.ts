@@ -1,20 +1,23 @@
-/** The restore state machine's view of a local cluster, read from its volumes. */
-
+/** The restore state machine's view of a local cluster, read from its volumes and its formation ConfigMap. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { readLastEntry } from '../../adapters/etcd/read-last-wal-entry.ts';
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { readMarker } from '../../adapters/volume/read-volume-identity-marker.ts';
 import { type EtcdId, quorumOf } from '../../model/member.ts';
 import { memberNameOf } from '../../model/member-names-and-urls.ts';
+import type { ConfigMapData } from '../../model/restore/config-map-state.ts';
 import type { ClusterFacts, StoredState } from '../../model/restore/state-machine-types.ts';
 import { entriesSinceStart } from '../../model/restore-revision-bump.ts';
 import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/surviving-member.ts';
 import { MARKER_FILE } from '../../model/volume-identity-marker.ts';
-import { namesOf, pathsOf } from './cluster-paths-and-addresses.ts';
-import { desiredSizeOf } from './fake-api-state.ts';
-import { openExisting } from './load-or-initialize-cluster-state.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
+import { formationNameOf, namesOf, PORTS, pathsOf, serviceAddressOf } from './cluster-paths-and-addresses.ts';
+import { desiredSizeOf, formatApiState, putConfigMap } from './fake-api-state.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
+import { openExisting, writeStateFileAtomically } from './state-directory.ts';
+import { runningSupervisor } from './supervisor-processes.ts';
 
 type MemberVolume = {
   readonly name: string;
@@ -117,4 +120,64 @@ function survivorsOn(volumes: readonly MemberVolume[], isFenced: boolean): Promi
       last: await readLastEntry(directory, AbortSignal.timeout(READ_MS_MAX)),
     })),
   );
+}
+
+// Reads and updates (compare-and-swap) the formation ConfigMap of a local cluster. Updates go through the API if a
+// supervisor is running, and directly to the file otherwise.
+
+export type FormationAccess = {
+  read(): Promise<{ readonly data: ConfigMapData; readonly version: number }>;
+  /** Does nothing if the ConfigMap no longer has `version`, or the supervisor is starting or stopping. */
+  swap(data: ConfigMapData, version: number): Promise<void>;
+};
+
+const API_MS_MAX = 5_000;
+const RETRY_MS = 50;
+
+/**
+ * Returns access to the formation ConfigMap of the cluster in `folder`.
+ * @throws LocalClusterError the same errors as `openExisting`
+ */
+export function formationAccess(folder: string): FormationAccess {
+  const paths = pathsOf(folder);
+  // The supervisor writes each change to the file before it responds, so the file is always current.
+  const open = () => {
+    const { file, api } = openExisting(paths);
+    const configMap = api.configMaps.find(({ name }) => name === formationNameOf(file.name));
+    if (configMap === undefined) {
+      throw new LocalClusterError(
+        'STATE_UNREADABLE',
+        `${paths.apiFile} has no formation record (the ConfigMap that records whether the cluster was bootstrapped)`,
+      );
+    }
+    return { file, api, configMap };
+  };
+  return {
+    read: async () => {
+      const { data, resourceVersion } = open().configMap;
+      return { data, version: resourceVersion };
+    },
+    swap: async (data, version) => {
+      const { file, api, configMap } = open();
+      if (runningSupervisor(paths.lockFile) === undefined) {
+        if (configMap.resourceVersion === version) {
+          writeStateFileAtomically(
+            paths.apiFile,
+            formatApiState(putConfigMap(api, { ...configMap, data }, Date.now())),
+          );
+        }
+        return;
+      }
+      const origin = `http://${urlHostOf(serviceAddressOf(file.block))}:${PORTS.api}`;
+      await fetch(`${origin}/api/v1/namespaces/${file.namespace}/configmaps/${configMap.name}`, {
+        method: 'PUT',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ metadata: { resourceVersion: String(version) }, data }),
+        signal: AbortSignal.timeout(API_MS_MAX),
+      }).then(
+        (response) => response.arrayBuffer(),
+        () => delay(RETRY_MS),
+      );
+    },
+  };
 }

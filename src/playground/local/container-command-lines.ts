@@ -11,7 +11,7 @@ import {
   serviceAddressOf,
 } from './cluster-paths-and-addresses.ts';
 import type { ContainerCommand } from './container-process.ts';
-import { SUPERVISOR_MARK } from './orphaned-processes.ts';
+import { SUPERVISOR_MARK } from './supervisor-processes.ts';
 
 /** The settings that all Pods of a cluster share. */
 export type PodTemplate = {
@@ -32,7 +32,7 @@ export type PodTemplate = {
   readonly etcdOptions: Readonly<Record<string, unknown>>;
   readonly apiUrl: string;
   readonly graceSeconds: number;
-  /** See orphaned-processes.ts. */
+  /** See supervisor-processes.ts. */
   readonly supervisorMark: string;
   /** The environment that child processes inherit, such as PATH. Usually `process.env`. */
   readonly environment: Readonly<Record<string, string | undefined>>;

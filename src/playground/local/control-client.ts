@@ -5,11 +5,11 @@ import * as v from 'valibot';
 import { signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { pathsOf } from './cluster-paths-and-addresses.ts';
-import { type ClusterSnapshot, clusterSnapshotSchema } from './cluster-status-types.ts';
+import { type ClusterSnapshot, clusterSnapshotSchema } from './cluster-snapshot.ts';
 import { CONTROL_ANSWER_BYTES_MAX, type ControlRequest, controlErrorSchema } from './control-protocol.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { findOrphans } from './orphaned-processes.ts';
-import { readBody } from './read-body.ts';
+import { readBody } from './server-sockets.ts';
+import { findOrphans } from './supervisor-processes.ts';
 
 /** Long enough to empty a large volume, or to stop nine etcd processes that use up a grace period. */
 const COMMAND_TIMEOUT_MS = 60_000;

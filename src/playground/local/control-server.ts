@@ -1,13 +1,16 @@
 /** The supervisor's control server: HTTP on a Unix socket in the state directory, accessible only to its owner. */
+
 import { chmodSync, rmSync } from 'node:fs';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import * as v from 'valibot';
+import { assertNever } from '../../model/assert-never.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http-server-with-limits.ts';
+import type { ClusterActions } from './cluster-actions.ts';
+import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import { CONTROL_REQUEST_BYTES_MAX, type ControlRequest, controlRequestSchema } from './control-protocol.ts';
-import { listenOn } from './listen-on.ts';
 import { type LocalClusterCode, LocalClusterError } from './local-cluster-error.ts';
-import { readBody } from './read-body.ts';
+import { listenOn, readBody } from './server-sockets.ts';
 
 type ControlServer = {
   /** Stops accepting commands. Commands in progress still get their responses. */
@@ -79,4 +82,43 @@ function errorBody(code: LocalClusterCode, message: string): unknown {
 function send(response: ServerResponse, code: number, json: unknown): void {
   response.writeHead(code, { 'content-type': 'application/json', connection: 'close' });
   response.end(`${JSON.stringify(json)}\n`);
+}
+
+/** The operations that are available to commands. */
+type ControlTarget = Pick<
+  ClusterActions,
+  'resize' | 'deletePod' | 'killContainer' | 'wipeVolume' | 'formWithout'
+> & {
+  readonly snapshot: () => Promise<ClusterSnapshot>;
+  readonly stop: () => Promise<void>;
+};
+
+/** Executes one command on `cluster`, and resolves to the response when the command is done. */
+export async function handleControlRequest(
+  cluster: ControlTarget,
+  request: ControlRequest,
+): Promise<unknown> {
+  switch (request.command) {
+    case 'status':
+      return cluster.snapshot();
+    case 'scale':
+      cluster.resize(request.replicas);
+      return {};
+    case 'kill':
+      return { pid: cluster.killContainer(request.ordinal, request.container, request.signal) };
+    case 'delete-pod':
+      await cluster.deletePod(request.ordinal, { force: request.force });
+      return {};
+    case 'wipe':
+      await cluster.wipeVolume(request.ordinal);
+      return {};
+    case 'form':
+      cluster.formWithout(request.without);
+      return {};
+    case 'down':
+      await cluster.stop();
+      return {};
+    default:
+      return assertNever(request);
+  }
 }

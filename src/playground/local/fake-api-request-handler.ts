@@ -2,22 +2,13 @@
  * Pure functions that compute the response to an API request and the resulting state. Requests are rejected by the same
  * rules as in the real API server (apiserver/pkg/registry/generic/registry/store.go, Kubernetes 1.34).
  */
+
 import * as v from 'valibot';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
-import { type ApiRoute, routeOf } from './fake-api-routes.ts';
-import { type ApiState, type ConfigMap, putConfigMap, scaleStatefulSet } from './fake-api-state.ts';
-import {
-  configMapJson,
-  type Json,
-  podJson,
-  podListJson,
-  scaleJson,
-  statefulSetJson,
-  statusJson,
-} from './render-kubernetes-objects.ts';
+import { type ApiState, type ConfigMap, type Pod, putConfigMap, scaleStatefulSet } from './fake-api-state.ts';
 
 /** A received request. `path` excludes the query string, and `body` is the complete body. */
-export type ApiRequest = {
+type ApiRequest = {
   readonly method: string;
   readonly path: string;
   readonly contentType: string;
@@ -229,4 +220,196 @@ function unsupportedMediaType(state: ApiState, contentType: string): ApiAnswer {
 
 function errorResponse(state: ApiState, code: number, reason: string, message: string): ApiAnswer {
   return { code, json: statusJson(code, reason, message), state };
+}
+
+/** The target of a request. Only the routes that the agent and quorate's commands use are supported. */
+type ApiRoute =
+  | { readonly kind: 'unknown' }
+  | { readonly kind: 'not-allowed' }
+  | { readonly kind: 'statefulsets'; readonly namespace: string; readonly name: string; readonly verb: 'get' }
+  | {
+      readonly kind: 'scale';
+      readonly namespace: string;
+      readonly name: string;
+      readonly verb: 'get' | 'patch';
+    }
+  | {
+      readonly kind: 'configmaps';
+      readonly namespace: string;
+      readonly name: string;
+      readonly verb: 'get' | 'update';
+    }
+  /** An empty name requests the list of Pods. */
+  | { readonly kind: 'pods'; readonly namespace: string; readonly name: string; readonly verb: 'get' };
+
+/** Returns the route of a request. `path` excludes the query string. */
+function routeOf(method: string, path: string): ApiRoute {
+  const apps = /^\/apis\/apps\/v1\/namespaces\/([a-z0-9-]+)\/statefulsets\/([a-z0-9.-]+)(\/scale)?$/.exec(
+    path,
+  );
+  const core = /^\/api\/v1\/namespaces\/([a-z0-9-]+)\/(configmaps|pods)(?:\/([a-z0-9.-]+))?$/.exec(path);
+  if (apps !== null) {
+    const [, namespace = '', name = '', scale] = apps;
+    return scale === undefined
+      ? allow(method, { GET: { kind: 'statefulsets', namespace, name, verb: 'get' } })
+      : allow(method, {
+          GET: { kind: 'scale', namespace, name, verb: 'get' },
+          PATCH: { kind: 'scale', namespace, name, verb: 'patch' },
+        });
+  }
+  if (core !== null) {
+    const [, namespace = '', resource, name = ''] = core;
+    return resource === 'pods'
+      ? allow(method, { GET: { kind: 'pods', namespace, name, verb: 'get' } })
+      : configMapRoute(method, namespace, name);
+  }
+  return { kind: 'unknown' };
+}
+
+function configMapRoute(method: string, namespace: string, name: string): ApiRoute {
+  return name === ''
+    ? { kind: 'not-allowed' }
+    : allow(method, {
+        GET: { kind: 'configmaps', namespace, name, verb: 'get' },
+        PUT: { kind: 'configmaps', namespace, name, verb: 'update' },
+      });
+}
+
+function allow(method: string, routes: Readonly<Record<string, ApiRoute>>): ApiRoute {
+  return Object.hasOwn(routes, method) ? (routes[method] ?? NOT_ALLOWED) : NOT_ALLOWED;
+}
+
+const NOT_ALLOWED: ApiRoute = { kind: 'not-allowed' };
+
+// Renders the state as Kubernetes JSON. It includes only the fields that are needed for the agent's three API calls and
+// for inspection with curl. Names and shapes follow Kubernetes 1.34 (apps/v1, v1, autoscaling/v1).
+
+export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
+
+/** Renders the StatefulSet. Its status counts the Pods that currently exist. */
+function statefulSetJson(state: ApiState): Json {
+  const { statefulSet } = state;
+  return {
+    kind: 'StatefulSet',
+    apiVersion: 'apps/v1',
+    metadata: {
+      ...metadataOf(state.namespace, statefulSet),
+      generation: statefulSet.generation,
+      ...(statefulSet.deletionTimestamp === null ? {} : { deletionTimestamp: statefulSet.deletionTimestamp }),
+    },
+    spec: {
+      replicas: statefulSet.replicas,
+      selector: { matchLabels: labelsOf(state) },
+      serviceName: `${statefulSet.name}-peer`,
+      podManagementPolicy: 'Parallel',
+      updateStrategy: { type: 'OnDelete' },
+    },
+    status: { observedGeneration: statefulSet.generation, replicas: state.pods.length },
+  };
+}
+
+/** Renders the scale subresource. */
+function scaleJson(state: ApiState): Json {
+  const { statefulSet } = state;
+  return {
+    kind: 'Scale',
+    apiVersion: 'autoscaling/v1',
+    metadata: metadataOf(state.namespace, statefulSet),
+    spec: { replicas: statefulSet.replicas },
+    status: {
+      replicas: state.pods.length,
+      selector: Object.entries(labelsOf(state))
+        .map(([key, value]) => `${key}=${value}`)
+        .join(','),
+    },
+  };
+}
+
+function configMapJson(state: ApiState, configMap: ConfigMap): Json {
+  return {
+    kind: 'ConfigMap',
+    apiVersion: 'v1',
+    metadata: metadataOf(state.namespace, configMap),
+    data: configMap.data,
+  };
+}
+
+function podJson(state: ApiState, pod: Pod): Json {
+  return { kind: 'Pod', apiVersion: 'v1', ...podBody(state, pod) };
+}
+
+/** Renders all Pods, sorted by ordinal. The list has the resourceVersion of the state. */
+function podListJson(state: ApiState): Json {
+  const pods = [...state.pods].sort((a, b) => a.ordinal - b.ordinal);
+  return {
+    kind: 'PodList',
+    apiVersion: 'v1',
+    metadata: { resourceVersion: String(state.resourceVersion) },
+    items: pods.map((pod) => podBody(state, pod)),
+  };
+}
+
+/** Renders an error response (meta/v1 Status). */
+export function statusJson(code: number, reason: string, message: string): Json {
+  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code };
+}
+
+type Body = { readonly [key: string]: Json };
+
+function podBody(state: ApiState, pod: Pod): Body {
+  const deletion =
+    pod.deletion === null
+      ? {}
+      : {
+          deletionTimestamp: pod.deletion.timestamp,
+          deletionGracePeriodSeconds: pod.deletion.graceSeconds,
+        };
+  const address = pod.podIp === null ? {} : { podIP: pod.podIp, podIPs: [{ ip: pod.podIp }] };
+  return {
+    metadata: {
+      ...metadataOf(state.namespace, pod),
+      labels: { ...labelsOf(state), 'statefulset.kubernetes.io/pod-name': pod.name },
+      ...deletion,
+    },
+    spec: {
+      nodeName: NODE_NAME,
+      hostname: pod.name,
+      subdomain: `${state.statefulSet.name}-peer`,
+      restartPolicy: 'Always',
+    },
+    status: { phase: pod.phase, ...address, ...containersOf(pod) },
+  };
+}
+
+function containersOf({ etcdEnd }: Pod): Body {
+  if (etcdEnd === undefined) {
+    return {};
+  }
+  const { exitCode, reason, words: message } = etcdEnd;
+  return { containerStatuses: [{ name: 'etcd', lastState: { terminated: { exitCode, reason, message } } }] };
+}
+
+/** All Pods of a local cluster run on one node, the local machine. */
+const NODE_NAME = 'localhost';
+
+function metadataOf(
+  namespace: string,
+  object: {
+    readonly name: string;
+    readonly uid: string;
+    readonly resourceVersion: number;
+    readonly createdAt: string;
+  },
+): Body {
+  return {
+    name: object.name,
+    namespace,
+    uid: object.uid,
+    resourceVersion: String(object.resourceVersion),
+    creationTimestamp: object.createdAt,
+  };
+}
+
+function labelsOf(state: ApiState): Readonly<Record<string, string>> {
+  return { 'app.kubernetes.io/name': 'etcd', 'app.kubernetes.io/instance': state.statefulSet.name };
 }

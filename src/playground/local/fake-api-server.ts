@@ -2,22 +2,43 @@
  * A fake Kubernetes API server for the agents of one local cluster, served over plain HTTP on a loopback address. This
  * file handles sockets, limits and fault injection. The request handling is in fake-api-request-handler.ts.
  */
+
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http-server-with-limits.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { type ApiFault, type ArmedFault, FAULT_DELAY_MS_MAX } from './fake-api-fault-injection.ts';
 import {
   API_BODY_BYTES_MAX,
   type ApiAnswer,
   answerApiRequest,
+  type Json,
+  statusJson,
   tooLargeJson,
 } from './fake-api-request-handler.ts';
-import type { ApiState } from './fake-api-state.ts';
-import type { ApiStore } from './fake-api-state-store.ts';
-import { listenOn } from './listen-on.ts';
-import { readBody } from './read-body.ts';
-import { type Json, statusJson } from './render-kubernetes-objects.ts';
+import type { ApiState, ApiStore } from './fake-api-state.ts';
+import { listenOn, readBody } from './server-sockets.ts';
+
+/** A fault to inject into the fake API server. It can be set and cleared at any time. */
+export type ApiFault =
+  | { readonly kind: 'none' }
+  /** Every connection is reset without a response, as if the API server were down. */
+  | { readonly kind: 'unreachable' }
+  /** Every request gets this status code and a Status object. Nothing is read or written. */
+  | { readonly kind: 'status'; readonly code: number }
+  /** Every request is delayed by this time before it is processed. */
+  | { readonly kind: 'slow'; readonly delayMs: number }
+  /** Writes are applied, but the connection is reset before the client gets the response. Reads succeed. */
+  | { readonly kind: 'lose-acks' }
+  /** Writes are denied, as if by RBAC or an admission policy. Reads succeed. */
+  | { readonly kind: 'forbid-writes' }
+  /** Reads return the state from when the fault was set. Writes apply to the current state. */
+  | { readonly kind: 'stale-reads' };
+
+/** An active fault, and the state at the time it was set. */
+type ArmedFault = { readonly fault: ApiFault; readonly snapshot: ApiState };
+
+/** The limit on an injected delay, so that the supervisor can always stop. */
+const FAULT_DELAY_MS_MAX = 60_000;
 
 export type FakeApiServer = {
   /** For example, `http://127.80.7.2:16443`. */

@@ -1,8 +1,10 @@
 /**
- * The state of the fake Kubernetes API server: one StatefulSet, its ConfigMaps and its Pods. All functions are pure and
- * return the next state. A single counter gives every change a higher resourceVersion, as etcd's revision does in a
- * real API server.
+ * The state of the fake Kubernetes API server: one StatefulSet, its ConfigMaps and its Pods. Each change is a pure
+ * function that returns the next state, and a store holds the current state. A single counter gives every change a
+ * higher resourceVersion, as etcd's revision does in a real API server.
  */
+
+import * as v from 'valibot';
 import type { ContainerTermination } from '../../model/container-termination.ts';
 
 type ObjectBase = {
@@ -210,4 +212,95 @@ function applyChange(state: ApiState, change: (resourceVersion: number) => Parti
 function isEqualData(a: ConfigMap['data'], b: ConfigMap['data']): boolean {
   const keys = Object.keys(a);
   return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key]);
+}
+
+const nonNegativeInteger = v.pipe(v.number(), v.integer(), v.minValue(0));
+
+const baseEntries = {
+  name: v.string(),
+  uid: v.string(),
+  resourceVersion: nonNegativeInteger,
+  createdAt: v.string(),
+};
+
+const apiStateSchema = v.object({
+  namespace: v.string(),
+  resourceVersion: nonNegativeInteger,
+  // Older files lack this field. Their desired size is the replica count of the StatefulSet.
+  wantedSize: v.optional(v.nullable(nonNegativeInteger), null),
+  statefulSet: v.object({
+    ...baseEntries,
+    generation: nonNegativeInteger,
+    replicas: nonNegativeInteger,
+    deletionTimestamp: v.nullable(v.string()),
+  }),
+  configMaps: v.array(v.object({ ...baseEntries, data: v.record(v.string(), v.string()) })),
+  pods: v.array(
+    v.object({
+      ...baseEntries,
+      ordinal: nonNegativeInteger,
+      deletion: v.nullable(v.object({ timestamp: v.string(), graceSeconds: v.number() })),
+      phase: v.picklist(['Pending', 'Running']),
+      podIp: v.nullable(v.string()),
+      etcdEnd: v.exactOptional(v.object({ exitCode: v.number(), reason: v.string(), words: v.string() })),
+    }),
+  ),
+});
+
+/** Parses the contents of `api.json`. If they are invalid, returns the reason as a clause. */
+export function parseApiState(text: string): ApiState | { readonly invalid: string } {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    return { invalid: 'it is not JSON' };
+  }
+  const parsed = v.safeParse(apiStateSchema, json);
+  return parsed.success ? parsed.output : { invalid: v.summarize(parsed.issues) };
+}
+
+/** Serializes the state in the format that `parseApiState` reads. */
+export function formatApiState(state: ApiState): string {
+  return `${JSON.stringify(state, null, 2)}\n`;
+}
+
+/** Holds the current state. Controllers read it again on every pass, and subscribe only to learn that it changed. */
+export type ApiStore = {
+  readonly read: () => ApiState;
+  /**
+   * Replaces the state with `change(state)`, persists it, and then notifies the subscribers. Does nothing if `change`
+   * returns the same state. If `persist` throws, the error propagates and the state is unchanged.
+   */
+  readonly update: (change: (state: ApiState) => ApiState) => void;
+  /** Calls `listener` after each change, in subscription order. Returns a function that unsubscribes. */
+  readonly subscribe: (listener: StateListener) => () => void;
+};
+
+type StateListener = (after: ApiState, before: ApiState) => void;
+
+/** Creates a store that starts with `initial` and passes every new state to `persist` before it takes effect. */
+export function createApiStore(initial: ApiState, persist: (state: ApiState) => void): ApiStore {
+  const listeners = new Set<StateListener>();
+  let current = initial;
+  return {
+    read: () => current,
+    update: (change) => {
+      const before = current;
+      const after = change(before);
+      if (after === before) {
+        return;
+      }
+      persist(after);
+      current = after;
+      for (const listener of listeners) {
+        listener(after, before);
+      }
+    },
+    subscribe: (listener) => {
+      listeners.add(listener);
+      return () => {
+        listeners.delete(listener);
+      };
+    },
+  };
 }

@@ -12,26 +12,24 @@
 import { randomUUID } from 'node:crypto';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import { type AgentStatusResult, callPreStop, fetchLocalAgentStatus, type LongPoll } from './agent-client.ts';
-import type { AgentLine } from './agent-log-line.ts';
+import type { AgentLine } from './agent-log.ts';
 import { type ClusterActions, clusterActions } from './cluster-actions.ts';
 import type { ClusterEvent } from './cluster-event.ts';
+import { type ClusterEvents, publishEvents } from './cluster-event.ts';
 import { podAddressOf } from './cluster-paths-and-addresses.ts';
-import type { ClusterSnapshot } from './cluster-status-types.ts';
-import { takeSnapshot } from './collect-cluster-status.ts';
+import type { ClusterSnapshot } from './cluster-snapshot.ts';
+import { takeSnapshot } from './cluster-snapshot.ts';
 import type { PodTemplate } from './container-command-lines.ts';
-import { startControlServer } from './control-server.ts';
+import { handleControlRequest, startControlServer } from './control-server.ts';
 import type { DnsFault } from './dns-answer.ts';
-import { type ClusterEvents, publishEvents } from './event-publisher.ts';
-import type { ApiFault } from './fake-api-fault-injection.ts';
+import type { ApiFault } from './fake-api-server.ts';
 import { desiredSizeOf } from './fake-api-state.ts';
-import { handleControlRequest } from './handle-control-request.ts';
 import { Kubelet } from './kubelet.ts';
-import { checkEtcdVersion } from './load-or-initialize-cluster-state.ts';
 import { SizeReconciler } from './member-count-reconciler.ts';
 import { type OpenedCluster, type OpenOptions, openCluster } from './prepare-cluster-startup.ts';
-import { removeState } from './remove-state.ts';
 import { type BackOffRule, KUBELET_BACK_OFF } from './restart-backoff.ts';
 import { type RestoreDataDeps, restoreData } from './restore-local-cluster.ts';
+import { checkEtcdVersion, removeState } from './state-directory.ts';
 import { runStatefulSetController } from './stateful-set-controller.ts';
 
 export type LocalClusterOptions = OpenOptions & {

@@ -9,8 +9,8 @@ import { MARKER_FILE, parseMarker } from '../../model/volume-identity-marker.ts'
 import { pause } from '../../runtime/abort-signals.ts';
 import type { AgentStatusResult } from './agent-client.ts';
 import { type ClusterPaths, formationNameOf } from './cluster-paths-and-addresses.ts';
+import type { ApiStore } from './fake-api-state.ts';
 import { type ApiState, desiredSizeOf, setInitialReplicas, setReplicas } from './fake-api-state.ts';
-import type { ApiStore } from './fake-api-state-store.ts';
 import { initialReplicas, planSize } from './plan-replica-count.ts';
 
 type SizeReconcilerDeps = {

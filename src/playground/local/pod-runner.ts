@@ -5,18 +5,17 @@
  *
  *     preStop of etcd ─▶ SIGTERM etcd ─▶ SIGKILL etcd ─▶ SIGTERM agent ─▶ SIGKILL agent
  */
-import { mkdirSync, rmSync } from 'node:fs';
+
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { ContainerTermination } from '../../model/container-termination.ts';
 import type { HttpClientResult } from '../../runtime/http-client.ts';
-import { type AgentLine, parseAgentLine } from './agent-log-line.ts';
+import { type AgentLine, parseAgentLine, splitLines } from './agent-log.ts';
 import type { PodEvent } from './cluster-event.ts';
 import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
 import { agentCommand, etcdCommand, type PodTemplate } from './container-command-lines.ts';
-import { openContainerLog } from './container-log.ts';
-import { Container, type ContainerView, type Exit } from './container-process.ts';
-import { makeGate } from './create-etcd-config-pipe.ts';
-import { splitLines } from './line-splitter.ts';
+import { Container, type ContainerView, type Exit, openContainerLog } from './container-process.ts';
 import type { BackOffRule } from './restart-backoff.ts';
 
 /** The dependencies of a Pod, in addition to its template. */
@@ -186,4 +185,18 @@ export class PodRunner {
 function terminationStateOf({ code, signal }: Exit, words: string): ContainerTermination {
   const exitCode = code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
   return { exitCode, reason: exitCode === 0 ? 'Completed' : 'Error', words };
+}
+
+/** mkfifo(1) takes a few milliseconds. A machine that cannot run it within this time cannot run etcd either. */
+const MKFIFO_TIMEOUT_MS = 10_000;
+
+/**
+ * Creates the gate, the named pipe that etcd reads as its configuration file, unless it exists. The gate must exist
+ * before etcd first starts, or etcd exits immediately. This runs mkfifo(1) because Node has no mkfifo(3).
+ * @throws if the pipe cannot be created
+ */
+export function makeGate(path: string): void {
+  if (!existsSync(path)) {
+    execFileSync('mkfifo', ['-m', '600', path], { timeout: MKFIFO_TIMEOUT_MS, stdio: 'pipe' });
+  }
 }

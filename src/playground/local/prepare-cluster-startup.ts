@@ -1,24 +1,41 @@
 /** Sets up what a cluster needs before its first process starts: the directory, lock, state and addresses. */
+
 import { randomInt } from 'node:crypto';
 import { realpathSync } from 'node:fs';
+import type { ClusterNames } from '../../model/member-names-and-urls.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { allocateAddressBlock } from './allocate-address-block.ts';
-import { writeStateFileAtomically } from './atomic-write.ts';
-import { type ClusterFile, formatClusterFile } from './cluster-identity-file.ts';
-import { type AddressBlock, type ClusterPaths, pathsOf } from './cluster-paths-and-addresses.ts';
-import { type ClusterServices, type InitialFaults, startClusterServices } from './cluster-services.ts';
-import type { ApiState } from './fake-api-state.ts';
-import { formatApiState } from './fake-api-state-file.ts';
-import { type ApiStore, createApiStore } from './fake-api-state-store.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
+import { allocateAddressBlock, checkMemberPorts } from './allocate-address-block.ts';
 import {
+  type AddressBlock,
+  type ClusterPaths,
+  namesOf,
+  PORTS,
+  pathsOf,
+  serviceAddressOf,
+} from './cluster-paths-and-addresses.ts';
+import type { DnsFault } from './dns-answer.ts';
+import { type DnsServer, startDnsServer } from './dns-server.ts';
+import type { PodRecord } from './dns-zone.ts';
+import { type ApiFault, type FakeApiServer, startFakeApiServer } from './fake-api-server.ts';
+import { type ApiState, type ApiStore, createApiStore, formatApiState } from './fake-api-state.ts';
+import { LocalClusterError } from './local-cluster-error.ts';
+import { addressInUse } from './server-sockets.ts';
+import {
+  type ClusterFile,
+  formatClusterFile,
   type LocalClusterSettings,
   type OpenedState,
   openState,
-} from './load-or-initialize-cluster-state.ts';
-import { LocalClusterError } from './local-cluster-error.ts';
-import { killOrphans, supervisorMarkOf } from './orphaned-processes.ts';
-import { releaseSupervisorLock, takeSupervisorLock } from './supervisor-lock.ts';
+  writeStateFileAtomically,
+} from './state-directory.ts';
+import {
+  killOrphans,
+  releaseSupervisorLock,
+  supervisorMarkOf,
+  takeSupervisorLock,
+} from './supervisor-processes.ts';
 
 export type OpenOptions = LocalClusterSettings &
   InitialFaults & {
@@ -124,4 +141,75 @@ function unwritableStateError(path: string, cause: unknown): LocalClusterError {
     `${path} cannot be written (${errorText(cause)}); free up disk space, or use a state directory that you can write to`,
     cause,
   );
+}
+
+/** The services that Kubernetes provides to Pods, the API and DNS, served at the cluster's own address. */
+type ClusterServices = {
+  readonly names: ClusterNames;
+  readonly api: FakeApiServer;
+  readonly dns: DnsServer;
+  readonly close: () => Promise<void>;
+};
+
+/** Faults that are active from startup. */
+type InitialFaults = { readonly apiFault?: ApiFault; readonly dnsFault?: DnsFault };
+
+/**
+ * Starts the API server and the DNS server in `block`, and checks that all member ports in the block are free.
+ * @throws LocalClusterError `ADDRESS_IN_USE`, in which case both servers are stopped
+ */
+async function startClusterServices(
+  store: ApiStore,
+  block: AddressBlock,
+  faults: InitialFaults,
+): Promise<ClusterServices> {
+  await using opened = new AsyncDisposableStack();
+  const address = serviceAddressOf(block);
+  const { namespace, statefulSet } = store.read();
+  const names = namesOf(statefulSet.name, namespace, block);
+  const api = await startFakeApiServer({
+    store,
+    address,
+    port: PORTS.api,
+    ...(faults.apiFault === undefined ? {} : { fault: faults.apiFault }),
+  });
+  opened.defer(() => api.close());
+  const dns = await startDns(store, names, address);
+  opened.defer(() => dns.close());
+  if (faults.dnsFault !== undefined) {
+    dns.setFault(faults.dnsFault);
+  }
+  await checkMemberPorts(block);
+  const running = opened.move();
+  return { names, api, dns, close: () => running.disposeAsync() };
+}
+
+/** The named ports of the headless Service, as in the manifests. */
+const SERVICE_PORTS = [
+  { name: 'peer', port: PORTS.peer },
+  { name: 'client', port: PORTS.client },
+] as const;
+
+async function startDns(store: ApiStore, names: ClusterNames, address: string): Promise<DnsServer> {
+  try {
+    return await startDnsServer({
+      records: () => podRecords(store, names),
+      domain: names.clusterDomain,
+      address,
+      port: PORTS.dns,
+      ports: SERVICE_PORTS,
+    });
+  } catch (error) {
+    throw addressInUse(`${urlHostOf(address)}:${PORTS.dns}`, error);
+  }
+}
+
+/** Returns a record for each Pod that has an address, because the Service publishes not-ready addresses. */
+function podRecords(store: ApiStore, names: ClusterNames): readonly PodRecord[] {
+  const { service, namespace } = names;
+  return store
+    .read()
+    .pods.flatMap((pod) =>
+      pod.podIp === null ? [] : [{ name: pod.name, address: pod.podIp, service, namespace }],
+    );
 }

@@ -27,11 +27,10 @@ import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { namesOf, PORTS, pathsOf, serviceAddressOf } from './cluster-paths-and-addresses.ts';
-import { localClusterFacts } from './cluster-state-for-restore.ts';
-import { type FormationAccess, formationAccess } from './formation-config-map-client.ts';
-import { openExisting } from './load-or-initialize-cluster-state.ts';
+import { type FormationAccess, formationAccess, localClusterFacts } from './cluster-state-for-restore.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { identityOf, isAlive } from './process-identity.ts';
+import { openExisting } from './state-directory.ts';
+import { identityOf, isAlive } from './supervisor-processes.ts';
 
 /** The revision of the source, and the revision floor if a backup store has raised it. */
 export type BuiltRevision = { readonly revision: bigint; readonly revisionFloor?: number };

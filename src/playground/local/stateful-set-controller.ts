@@ -3,8 +3,9 @@
  * OnDelete strategy. It creates all missing Pods and deletes all surplus Pods at the same time. It never changes
  * volumes (persistentVolumeClaimRetentionPolicy Retain).
  */
+
+import type { ApiStore } from './fake-api-state.ts';
 import { type ApiState, addPod, markPodDeleted } from './fake-api-state.ts';
-import type { ApiStore } from './fake-api-state-store.ts';
 import { levelTriggered } from './level-triggered-loop.ts';
 
 type PodAction =

@@ -7,7 +7,7 @@ import { measureSteps } from '../../../bench/local/measure-steps.ts';
 import { StepRunner } from '../../../bench/local/step-runner.ts';
 import type { StepTime, TestCluster } from '../../../bench/local/test-cluster.ts';
 import { startTraffic } from '../../../bench/local/traffic.ts';
-import type { KeyValueApi } from '../../../src/playground/demo/key-value-api.ts';
+import type { KeyValueApi } from '../../../src/playground/demo/etcd3-key-value-api.ts';
 import { CLUSTER, NAMES } from '../../support/member-view-fixture.ts';
 
 const UP: BenchStep = { kind: 'scale', name: '1→3', from: 1, to: 3, leader: null };

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { cleanUpKilledBenchmarks, createWorkDirectory } from '../../../bench/local/work-directory.ts';
-import { SUPERVISOR_MARK } from '../../../src/playground/local/orphaned-processes.ts';
+import { SUPERVISOR_MARK } from '../../../src/playground/local/supervisor-processes.ts';
 
 function createParentDirectory(t: TestContext): string {
   const parent = mkdtempSync(join(tmpdir(), 'quorate-'));

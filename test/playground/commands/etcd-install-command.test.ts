@@ -15,7 +15,7 @@ import {
 
 const run = promisify(execFile);
 
-const MODULE = new URL('../../../src/playground/commands/etcd-install-command.ts', import.meta.url).href;
+const MODULE = new URL('../../../src/playground/commands/etcd-command.ts', import.meta.url).href;
 const SCRIPT = `
   const { etcdInstallCommand } = await import(${JSON.stringify(MODULE)});
   await etcdInstallCommand().parseAsync(process.argv.slice(1), { from: 'user' });`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { installProgress } from '../../../src/playground/commands/install-progress.ts';
-import type { InstallEvent } from '../../../src/playground/install/install-deps.ts';
+import { installProgress } from '../../../src/playground/commands/run-etcd-install.ts';
+import type { InstallEvent } from '../../../src/playground/install/etcd-binaries.ts';
 import type { ProgressStream } from '../../../src/runtime/terminal/progress-line.ts';
 
 const version = '3.6.16';

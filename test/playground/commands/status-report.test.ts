@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { renderStatus } from '../../../src/playground/commands/run-status.ts';
 import { type StatusReport, statusReportOf } from '../../../src/playground/commands/status-report.ts';
-import { renderStatus } from '../../../src/playground/commands/status-table.ts';
-import type { ClusterSnapshot, MemberSnapshot } from '../../../src/playground/local/cluster-status-types.ts';
+import type { ClusterSnapshot, MemberSnapshot } from '../../../src/playground/local/cluster-snapshot.ts';
 import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import { anAgentStatus } from '../../support/agent-status-fixture.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BackupSteps } from '../../../src/playground/demo/backup-steps.ts';
-import type { BackupStep } from '../../../src/playground/demo/demo-step-types.ts';
+import type { BackupStep } from '../../../src/playground/demo/demo-steps.ts';
 import { DEMO_KEYS } from '../../../src/playground/demo/write-ledger.ts';
 import {
   aDemoCluster,

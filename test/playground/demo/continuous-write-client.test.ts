@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Writer } from '../../../src/playground/demo/continuous-write-client.ts';
-import type { KeyValueApi, PutAnswer } from '../../../src/playground/demo/key-value-api.ts';
+import type { KeyValueApi, PutAnswer } from '../../../src/playground/demo/etcd3-key-value-api.ts';
 import { WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
 import { id } from '../../support/member-view-fixture.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { DashboardMember, DashboardState } from '../../../src/playground/demo/dashboard.ts';
 import { renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
-import type { DashboardMember, DashboardState } from '../../../src/playground/demo/dashboard-state.ts';
 import { ansiPaint, noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import fc from '../../support/fast-check.ts';
 

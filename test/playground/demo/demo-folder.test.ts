@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { cleanUpKilledDemos, makeDemoFolder } from '../../../src/playground/demo/demo-folder.ts';
+import { cleanUpKilledDemos, makeDemoFolder } from '../../../src/playground/commands/run-demo-command.ts';
 import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
-import { takeSupervisorLock } from '../../../src/playground/local/supervisor-lock.ts';
+import { takeSupervisorLock } from '../../../src/playground/local/supervisor-processes.ts';
 import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 
 test('removes the directories of killed demos, and no others', async (t) => {

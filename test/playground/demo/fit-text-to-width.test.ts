@@ -1,12 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  fit,
-  fitRight,
-  type Line,
-  paintLine,
-  widthOf,
-} from '../../../src/playground/demo/fit-text-to-width.ts';
+import { fit, fitRight, type Line, paintLine, widthOf } from '../../../src/playground/demo/dashboard.ts';
 import { ansiPaint, noPaint, paintFor } from '../../../src/runtime/terminal/text-colors.ts';
 import fc from '../../support/fast-check.ts';
 

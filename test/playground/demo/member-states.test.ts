@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
-import { roleOf } from '../../../src/playground/demo/member-role.ts';
 import {
   applyAgentStatus,
   applyMemberEvent,
   endpointsOf,
   type MemberStates,
   membersOf,
+  roleOf,
 } from '../../../src/playground/demo/member-states.ts';
 import type { ClusterEventData } from '../../../src/playground/local/cluster-event.ts';
 import { anAgentStatus } from '../../support/agent-status-fixture.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
+import { parseSteps } from '../../../src/playground/demo/demo-steps.ts';
 import fc from '../../support/fast-check.ts';
 
 function invalidIn(text: string): string {

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
-import { defaultSteps, memberCountAfter, planDemoSteps } from '../../../src/playground/demo/plan-steps.ts';
+import {
+  defaultSteps,
+  memberCountAfter,
+  parseSteps,
+  planDemoSteps,
+} from '../../../src/playground/demo/demo-steps.ts';
 
 function plan(text: string, size: number): ReturnType<typeof planDemoSteps> {
   const steps = parseSteps(text);

@@ -8,9 +8,9 @@ import { createEtcd3Clients } from '../../../src/adapters/etcd/etcd3-clients.ts'
 import { createEtcd3MaintenanceApi } from '../../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { DEFAULT_ETCD_VERSION } from '../../../src/model/etcd-version.ts';
 import { chooseMember, findLeader } from '../../../src/playground/demo/choose-member.ts';
-import { compareHashes } from '../../../src/playground/demo/compare-hashes.ts';
 import { Writer } from '../../../src/playground/demo/continuous-write-client.ts';
 import { createEtcd3KeyValueApi } from '../../../src/playground/demo/etcd3-key-value-api.ts';
+import { compareHashes } from '../../../src/playground/demo/final-data-integrity-check.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
 import { readBack } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
 import { WriteLedger } from '../../../src/playground/demo/write-ledger.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { Step } from '../../../src/playground/demo/demo-step-types.ts';
+import type { Step } from '../../../src/playground/demo/demo-steps.ts';
 import { MembershipCallCount } from '../../../src/playground/demo/membership-call-count.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
+import type { StepDeadline } from '../../../src/playground/demo/run-demo-steps.ts';
 import {
   type RunStepsDeps,
   runDemoSteps,
   type StepProgress,
 } from '../../../src/playground/demo/run-demo-steps.ts';
-import type { StepDeadline } from '../../../src/playground/demo/step-deadline.ts';
 import {
   aDemoCluster,
   aHappyWriter,

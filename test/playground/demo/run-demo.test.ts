@@ -2,16 +2,19 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
-import { startDemoBackup } from '../../../src/playground/commands/start-demo-backup.ts';
+import { startDemoBackup } from '../../../src/playground/commands/run-demo-command.ts';
+import type { DashboardState } from '../../../src/playground/demo/dashboard.ts';
 import { renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
-import type { DashboardState } from '../../../src/playground/demo/dashboard-state.ts';
-import type { Step } from '../../../src/playground/demo/demo-step-types.ts';
+import type { Step } from '../../../src/playground/demo/demo-steps.ts';
+import { parseSteps } from '../../../src/playground/demo/demo-steps.ts';
 import { type DemoView, plainView } from '../../../src/playground/demo/demo-view.ts';
-import { parseSteps } from '../../../src/playground/demo/parse-steps.ts';
 import { type DemoOptions, runDemo } from '../../../src/playground/demo/run-demo.ts';
-import { type EtcdBinaries, isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';
+import {
+  type EtcdBinaries,
+  installDeps,
+  isInstallProblem,
+} from '../../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../../src/playground/install/find-etcd.ts';
-import { installDeps } from '../../../src/playground/install/install-deps.ts';
 import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 import { AGENT_ENTRY } from '../../support/run-program.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { StepDeadline } from '../../../src/playground/demo/step-deadline.ts';
+import { StepDeadline } from '../../../src/playground/demo/run-demo-steps.ts';
 
 test('fires when its limit is reached', async () => {
   using deadline = new StepDeadline(1);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { KeyValueApi, PageAnswer } from '../../../src/playground/demo/key-value-api.ts';
+import type { KeyValueApi, PageAnswer } from '../../../src/playground/demo/etcd3-key-value-api.ts';
 import { readBack } from '../../../src/playground/demo/verify-acknowledged-writes.ts';
 import { DEMO_KEYS, NumberRanges } from '../../../src/playground/demo/write-ledger.ts';
 

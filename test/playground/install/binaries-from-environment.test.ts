@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { binariesFromEnvironment } from '../../../src/playground/install/binaries-from-environment.ts';
 import type { EtcdSourceResult } from '../../../src/playground/install/etcd-binaries.ts';
+import { binariesFromEnvironment } from '../../../src/playground/install/verify-binaries.ts';
 import { anInstallFixture, type InstallFixture, writeFakeEtcd } from '../../support/fake-etcd-install.ts';
 
 type Setting = { readonly fixture: InstallFixture; readonly folder: string };

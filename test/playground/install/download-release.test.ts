@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { downloadRelease } from '../../../src/playground/install/download-release.ts';
-import type { InstallDeps } from '../../../src/playground/install/install-deps.ts';
+import type { InstallDeps } from '../../../src/playground/install/etcd-binaries.ts';
 import {
   anInstallFixture,
   aReleaseArchive,

@@ -5,7 +5,7 @@ import { mkdir, readdir, stat, utimes, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { makeStagingFolder } from '../../../src/playground/install/staging-folder.ts';
+import { makeStagingFolder } from '../../../src/playground/install/binary-cache.ts';
 import { anInstallFixture } from '../../support/fake-etcd-install.ts';
 
 const DAY_SECONDS = 24 * 60 * 60;

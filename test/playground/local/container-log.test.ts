@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { closeSync, mkdirSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'node:test';
-import { openContainerLog } from '../../../src/playground/local/container-log.ts';
+import { openContainerLog } from '../../../src/playground/local/container-process.ts';
 import { temporaryFolder } from '../../support/local-cluster-fixture.ts';
 
 describe('the log of a container', () => {

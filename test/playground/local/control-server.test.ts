@@ -8,7 +8,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import { fetchSnapshot, sendCommand } from '../../../src/playground/local/control-client.ts';
 import { CONTROL_REQUEST_BYTES_MAX } from '../../../src/playground/local/control-protocol.ts';
-import { identityOf } from '../../../src/playground/local/process-identity.ts';
+import { identityOf } from '../../../src/playground/local/supervisor-processes.ts';
 import {
   aLocalCluster,
   hasLoggedMessage,

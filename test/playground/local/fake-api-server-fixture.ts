@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type FakeApiServer, startFakeApiServer } from '../../../src/playground/local/fake-api-server.ts';
-import { type ApiState, createApiState, putConfigMap } from '../../../src/playground/local/fake-api-state.ts';
-import { type ApiStore, createApiStore } from '../../../src/playground/local/fake-api-state-store.ts';
+import {
+  type ApiState,
+  type ApiStore,
+  createApiState,
+  createApiStore,
+  putConfigMap,
+} from '../../../src/playground/local/fake-api-state.ts';
 
 export const NOW = Date.UTC(2026, 0, 2, 3, 4, 5, 678);
 export const SET = '/apis/apps/v1/namespaces/default/statefulsets/demo';

@@ -1,19 +1,20 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { apiEventsBetween } from '../../../src/playground/local/fake-api-change-events.ts';
+import { apiEventsBetween } from '../../../src/playground/local/cluster-event.ts';
 import {
   type ApiState,
   addPod,
   createApiState,
   deleteStatefulSet,
+  formatApiState,
   markPodDeleted,
+  parseApiState,
   putConfigMap,
   removeConfigMap,
   removePod,
   reportPod,
   scaleStatefulSet,
 } from '../../../src/playground/local/fake-api-state.ts';
-import { formatApiState, parseApiState } from '../../../src/playground/local/fake-api-state-file.ts';
 import fc from '../../support/fast-check.ts';
 
 const NOW = Date.UTC(2026, 0, 1);

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { identityOf } from '../../../src/playground/local/process-identity.ts';
+import { identityOf } from '../../../src/playground/local/supervisor-processes.ts';
 import { aLocalCluster, hasLoggedMessage, script } from '../../support/local-cluster-fixture.ts';
 import { eventsOf, isUp, starts } from './kubelet-journal-queries.ts';
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseAgentLine } from '../../../src/playground/local/agent-log-line.ts';
-import { LINE_CHARS_MAX, splitLines } from '../../../src/playground/local/line-splitter.ts';
+import { LINE_CHARS_MAX, parseAgentLine, splitLines } from '../../../src/playground/local/agent-log.ts';
 import fc from '../../support/fast-check.ts';
 
 function linesOf(chunks: readonly Buffer[]): readonly string[] {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:net';
 import { it } from 'node:test';
-import { listenOn } from '../../../src/playground/local/listen-on.ts';
+import { listenOn } from '../../../src/playground/local/server-sockets.ts';
 
 it('rejects an address that does not belong to this machine, and suggests a remedy', async () => {
   for (const [host, remedy] of [

@@ -15,10 +15,14 @@ import {
   podAddressOf,
   serviceAddressOf,
 } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
-import { listenOn } from '../../../src/playground/local/listen-on.ts';
 import { type LocalCluster, startLocalCluster } from '../../../src/playground/local/local-cluster.ts';
-import { findOrphans, killOrphans } from '../../../src/playground/local/orphaned-processes.ts';
-import { identityOf, isAlive } from '../../../src/playground/local/process-identity.ts';
+import { listenOn } from '../../../src/playground/local/server-sockets.ts';
+import {
+  findOrphans,
+  identityOf,
+  isAlive,
+  killOrphans,
+} from '../../../src/playground/local/supervisor-processes.ts';
 import {
   aLocalCluster,
   FAKE_AGENT,

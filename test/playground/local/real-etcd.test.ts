@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
-import { isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';
+import { installDeps, isInstallProblem } from '../../../src/playground/install/etcd-binaries.ts';
 import { findEtcd } from '../../../src/playground/install/find-etcd.ts';
-import { installDeps } from '../../../src/playground/install/install-deps.ts';
 import { pause } from '../../../src/runtime/abort-signals.ts';
 import { aLocalCluster } from '../../support/local-cluster-fixture.ts';
 

@@ -4,12 +4,12 @@ import {
   type ApiState,
   addPod,
   createApiState,
+  createApiStore,
   deleteStatefulSet,
   markPodDeleted,
   removePod,
   scaleStatefulSet,
 } from '../../../src/playground/local/fake-api-state.ts';
-import { createApiStore } from '../../../src/playground/local/fake-api-state-store.ts';
 import {
   applyPodAction,
   planPods,

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
-import type { AgentLine } from '../../../src/playground/local/agent-log-line.ts';
+import type { AgentLine } from '../../../src/playground/local/agent-log.ts';
 import type { ClusterEvent } from '../../../src/playground/local/cluster-event.ts';
 
 export type LoggedLine = { readonly ordinal: number; readonly atMs: number; readonly line: AgentLine };

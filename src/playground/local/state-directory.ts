@@ -1,5 +1,9 @@
-/** Loads the cluster in a state directory at startup, or initializes a new cluster if there is none. */
+/** Reads, initializes, writes and removes the files in the state directory of a local cluster. */
+
 import { randomUUID } from 'node:crypto';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { rm, rmdir } from 'node:fs/promises';
+import * as v from 'valibot';
 import { formatFormationRecord } from '../../model/cluster-formation-record.ts';
 import {
   DEFAULT_ETCD_VERSION,
@@ -10,15 +14,20 @@ import {
   SUPPORTED_MINORS,
 } from '../../model/etcd-version.ts';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
 import {
-  type ClusterFile,
-  readClusterFile,
-  readStateFile,
-  unreadableStateError,
-} from './cluster-identity-file.ts';
-import { type AddressBlock, type ClusterPaths, formationNameOf } from './cluster-paths-and-addresses.ts';
-import { type ApiState, createApiState, putConfigMap, setDesiredSize } from './fake-api-state.ts';
-import { parseApiState } from './fake-api-state-file.ts';
+  type AddressBlock,
+  addressBlockOf,
+  type ClusterPaths,
+  formationNameOf,
+} from './cluster-paths-and-addresses.ts';
+import {
+  type ApiState,
+  createApiState,
+  parseApiState,
+  putConfigMap,
+  setDesiredSize,
+} from './fake-api-state.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 
 /** The settings that a user can request. An existing cluster keeps its values for the settings that are omitted. */
@@ -142,3 +151,120 @@ function rejectMismatch(folder: string, what: string, actual: string, requested:
     );
   }
 }
+
+/** The file `cluster.json`, which identifies a local cluster for the lifetime of its state directory. */
+export type ClusterFile = {
+  /** The name of the StatefulSet. */
+  readonly name: string;
+  readonly namespace: string;
+  /** The block never changes, because the etcd member list contains its addresses. */
+  readonly block: AddressBlock;
+  /** For example, `3.6.16`. */
+  readonly etcdVersion: string;
+};
+
+/** The version of the file format, so that future releases can recognize it. */
+const FORMAT = 1;
+
+const fileSchema = v.object({
+  format: v.literal(FORMAT),
+  name: v.pipe(v.string(), v.regex(/^[a-z]([a-z0-9-]{0,40}[a-z0-9])?$/)),
+  namespace: v.pipe(v.string(), v.minLength(1)),
+  block: v.pipe(
+    v.string(),
+    v.transform(addressBlockOf),
+    v.custom<AddressBlock>((block) => block !== undefined, 'not a block of loopback addresses'),
+  ),
+  etcdVersion: v.pipe(v.string(), v.minLength(1)),
+});
+
+/**
+ * Reads `cluster.json`. Returns undefined if the state directory contains no cluster.
+ * @throws LocalClusterError `STATE_UNREADABLE`
+ */
+function readClusterFile(path: string): ClusterFile | undefined {
+  const text = readStateFile(path);
+  if (text === undefined) {
+    return undefined;
+  }
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), fileSchema), text);
+  if (!parsed.success) {
+    throw unreadableStateError(path, v.summarize(parsed.issues));
+  }
+  const { format: _, ...file } = parsed.output;
+  return file;
+}
+
+/** Serializes the file in the format that `readClusterFile` reads. */
+export function formatClusterFile(file: ClusterFile): string {
+  return `${JSON.stringify({ format: FORMAT, ...file }, null, 2)}\n`;
+}
+
+/**
+ * Reads a file in the state directory. Returns undefined only if the file is known not to exist.
+ * @throws LocalClusterError `STATE_UNREADABLE`
+ */
+function readStateFile(path: string): string | undefined {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    if (errorCode(error) === 'ENOENT') {
+      return undefined;
+    }
+    throw unreadableStateError(path, errorText(error), error);
+  }
+}
+
+/** Returns the error for an unreadable or invalid file in the state directory. */
+function unreadableStateError(path: string, why: string, cause?: unknown): LocalClusterError {
+  const oneLine = why.replaceAll(/\s+/g, ' ').trim();
+  return new LocalClusterError(
+    'STATE_UNREADABLE',
+    `${path} cannot be read (${oneLine}); repair the file, or create a new cluster in another state directory`,
+    cause,
+  );
+}
+
+/**
+ * Replaces the file at `path` with `text` atomically. The write is synchronous, so it is complete before the caller
+ * acknowledges the change.
+ * @throws the file system error, such as ENOSPC or EACCES
+ */
+export function writeStateFileAtomically(path: string, text: string): void {
+  const temporary = `${path}.new`;
+  try {
+    writeFileSync(temporary, text, { mode: 0o600 });
+    renameSync(temporary, path);
+  } catch (error) {
+    rmSync(temporary, { force: true });
+    throw error;
+  }
+}
+
+/**
+ * Removes a cluster's state, including its volumes. The directory itself is removed only if it is then empty, because
+ * the user can choose any directory.
+ */
+export async function removeState(paths: ClusterPaths): Promise<void> {
+  // Remove cluster.json first, so that a partly removed cluster is not mistaken for a valid one.
+  for (const path of [paths.clusterFile, paths.apiFile, paths.volumes, paths.runs, paths.logs]) {
+    await rm(path, { recursive: true, force: true });
+  }
+  try {
+    await rmdir(paths.folder);
+  } catch (error) {
+    if (!IGNORED_CODES.has(errorCode(error) ?? '')) {
+      throw error;
+    }
+  }
+}
+
+/** The directory contains other files, is already gone, or cannot be removed from its parent. */
+const IGNORED_CODES: ReadonlySet<string> = new Set([
+  'ENOTEMPTY',
+  'EEXIST',
+  'ENOENT',
+  'EACCES',
+  'EPERM',
+  'EBUSY',
+]);

@@ -1,6 +1,35 @@
+/** Installs etcd and shows the progress, for `quorate etcd install` and for the commands that start a cluster. */
+
+import { dirname } from 'node:path';
+import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { ProgressStream } from '../../runtime/terminal/progress-line.ts';
-import type { EtcdSource } from '../install/etcd-binaries.ts';
-import type { InstallEvent } from '../install/install-deps.ts';
+import type { InstallDeps } from '../install/etcd-binaries.ts';
+import {
+  type EtcdBinaries,
+  type EtcdSource,
+  type InstallEvent,
+  type InstallProblem,
+  installDeps,
+  isInstallProblem,
+} from '../install/etcd-binaries.ts';
+import { installEtcd } from '../install/find-etcd.ts';
+
+/**
+ * Finds `version`, or installs it and shows the progress on `stream`. The caller must report a returned problem.
+ * @throws the signal's reason if it is aborted
+ */
+export async function ensureEtcd(
+  version: EtcdVersion,
+  stream: ProgressStream,
+  signal: AbortSignal,
+): Promise<EtcdBinaries | InstallProblem> {
+  const progress = installProgress(stream, process.env);
+  try {
+    return await installEtcd(version, installDeps(process.env, progress.report), signal);
+  } finally {
+    progress.stop();
+  }
+}
 
 /** Shows the progress of an installation. `stop` ends the live updates on the terminal. */
 type InstallProgress = { readonly report: (event: InstallEvent) => void; readonly stop: () => void };
@@ -89,3 +118,69 @@ function liveSteps(stream: ProgressStream): Steps {
   };
   return { begin, end };
 }
+
+/** Installs all versions and returns the exit code. A signal stops the installation and leaves no partial files. */
+export async function installUntilInterrupted(
+  versions: readonly EtcdVersion[],
+  format: string,
+): Promise<number> {
+  const interruption = new AbortController();
+  const interrupt = (): void => interruption.abort();
+  for (const name of INTERRUPTIONS) {
+    process.once(name, interrupt);
+  }
+  const progress = installProgress(process.stderr, process.env);
+  const printError = (text: string): void => {
+    progress.stop();
+    process.stderr.write(`${text}\n`);
+  };
+  try {
+    const deps = installDeps(process.env, progress.report);
+    const found = await installEach(versions, deps, printError, interruption.signal);
+    process.stdout.write(format === 'json' ? formatJson(found) : formatText(found));
+    return found.length === versions.length ? 0 : EXIT_FAILURE;
+  } catch (error) {
+    if (!interruption.signal.aborted) {
+      throw error;
+    }
+    printError('Interrupted. Partially installed files were removed.');
+    return EXIT_FAILURE;
+  } finally {
+    progress.stop();
+    for (const name of INTERRUPTIONS) {
+      process.off(name, interrupt);
+    }
+  }
+}
+
+/** Installs the versions one at a time, because a single build already uses all cores. */
+async function installEach(
+  versions: readonly EtcdVersion[],
+  deps: InstallDeps,
+  printError: (text: string) => void,
+  signal: AbortSignal,
+): Promise<readonly EtcdBinaries[]> {
+  const found: EtcdBinaries[] = [];
+  for (const version of versions) {
+    const result = await installEtcd(version, deps, signal);
+    if (isInstallProblem(result)) {
+      printError(result.message);
+    } else {
+      found.push(result);
+    }
+  }
+  return found;
+}
+
+function formatJson(found: readonly EtcdBinaries[]): string {
+  return `${JSON.stringify(found, null, 2)}\n`;
+}
+
+function formatText(found: readonly EtcdBinaries[]): string {
+  return found.map(({ version, source, etcd }) => `etcd ${version} (${source}): ${dirname(etcd)}\n`).join('');
+}
+
+/** Sent by Ctrl-C, by `kill`, and when the terminal is closed. */
+const INTERRUPTIONS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+const EXIT_FAILURE = 1;

@@ -1,4 +1,21 @@
+/** Reads the log that an agent writes to stdout. */
+
 import { StringDecoder } from 'node:string_decoder';
+import * as v from 'valibot';
+
+/** One line of an agent's log, as the JSON object that pino wrote. */
+export type AgentLine = Readonly<Record<string, unknown>>;
+
+const lineSchema = v.pipe(v.string(), v.parseJson(), v.record(v.string(), v.unknown()));
+
+/** Parses a log line. Returns undefined if the line is not a JSON object, for example a line of a stack trace. */
+export function parseAgentLine(line: string): AgentLine | undefined {
+  if (!line.startsWith('{')) {
+    return undefined;
+  }
+  const parsed = v.safeParse(lineSchema, line);
+  return parsed.success ? parsed.output : undefined;
+}
 
 /** A longer line is passed on in pieces, so that a log cannot exhaust memory. */
 export const LINE_CHARS_MAX = 256 * 1024;
