@@ -3,8 +3,7 @@ import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-mainten
 import { createEtcd3MemberApi } from '../../src/adapters/etcd/etcd3-member-api.ts';
 import type { MaintenanceApi, MemberApi } from '../../src/adapters/etcd/member-api.ts';
 import { createPeerHttp, type PeerHttp } from '../../src/adapters/etcd/peer-http.ts';
-import type { KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
-import { createEtcd3KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
+import { createEtcd3KeyValueApi, type KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
 import { createHttpClient } from '../../src/runtime/http-client.ts';
 
 /** The clients for one cluster. quorate and bare etcd are accessed through the same code. */

@@ -1,8 +1,7 @@
 import type { TestContext } from 'node:test';
 import { createHttpClusterApi } from '../../src/agent/kubernetes/http-kubernetes-client.ts';
 import { formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
-import type { ApiFault } from '../../src/playground/local/fake-api-server.ts';
-import { startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
+import { type ApiFault, startFakeApiServer } from '../../src/playground/local/fake-api-server.ts';
 import {
   addPod,
   createApiState,

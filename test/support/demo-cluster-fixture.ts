@@ -75,7 +75,6 @@ export function aDemoCluster(size: number, hooks: Hooks = {}): DemoCluster {
     formWithout: never,
     deleteStatefulSet: never,
     snapshot: never,
-    statuses: never,
     agentStatus: never,
     setEtcdVersion: never,
     setApiFault: never,

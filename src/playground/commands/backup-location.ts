@@ -13,12 +13,13 @@ type BackupLocation = {
   readonly file: string;
 };
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 const S3 = /^s3:\/\/([^/]+)\/(.+)$/;
 
 /** Parses a location such as `before.db` or `s3://bucket/etcd/before`. Returns undefined if it names no object. */
-export function parseBackupLocation(text: string, environment: Environment): BackupLocation | undefined {
+export function parseBackupLocation(
+  text: string,
+  environment: NodeJS.ProcessEnv,
+): BackupLocation | undefined {
   const [, bucket, key] = S3.exec(text) ?? [];
   if (bucket !== undefined && key !== undefined) {
     return {

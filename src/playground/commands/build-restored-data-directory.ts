@@ -10,6 +10,13 @@ import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import type { RestoreDataTarget } from '../local/restore-local-cluster.ts';
 
+type BackupSource = {
+  readonly store: BackupStore;
+  readonly version: EtcdVersion;
+  readonly etcd: EtcdBinaries;
+  readonly skipsHashCheck?: boolean;
+};
+
 export type BackupPick = Parameters<typeof buildSelectedData>[1];
 
 /**
@@ -17,17 +24,7 @@ export type BackupPick = Parameters<typeof buildSelectedData>[1];
  * @throws the same errors as `buildSelectedData`
  */
 export function buildLocalData(
-  {
-    store,
-    version,
-    etcd,
-    skipsHashCheck = false,
-  }: {
-    readonly store: BackupStore;
-    readonly version: EtcdVersion;
-    readonly etcd: EtcdBinaries;
-    readonly skipsHashCheck?: boolean;
-  },
+  { store, version, etcd, skipsHashCheck = false }: BackupSource,
   pick: BackupPick,
   data: RestoreDataTarget,
   signal: AbortSignal,

@@ -10,7 +10,6 @@ import {
   SUPPORTED_MINORS,
   TESTED_ETCD_VERSIONS,
 } from '../../model/etcd-version.ts';
-import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { type AddressBlock, addressBlockOf } from '../local/cluster-paths-and-addresses.ts';
 
 /**
@@ -23,9 +22,9 @@ export function etcdVersionsOf(
   const requested = args.length === 0 ? [DEFAULT_ETCD_VERSION] : args;
   const versions = new Map<string, EtcdVersion>();
   for (const text of requested.flatMap((arg) => (arg === 'all' ? TESTED_ETCD_VERSIONS : [arg]))) {
-    const version = parseEtcdVersion(text);
-    if (version === undefined || !isSupported(version)) {
-      return { invalid: `"${text}" is not a supported etcd version; specify ${describeSupported()}.` };
+    const version = parseEtcdVersionArgument(text);
+    if ('invalid' in version) {
+      return { invalid: `"${text}" is not a supported etcd version; specify ${FULL_VERSION}, or "all".` };
     }
     versions.set(formatEtcdVersion(version), version);
   }
@@ -40,8 +39,10 @@ export function parseEtcdVersionArgument(text: string): EtcdVersion | { readonly
     : version;
 }
 
-function describeSupported(): string {
-  return `${FULL_VERSION}, or "all"`;
+/** Parses the value of `--etcd`. Exits with a usage error if the value is invalid. */
+export function etcdVersionOf(text: string, command: Command): EtcdVersion {
+  const version = parseEtcdVersionArgument(text);
+  return 'invalid' in version ? command.error(`--etcd ${version.invalid}`) : version;
 }
 
 const FULL_VERSION = `a full version (${SUPPORTED_MINORS.map((minor) => `3.${minor}.x`).join(', ')}), such as ${DEFAULT_ETCD_VERSION}`;
@@ -58,7 +59,6 @@ export function networkOf(
   return block === undefined
     ? command.error(
         `--network "${network}" is not a valid prefix; specify the first four groups of a unique local IPv6 address, such as fd71:7:7:7.`,
-        { exitCode: EXIT.usage },
       )
     : { block };
 }

@@ -1,18 +1,39 @@
 /** The command lines of the local cluster commands. Each command imports its implementation only when it runs. */
+
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
-import { DEFAULT_ETCD_VERSION } from '../../model/etcd-version.ts';
+import { DEFAULT_ETCD_VERSION, TESTED_ETCD_VERSIONS } from '../../model/etcd-version.ts';
 import { SIZE_MAX, wholeNumber } from '../../runtime/cli/option-values.ts';
-import { outputOption } from '../../runtime/terminal/output-option.ts';
+import { type OutputFormat, outputOption } from '../../runtime/terminal/output-option.ts';
 import { STEP_HELP } from '../demo/demo-steps.ts';
-import type { ControlRequest } from '../local/control-protocol.ts';
+import type { ContainerName } from '../local/cluster-paths-and-addresses.ts';
 import type { BackupArguments } from './run-backup.ts';
 import type { DemoArguments } from './run-demo-command.ts';
 import type { DownArguments } from './run-down.ts';
-import type { FormArguments, KillArguments, ScaleArguments, WipeArguments } from './run-member-commands.ts';
-import type { RecoverArguments, RestoreArguments } from './run-restore.ts';
+import type { FormArguments, KillArguments, ScaleArguments } from './run-member-commands.ts';
+import type { RestoreArguments } from './run-restore.ts';
 import type { StatusArguments } from './run-status.ts';
 import type { UpArguments } from './run-up.ts';
-import { stateOption } from './state-folder.ts';
+import { type ClusterArguments, stateOption } from './state-folder.ts';
+
+/** Returns the commands, in the order in which the help lists them. */
+export function localClusterCommands(): readonly Command[] {
+  const onStateDirectory = [
+    upCommand(),
+    statusCommand(),
+    scaleCommand(),
+    killCommand(),
+    wipeCommand(),
+    formCommand(),
+    backupCommand(),
+    restoreCommand(),
+    recoverCommand(),
+    downCommand(),
+  ];
+  return [
+    demoCommand(),
+    ...onStateDirectory.map((each) => each.addOption(stateOption()).addOption(outputOption())),
+  ];
+}
 
 const DEFAULT_SIZE = 3;
 const SEED_MAX = 2 ** 32 - 1;
@@ -38,7 +59,7 @@ Examples:
 Exit status: 0 if all checks passed, 1 if the demo failed, 2 for a usage error, 130 if interrupted by Ctrl-C.`;
 
 /** Defines `quorate demo`, which runs a scripted sequence of steps against a real cluster on this machine. */
-export function demoCommand(): Command {
+function demoCommand(): Command {
   return new Command('demo')
     .description('scale and disrupt a real etcd cluster on this machine, and verify that no write is lost')
     .option('--size <n>', 'initial number of members', wholeNumber(1, SIZE_MAX), DEFAULT_SIZE)
@@ -78,7 +99,7 @@ To use IPv6, first route all addresses of a network to this machine:
 Exit status: 0 if all members are serving, 1 if they are not, 2 for a usage error.`;
 
 /** Defines `quorate up`, which starts a persistent local cluster. */
-export function upCommand(): Command {
+function upCommand(): Command {
   return new Command('up')
     .description('start a real etcd cluster on this machine to experiment with')
     .option(
@@ -92,8 +113,6 @@ export function upCommand(): Command {
       'use IPv6 addresses with this /64 prefix for a new cluster, such as fd71:7:7:7',
     )
     .option('--foreground', 'run in the foreground and print events until you press Ctrl-C', false)
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', UP_HELP)
     .action(async (options: UpArguments, command: Command) => {
       const { runUp } = await import('./run-up.ts');
@@ -110,13 +129,11 @@ Examples:
 Exit status: 0 if the cluster's supervisor responded, 1 if no supervisor is running, 2 for a usage error.`;
 
 /** Defines `quorate status`, which shows the members of a local cluster. */
-export function statusCommand(): Command {
+function statusCommand(): Command {
   return new Command('status')
     .description("show the members of the local cluster and each agent's latest decision")
     .option('-w, --watch', 'refresh every second until you press Ctrl-C', false)
     .addOption(new Option('--json', 'shorthand for --output json').default(false).conflicts('watch'))
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', STATUS_HELP)
     .action(async (options: StatusArguments) => {
       const { runStatus } = await import('./run-status.ts');
@@ -134,13 +151,11 @@ Examples:
 Exit status: 0 if all desired members are serving, 1 if they are not, 2 for a usage error.`;
 
 /** Defines `quorate scale`, which changes the size of a local cluster. */
-export function scaleCommand(): Command {
+function scaleCommand(): Command {
   return new Command('scale')
     .description('change the number of members of the local cluster')
     .argument('<n>', `number of members, from 0 to ${SIZE_MAX}`, wholeNumber(0, SIZE_MAX))
     .option('--no-wait', 'return immediately instead of waiting until all members are serving')
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', SCALE_HELP)
     .action(async (replicas: number, options: ScaleArguments) => {
       const { runScale } = await import('./run-member-commands.ts');
@@ -159,10 +174,8 @@ Examples:
 
 Exit status: 0 if the signal was sent, 1 if it was not, 2 for a usage error.`;
 
-type KillRequest = Extract<ControlRequest, { readonly command: 'kill' }>;
-
 /** Defines `quorate kill`, which simulates a crash of one process in a local cluster. */
-export function killCommand(): Command {
+function killCommand(): Command {
   return new Command('kill')
     .description('kill the etcd or agent process of a member of the local cluster')
     .argument('<member>', 'leader, follower, an ordinal, or a member name')
@@ -172,20 +185,11 @@ export function killCommand(): Command {
         .choices(['KILL', 'TERM', 'STOP', 'CONT', 'INT', 'HUP', 'QUIT'])
         .default('KILL'),
     )
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', KILL_HELP)
-    .action(
-      async (
-        member: string,
-        container: KillRequest['container'],
-        options: KillArguments,
-        command: Command,
-      ) => {
-        const { runKill } = await import('./run-member-commands.ts');
-        process.exitCode = await runKill(member, container, options, command);
-      },
-    );
+    .action(async (member: string, container: ContainerName, options: KillArguments, command: Command) => {
+      const { runKill } = await import('./run-member-commands.ts');
+      process.exitCode = await runKill(member, container, options, command);
+    });
 }
 
 const WIPE_HELP = `
@@ -202,14 +206,12 @@ Examples:
 Exit status: 0 if the volume was erased, 1 if it was not, 2 for a usage error.`;
 
 /** Defines `quorate wipe`, which simulates the loss of a disk. */
-export function wipeCommand(): Command {
+function wipeCommand(): Command {
   return new Command('wipe')
     .description("erase a member's volume in the local cluster to simulate a lost disk")
     .argument('<member>', 'leader, follower, an ordinal, or a member name')
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', WIPE_HELP)
-    .action(async (member: string, options: WipeArguments, command: Command) => {
+    .action(async (member: string, options: ClusterArguments, command: Command) => {
       const { runWipe } = await import('./run-member-commands.ts');
       process.exitCode = await runWipe(member, options, command);
     });
@@ -227,12 +229,10 @@ Examples:
 Exit status: 0 if the request was recorded, 1 if it failed, 2 for a usage error.`;
 
 /** Defines `quorate form`, which lets a local cluster form without waiting for some of its members. */
-export function formCommand(): Command {
+function formCommand(): Command {
   return new Command('form')
     .description('form (bootstrap) the local cluster without waiting for members that cannot start')
     .requiredOption('--without <member...>', 'ordinals or names of the members not to wait for')
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', FORM_HELP)
     .action(async (options: FormArguments, command: Command) => {
       const { runForm } = await import('./run-member-commands.ts');
@@ -258,22 +258,16 @@ Examples:
 Exit status: 0 if the backup was stored and verified, 1 if it failed, 2 for a usage error.`;
 
 /** Defines `quorate backup`, which backs up the running local cluster. */
-export function backupCommand(): Command {
+function backupCommand(): Command {
   return new Command('backup')
     .description('back up the local cluster to a file or an S3 bucket')
     .argument('<location>', 'a file path, or s3://BUCKET/NAME')
     .option('--continuous', 'keep running and archive every change, for point-in-time recovery')
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', BACKUP_HELP)
     .action(async (location: string, options: BackupArguments, command: Command) => {
-      if (options.continuous === true) {
-        const { runContinuousBackup } = await import('./run-backup.ts');
-        process.exitCode = await runContinuousBackup(location, options, command);
-        return;
-      }
-      const { runBackup } = await import('./run-backup.ts');
-      process.exitCode = await runBackup(location, options, command);
+      const { runBackup, runContinuousBackup } = await import('./run-backup.ts');
+      const run = options.continuous === true ? runContinuousBackup : runBackup;
+      process.exitCode = await run(location, options, command);
     });
 }
 
@@ -297,7 +291,7 @@ Examples:
 Exit status: 0 if all members are serving the restored data, 1 if they are not, 2 for a usage error.`;
 
 /** Defines `quorate restore`, which replaces the data of the local cluster with a backup. */
-export function restoreCommand(): Command {
+function restoreCommand(): Command {
   return new Command('restore')
     .description('restore the local cluster from a backup')
     .argument(
@@ -322,8 +316,6 @@ export function restoreCommand(): Command {
       '--skip-hash-check',
       'accept a snapshot without an integrity hash, such as a copied member/snap/db',
     )
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', RESTORE_HELP)
     .action(async (location: string, options: RestoreArguments, command: Command) => {
       const { runRestore } = await import('./run-restore.ts');
@@ -364,13 +356,11 @@ Examples:
 Exit status: 0 if all members are serving, 1 if they are not, 2 for a usage error.`;
 
 /** Defines `quorate recover`, which recovers a local cluster from quorum loss. */
-export function recoverCommand(): Command {
+function recoverCommand(): Command {
   return new Command('recover')
     .description('recover the local cluster from permanent quorum loss, using a surviving member')
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', RECOVER_HELP)
-    .action(async (options: RecoverArguments, command: Command) => {
+    .action(async (options: ClusterArguments, command: Command) => {
       const { runRecover } = await import('./run-restore.ts');
       process.exitCode = await runRecover(options, command);
     });
@@ -386,15 +376,45 @@ Examples:
 Exit status: 0 if the cluster was stopped, 1 if it was not running or could not be stopped, 2 for a usage error.`;
 
 /** Defines `quorate down`, which stops a local cluster and optionally deletes it. */
-export function downCommand(): Command {
+function downCommand(): Command {
   return new Command('down')
     .description('stop the local cluster and keep its data')
     .option('--purge', 'also delete the data', false)
-    .addOption(stateOption())
-    .addOption(outputOption())
     .addHelpText('after', DOWN_HELP)
     .action(async (options: DownArguments) => {
       const { runDown } = await import('./run-down.ts');
       process.exitCode = await runDown(options);
+    });
+}
+
+/** Defines `quorate etcd`, which manages the etcd binaries on this machine. */
+export function etcdCommand(): Command {
+  return new Command('etcd')
+    .description('find, build or download the etcd binaries')
+    .addCommand(etcdInstallCommand());
+}
+
+const ETCD_INSTALL_HELP = `
+Tries these sources of etcd, etcdctl and etcdutl in order, and verifies each binary by running it:
+  1. ETCD_BIN: a directory that contains the binaries, or the path of etcd in that directory
+  2. the cache: $XDG_CACHE_HOME/quorate/etcd/VERSION, or ~/.cache/quorate/etcd/VERSION by default
+  3. etcd's Go modules, which are built into the cache if go is on the PATH
+  4. the official release, which is downloaded into the cache and verified against its SHA256SUMS
+
+Exit status: 0 if all versions are installed, 1 if any version is missing, 2 for a usage error.`;
+
+/** Defines `quorate etcd install`. */
+function etcdInstallCommand(): Command {
+  return new Command('install')
+    .description('find the etcd binaries, and install them if they are missing')
+    .argument(
+      '[VERSION...]',
+      `etcd versions, such as ${DEFAULT_ETCD_VERSION} (the default), or "all" for ${TESTED_ETCD_VERSIONS.join(', ')}`,
+    )
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'json']).default('text'))
+    .addHelpText('after', ETCD_INSTALL_HELP)
+    .action(async (args: readonly string[], options: { readonly output: OutputFormat }, command: Command) => {
+      const { runEtcdInstall } = await import('./run-etcd-install.ts');
+      process.exitCode = await runEtcdInstall(args, options.output, command);
     });
 }

@@ -1,4 +1,5 @@
 /** The implementation of `quorate backup`, with and without `--continuous`. */
+
 import type { Command } from 'commander';
 import { openStore } from '../../adapters/backup-store/open-store.ts';
 import { parseStoreUrl } from '../../adapters/backup-store/parse-store-url.ts';
@@ -11,19 +12,14 @@ import {
 } from '../../jobs/continuous-backup/continuous-backup-state.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
-import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
 import { parseBackupLocation } from './backup-location.ts';
-import { stateFlagOf, stateFolderOf } from './state-folder.ts';
+import { type ClusterArguments, stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { statusReportOf } from './status-report.ts';
 
-export type BackupArguments = {
-  readonly continuous?: boolean;
-  readonly state?: string;
-  readonly output: OutputFormat;
-};
+export type BackupArguments = ClusterArguments & { readonly continuous?: boolean };
 
 /**
  * Takes the backup and returns the exit code.
@@ -32,9 +28,7 @@ export type BackupArguments = {
 export function runBackup(text: string, options: BackupArguments, command: Command): Promise<number> {
   const location = parseBackupLocation(text, process.env);
   if (location === undefined) {
-    command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`, {
-      exitCode: EXIT.usage,
-    });
+    command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`);
   }
   return interruptible(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
@@ -88,15 +82,12 @@ export function runContinuousBackup(
   if (settings === undefined) {
     command.error(
       `"${text}" is not a valid location for a continuous backup; specify a directory or s3://BUCKET/PATH`,
-      {
-        exitCode: EXIT.usage,
-      },
     );
   }
   return interruptible(async (signal) => {
     const folder = stateFolderOf(options.state, process.env);
     // This fails early if no cluster is running.
-    const { name } = statusReportOf(await fetchSnapshot(folder, signal));
+    const { name } = await fetchSnapshot(folder, signal);
     const store = await openStore(settings);
     let state = NO_ARCHIVE;
     try {

@@ -1,6 +1,5 @@
 /** The implementation of `quorate demo`. */
 
-import { randomInt } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,16 +21,17 @@ import { type DemoReport, renderDemoReport } from '../demo/demo-report.ts';
 import { defaultSteps, parseSteps, planDemoSteps, type Step } from '../demo/demo-steps.ts';
 import { type DemoView, liveView, plainView } from '../demo/demo-view.ts';
 import { runDemo } from '../demo/run-demo.ts';
-import { type EtcdBinaries, isInstallProblem } from '../install/etcd-binaries.ts';
+import type { EtcdBinaries } from '../install/etcd-binaries.ts';
+import { randomSeed } from '../local/allocate-address-block.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
 import { killOrphans, runningSupervisor } from '../local/supervisor-processes.ts';
 import { archiveLocalCluster } from './back-up-cluster-continuously.ts';
 import { buildLocalData, buildLocalDataFromSurvivor } from './build-restored-data-directory.ts';
-import { networkOf, parseEtcdVersionArgument } from './cluster-arguments.ts';
+import { etcdVersionOf, networkOf } from './cluster-arguments.ts';
 import { agentProgram } from './program-paths.ts';
-import { ensureEtcd } from './run-etcd-install.ts';
+import { etcdForCommand } from './run-etcd-install.ts';
 import { unwritableReason, writeReport } from './write-demo-report-file.ts';
 
 export type DemoArguments = {
@@ -48,7 +48,7 @@ export type DemoArguments = {
 
 /** Runs the demo and returns the exit code. Exits with a usage error if the command line is invalid. */
 export async function runDemoCommand(options: DemoArguments, command: Command): Promise<number> {
-  const version = versionOf(options, command);
+  const version = etcdVersionOf(options.etcd, command);
   const steps = stepsOf(options, command);
   checkReport(options, command);
   const network = networkOf(options, command);
@@ -65,19 +65,10 @@ export async function runDemoCommand(options: DemoArguments, command: Command): 
   }
 }
 
-function versionOf({ etcd }: DemoArguments, command: Command): EtcdVersion {
-  const version = parseEtcdVersionArgument(etcd);
-  return 'invalid' in version
-    ? command.error(`--etcd ${version.invalid}`, { exitCode: EXIT.usage })
-    : version;
-}
-
 function stepsOf({ steps, size }: DemoArguments, command: Command): readonly Step[] {
   const parsed = steps === undefined ? defaultSteps(size) : parseSteps(steps);
   const planned = 'invalid' in parsed ? parsed : planDemoSteps(parsed, size);
-  return 'invalid' in planned
-    ? command.error(`--steps ${planned.invalid}`, { exitCode: EXIT.usage })
-    : planned;
+  return 'invalid' in planned ? command.error(`--steps ${planned.invalid}`) : planned;
 }
 
 function checkReport({ json }: DemoArguments, command: Command): void {
@@ -85,9 +76,6 @@ function checkReport({ json }: DemoArguments, command: Command): void {
   if (why !== undefined) {
     command.error(
       `--json "${json}" cannot be written: ${why}; specify a file in a directory that you can write to.`,
-      {
-        exitCode: EXIT.usage,
-      },
     );
   }
 }
@@ -95,33 +83,28 @@ function checkReport({ json }: DemoArguments, command: Command): void {
 /** The value of `--json` that selects standard output instead of a file. */
 const STDOUT = '-';
 
-const SEED_END = 2 ** 32;
-
 async function runUntilStopped(
   options: DemoArguments & ReturnType<typeof networkOf>,
   version: EtcdVersion,
   steps: readonly Step[],
   signal: AbortSignal,
 ): Promise<number> {
-  const etcd = await ensureEtcd(version, process.stderr, signal);
-  if (isInstallProblem(etcd)) {
-    process.stderr.write(`quorate demo: ${etcd.code}: ${etcd.message}\n`);
+  const etcd = await etcdForCommand('demo', version, signal);
+  if (etcd === undefined) {
     return EXIT.failure;
   }
   await cleanUpKilledDemos(tmpdir(), signal);
   const folder = makeDemoFolder(tmpdir(), options.keep);
+  const maxLearners = maxLearnersOf(version);
   let mayRemove = !options.keep;
   try {
     const report = await runDemo(
       {
+        ...options,
         folder,
-        size: options.size,
         etcdVersion: formatEtcdVersion(version),
         steps,
-        seed: options.seed ?? randomInt(SEED_END),
-        settle: options.settle,
-        keep: options.keep,
-        ...(options.block === undefined ? {} : { block: options.block }),
+        seed: options.seed ?? randomSeed(),
       },
       {
         etcdPath: etcd.etcd,
@@ -129,13 +112,7 @@ async function runUntilStopped(
         environment: process.env,
         startBackup: () => startDemoBackup(folder, version, etcd),
         recover: (dataDirectory, target, callSignal) =>
-          buildLocalDataFromSurvivor(
-            etcd,
-            version,
-            { dataDirectory, maxLearners: maxLearnersOf(version) },
-            target,
-            callSignal,
-          ),
+          buildLocalDataFromSurvivor(etcd, version, { dataDirectory, maxLearners }, target, callSignal),
         view: viewFor(options),
       },
       signal,

@@ -1,28 +1,17 @@
 /** The implementation of `quorate down`. */
-import { existsSync, readdirSync, rmdirSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+
+import { existsSync } from 'node:fs';
 import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
-import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
-import { sendCommand } from '../local/control-client.ts';
-import { LocalClusterError } from '../local/local-cluster-error.ts';
-import {
-  isAlive,
-  killOrphans,
-  type ProcessIdentity,
-  runningSupervisor,
-} from '../local/supervisor-processes.ts';
-import { stateFolderOf } from './state-folder.ts';
+import { notRunningError, sendCommand } from '../local/control-client.ts';
+import { removeState } from '../local/state-directory.ts';
+import { isAlive, killOrphans, runningSupervisor } from '../local/supervisor-processes.ts';
+import { type ClusterArguments, stateFolderOf } from './state-folder.ts';
 
-export type DownArguments = {
-  readonly state?: string;
-  readonly purge: boolean;
-  readonly output: OutputFormat;
-};
+export type DownArguments = ClusterArguments & { readonly purge: boolean };
 
 type StopResult = {
   /** Whether a supervisor was running and shut the cluster down gracefully. */
@@ -41,13 +30,10 @@ export function runDown(options: DownArguments): Promise<number> {
     const result = await stopLocalCluster(folder, signal);
     const exists = existsSync(pathsOf(folder).clusterFile);
     if (!result.stopped && result.orphansEnded === 0 && !(options.purge && exists)) {
-      throw new LocalClusterError(
-        'CLUSTER_NOT_RUNNING',
-        `no cluster is running in ${folder}; start one with \`quorate up\`, or select another state directory with --state`,
-      );
+      throw notRunningError(folder);
     }
     if (options.purge && exists) {
-      await purge(folder);
+      await removeState(pathsOf(folder));
     }
     printResult(
       options.output,
@@ -66,41 +52,16 @@ export async function stopLocalCluster(folder: string, signal: AbortSignal): Pro
     return { stopped: false, orphansEnded: await killOrphans(folder, signal) };
   }
   await sendCommand(folder, { command: 'down' }, signal);
-  await waitForExit(supervisor, signalWithTimeout(signal, EXIT_MS_MAX));
+  const limited = signalWithTimeout(signal, EXIT_MS_MAX);
+  while (isAlive(supervisor) && !limited.aborted) {
+    await pause(POLL_MS, limited);
+  }
   return { stopped: true, orphansEnded: 0 };
 }
 
 /** The supervisor responds after it has stopped everything, and exits immediately afterward. */
 const EXIT_MS_MAX = 5_000;
 const POLL_MS = 20;
-
-async function waitForExit(supervisor: ProcessIdentity, signal: AbortSignal): Promise<void> {
-  while (isAlive(supervisor) && !signal.aborted) {
-    await pause(POLL_MS, signal);
-  }
-}
-
-/** Removes the cluster's files from its state directory, and leaves any other files in place. */
-async function purge(folder: string): Promise<void> {
-  const paths = pathsOf(folder);
-  const own = [
-    dirname(paths.runFolderOf(0)),
-    dirname(dirname(paths.logOf(0, 'etcd'))),
-    paths.volumes,
-    paths.controlSocket,
-    paths.lockFile,
-    paths.apiFile,
-    join(folder, 'supervisor.log'),
-    // Remove cluster.json last, so that an interrupted purge can be repeated.
-    paths.clusterFile,
-  ];
-  for (const path of own) {
-    await rm(path, { recursive: true, force: true });
-  }
-  if (readdirSync(folder).length === 0) {
-    rmdirSync(folder);
-  }
-}
 
 function textOf(folder: string, { stopped, orphansEnded }: StopResult, { purge }: DownArguments): string {
   const what = stopped

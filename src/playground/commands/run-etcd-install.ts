@@ -1,9 +1,14 @@
 /** Installs etcd and shows the progress, for `quorate etcd install` and for the commands that start a cluster. */
 
 import { dirname } from 'node:path';
+import type { Command } from 'commander';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
+import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import { printResult } from '../../runtime/terminal/print-result.ts';
 import type { ProgressStream } from '../../runtime/terminal/progress-line.ts';
-import type { InstallDeps } from '../install/etcd-binaries.ts';
+import { paintFor, type Style } from '../../runtime/terminal/text-colors.ts';
 import {
   type EtcdBinaries,
   type EtcdSource,
@@ -13,6 +18,7 @@ import {
   isInstallProblem,
 } from '../install/etcd-binaries.ts';
 import { installEtcd } from '../install/find-etcd.ts';
+import { etcdVersionsOf } from './cluster-arguments.ts';
 
 /**
  * Finds `version`, or installs it and shows the progress on `stream`. The caller must report a returned problem.
@@ -31,6 +37,20 @@ export async function ensureEtcd(
   }
 }
 
+/** Works like `ensureEtcd`, but prints a problem as an error of `command`, and then returns undefined. */
+export async function etcdForCommand(
+  command: string,
+  version: EtcdVersion,
+  signal: AbortSignal,
+): Promise<EtcdBinaries | undefined> {
+  const etcd = await ensureEtcd(version, process.stderr, signal);
+  if (isInstallProblem(etcd)) {
+    process.stderr.write(`quorate ${command}: ${etcd.code}: ${etcd.message}\n`);
+    return undefined;
+  }
+  return etcd;
+}
+
 /** Shows the progress of an installation. `stop` ends the live updates on the terminal. */
 type InstallProgress = { readonly report: (event: InstallEvent) => void; readonly stop: () => void };
 
@@ -42,7 +62,13 @@ const COLUMNS_DEFAULT = 80;
 
 const CLEAR_LINE = '\r\u001b[2K';
 
-const COLORS = { good: '\u001b[32m', bad: '\u001b[33m' } as const;
+const NEXT_SOURCE_TEXTS: Readonly<Record<EtcdSource | 'none', string>> = {
+  none: 'no other source is available',
+  ETCD_BIN: 'checking ETCD_BIN',
+  cache: 'checking the cache',
+  'go-build': 'trying to build from Go modules',
+  release: 'trying to download the official release',
+};
 
 /**
  * Prints one line per step. On a terminal, the current step shows its elapsed seconds, and lines are colored unless
@@ -53,38 +79,23 @@ export function installProgress(
   environment: Readonly<Record<string, string | undefined>>,
 ): InstallProgress {
   const isTerminal = stream.isTTY === true && environment['TERM'] !== 'dumb';
-  const isColored = isTerminal && (environment['NO_COLOR'] ?? '') === '';
+  const paint = paintFor(stream, environment);
   const steps = isTerminal ? liveSteps(stream) : plainSteps(stream);
-  const finish = (text: string, color: keyof typeof COLORS): void => {
+  const finish = (text: string, style: Style): void => {
     steps.end();
-    stream.write(isColored ? `${COLORS[color]}${text}\u001b[0m\n` : `${text}\n`);
+    stream.write(`${paint(style, text)}\n`);
   };
   const report = (event: InstallEvent): void => {
     const subject = `etcd ${event.version}:`;
     if (event.kind === 'step') {
       steps.begin(`${subject} ${event.text}`);
     } else if (event.kind === 'refused') {
-      finish(`${subject} ${event.why}; ${describeNextSource(event.next)}`, 'bad');
+      finish(`${subject} ${event.why}; ${NEXT_SOURCE_TEXTS[event.next ?? 'none']}`, 'busy');
     } else if (event.source === 'go-build' || event.source === 'release') {
       finish(`${subject} installed in ${event.directory}`, 'good');
     }
   };
   return { report, stop: steps.end };
-}
-
-function describeNextSource(next: EtcdSource | null): string {
-  switch (next) {
-    case null:
-      return 'no other source is available';
-    case 'ETCD_BIN':
-      return 'checking ETCD_BIN';
-    case 'cache':
-      return 'checking the cache';
-    case 'go-build':
-      return 'trying to build from Go modules';
-    case 'release':
-      return 'trying to download the official release';
-  }
 }
 
 /** Prints a step when it begins, and its duration when it ends. */
@@ -120,67 +131,39 @@ function liveSteps(stream: ProgressStream): Steps {
 }
 
 /** Installs all versions and returns the exit code. A signal stops the installation and leaves no partial files. */
-export async function installUntilInterrupted(
-  versions: readonly EtcdVersion[],
-  format: string,
+export function runEtcdInstall(
+  args: readonly string[],
+  format: OutputFormat,
+  command: Command,
 ): Promise<number> {
-  const interruption = new AbortController();
-  const interrupt = (): void => interruption.abort();
-  for (const name of INTERRUPTIONS) {
-    process.once(name, interrupt);
+  const versions = etcdVersionsOf(args);
+  if ('invalid' in versions) {
+    command.error(versions.invalid);
   }
-  const progress = installProgress(process.stderr, process.env);
-  const printError = (text: string): void => {
-    progress.stop();
-    process.stderr.write(`${text}\n`);
-  };
-  try {
-    const deps = installDeps(process.env, progress.report);
-    const found = await installEach(versions, deps, printError, interruption.signal);
-    process.stdout.write(format === 'json' ? formatJson(found) : formatText(found));
-    return found.length === versions.length ? 0 : EXIT_FAILURE;
-  } catch (error) {
-    if (!interruption.signal.aborted) {
-      throw error;
+  return interruptible(async (signal) => {
+    const found: EtcdBinaries[] = [];
+    try {
+      // Install one version at a time, because a single build already uses all cores.
+      for (const version of versions) {
+        const result = await ensureEtcd(version, process.stderr, signal);
+        if (isInstallProblem(result)) {
+          process.stderr.write(`${result.message}\n`);
+        } else {
+          found.push(result);
+        }
+      }
+    } catch (error) {
+      if (!signal.aborted) {
+        throw error;
+      }
+      process.stderr.write('Interrupted. Partially installed files were removed.\n');
+      return EXIT.failure;
     }
-    printError('Interrupted. Partially installed files were removed.');
-    return EXIT_FAILURE;
-  } finally {
-    progress.stop();
-    for (const name of INTERRUPTIONS) {
-      process.off(name, interrupt);
-    }
-  }
-}
-
-/** Installs the versions one at a time, because a single build already uses all cores. */
-async function installEach(
-  versions: readonly EtcdVersion[],
-  deps: InstallDeps,
-  printError: (text: string) => void,
-  signal: AbortSignal,
-): Promise<readonly EtcdBinaries[]> {
-  const found: EtcdBinaries[] = [];
-  for (const version of versions) {
-    const result = await installEtcd(version, deps, signal);
-    if (isInstallProblem(result)) {
-      printError(result.message);
-    } else {
-      found.push(result);
-    }
-  }
-  return found;
-}
-
-function formatJson(found: readonly EtcdBinaries[]): string {
-  return `${JSON.stringify(found, null, 2)}\n`;
+    printResult(format, found, formatText(found));
+    return found.length === versions.length ? EXIT.ok : EXIT.failure;
+  });
 }
 
 function formatText(found: readonly EtcdBinaries[]): string {
   return found.map(({ version, source, etcd }) => `etcd ${version} (${source}): ${dirname(etcd)}\n`).join('');
 }
-
-/** Sent by Ctrl-C, by `kill`, and when the terminal is closed. */
-const INTERRUPTIONS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
-const EXIT_FAILURE = 1;

@@ -1,31 +1,26 @@
 /** The implementation of `quorate scale`, `kill`, `wipe` and `form`, which send one command to the supervisor. */
 
-import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
 import * as v from 'valibot';
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
-import { ORDINAL_MAX, ordinalOfPodName } from '../../model/member-names-and-urls.ts';
+import { ORDINAL_MAX, ordinalOfPodName, podNameOf } from '../../model/member-names-and-urls.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
-import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { chooseMember } from '../demo/choose-member.ts';
 import type { MemberSelector } from '../demo/demo-steps.ts';
 import { createRandom } from '../demo/random.ts';
-import type { ClusterSnapshot, MemberSnapshot } from '../local/cluster-snapshot.ts';
+import { randomSeed } from '../local/allocate-address-block.ts';
+import type { ContainerName } from '../local/cluster-paths-and-addresses.ts';
+import type { MemberSnapshot } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot, sendCommand } from '../local/control-client.ts';
 import { KILL_SIGNALS } from '../local/control-protocol.ts';
-import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { stateFlagOf, stateFolderOf } from './state-folder.ts';
-import { statusReportOf } from './status-report.ts';
-import { waitForMembers, waitTimeoutText } from './wait-for-members.ts';
+import { LocalClusterError, unknownMemberError } from '../local/local-cluster-error.ts';
+import { type ClusterArguments, stateFlagOf, stateFolderOf } from './state-folder.ts';
+import { waitForMembers } from './wait-for-members.ts';
 
-export type ScaleArguments = {
-  readonly state?: string;
-  readonly wait: boolean;
-  readonly output: OutputFormat;
-};
+export type ScaleArguments = ClusterArguments & { readonly wait: boolean };
 
 /**
  * Implements `quorate scale` and returns the exit code.
@@ -46,25 +41,19 @@ export function runScale(replicas: number, options: ScaleArguments): Promise<num
       );
       return EXIT.ok;
     }
-    const waited = await waitForMembers(folder, signal);
-    if (waited.kind === 'timed-out') {
-      process.stderr.write(
-        `quorate scale: ${waitTimeoutText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
-      );
+    const status = await waitForMembers(folder, stateFlagOf(options.state), signal);
+    if ('timedOut' in status) {
+      process.stderr.write(`quorate scale: ${status.timedOut}\n`);
       return EXIT.failure;
     }
     const seconds = Math.round(performance.now() - startedMs) / 1000;
     const text = `Scaled from ${before.replicas} to ${replicas} in ${seconds.toFixed(1)} s.\n`;
-    printResult(options.output, { ...result, seconds, status: statusReportOf(waited.snapshot) }, text);
+    printResult(options.output, { ...result, seconds, status }, text);
     return EXIT.ok;
   });
 }
 
-export type KillArguments = {
-  readonly state?: string;
-  readonly signal: string;
-  readonly output: OutputFormat;
-};
+export type KillArguments = ClusterArguments & { readonly signal: string };
 
 const answerSchema = v.object({ pid: v.number() });
 
@@ -74,7 +63,7 @@ const answerSchema = v.object({ pid: v.number() });
  */
 export function runKill(
   member: string,
-  container: 'etcd' | 'agent',
+  container: ContainerName,
   options: KillArguments,
   command: Command,
 ): Promise<number> {
@@ -82,11 +71,7 @@ export function runKill(
   const folder = stateFolderOf(options.state, process.env);
   const signalName = KILL_SIGNALS.find((name) => name === `SIG${options.signal}`) ?? 'SIGKILL';
   return interruptible(async (signal) => {
-    const { ordinal, name } = await resolveMemberArgument(
-      member,
-      await fetchSnapshot(folder, signal),
-      signal,
-    );
+    const { ordinal, name } = await resolveMemberArgument(member, folder, signal);
     const answer = v.safeParse(
       answerSchema,
       await sendCommand(folder, { command: 'kill', ordinal, container, signal: signalName }, signal),
@@ -104,32 +89,22 @@ export function runKill(
   });
 }
 
-export type WipeArguments = { readonly state?: string; readonly output: OutputFormat };
-
 /**
  * Implements `quorate wipe` and returns the exit code.
  * @throws LocalClusterError `ORDINAL_INVALID` and the errors of `sendCommand`
  */
-export function runWipe(member: string, options: WipeArguments, command: Command): Promise<number> {
+export function runWipe(member: string, options: ClusterArguments, command: Command): Promise<number> {
   checkMemberArgument(member, command);
   const folder = stateFolderOf(options.state, process.env);
   return interruptible(async (signal) => {
-    const { ordinal, name, volume } = await resolveMemberArgument(
-      member,
-      await fetchSnapshot(folder, signal),
-      signal,
-    );
+    const { ordinal, name, volume } = await resolveMemberArgument(member, folder, signal);
     await sendCommand(folder, { command: 'wipe', ordinal }, signal);
     printResult(options.output, { name, ordinal, volume }, `${name}: wiped the volume ${volume}\n`);
     return EXIT.ok;
   });
 }
 
-export type FormArguments = {
-  readonly state?: string;
-  readonly without: readonly string[];
-  readonly output: OutputFormat;
-};
+export type FormArguments = ClusterArguments & { readonly without: readonly string[] };
 
 /**
  * Implements `quorate form` and returns the exit code.
@@ -141,7 +116,7 @@ export function runForm(options: FormArguments, command: Command): Promise<numbe
     const { name } = await fetchSnapshot(folder, signal);
     const ordinals = options.without.map((member) => parseAbsentMember(member, name, command));
     await sendCommand(folder, { command: 'form', without: ordinals }, signal);
-    const without = ordinals.map((ordinal) => `${name}-${ordinal}`);
+    const without = ordinals.map((ordinal) => podNameOf(name, ordinal));
     const text = `The cluster can now form without waiting for ${without.join(', ')}. If the cluster has already formed, nothing changes.\n`;
     printResult(options.output, { without }, text);
     return EXIT.ok;
@@ -154,45 +129,41 @@ function parseAbsentMember(member: string, cluster: string, command: Command): n
     ordinal ??
     command.error(
       `"${member}" is not a valid member; specify an ordinal from 0 to ${ORDINAL_MAX}, or a name such as ${cluster}-2.`,
-      { exitCode: EXIT.usage },
     )
   );
 }
 
-const SEED_END = 2 ** 32;
-
 /**
- * Returns the member that `selector` currently refers to: `leader`, `follower`, an ordinal, or a name such as `demo-2`.
+ * Returns the member that `text` currently refers to: `leader`, `follower`, an ordinal, or a name such as `demo-2`.
  * @throws LocalClusterError `ORDINAL_INVALID` if there is no such member
  */
 async function resolveMemberArgument(
-  selector: string,
-  snapshot: ClusterSnapshot,
+  text: string,
+  folder: string,
   signal: AbortSignal,
 ): Promise<MemberSnapshot> {
-  const ordinal = await resolveOrdinal(selector, snapshot, signal);
-  const member = snapshot.members.find((each) => each.ordinal === ordinal);
+  const { members } = await fetchSnapshot(folder, signal);
+  const ordinal =
+    text === 'leader' || text === 'follower' ? await ordinalOfRole(text, members, signal) : Number(text);
+  const member = members.find((each) => each.ordinal === ordinal || each.name === text);
   if (member === undefined) {
-    const names = snapshot.members.map((each) => each.name);
-    throw new LocalClusterError(
-      'ORDINAL_INVALID',
-      `member ${selector} does not exist; ${names.length === 0 ? 'the cluster currently has no members' : `existing members: ${names.join(', ')}`}`,
+    throw unknownMemberError(
+      text,
+      members.map((each) => each.name),
     );
   }
   return member;
 }
 
-async function resolveOrdinal(
-  selector: string,
-  snapshot: ClusterSnapshot,
+async function ordinalOfRole(
+  role: MemberSelector,
+  members: readonly MemberSnapshot[],
   signal: AbortSignal,
 ): Promise<number> {
-  const parsed = parseSelector(selector, snapshot);
   const clients = createEtcd3Clients();
   try {
     const maintenance = createEtcd3MaintenanceApi(clients);
-    const random = createRandom(randomInt(SEED_END));
-    const chosen = await chooseMember(parsed, snapshot.members, maintenance, random, signal);
+    const chosen = await chooseMember(role, members, maintenance, createRandom(randomSeed()), signal);
     if (typeof chosen !== 'number') {
       throw new LocalClusterError('ORDINAL_INVALID', `${chosen.invalid}; specify an ordinal instead`);
     }
@@ -202,26 +173,11 @@ async function resolveOrdinal(
   }
 }
 
-function parseSelector(selector: string, snapshot: ClusterSnapshot): MemberSelector {
-  if (selector === 'leader' || selector === 'follower') {
-    return selector;
-  }
-  return snapshot.members.find((member) => member.name === selector)?.ordinal ?? parseOrdinal(selector);
-}
-
-/** Parses an ordinal. Returns -1 for other text, so that the caller's error lists the existing members. */
-function parseOrdinal(selector: string): number {
-  return /^[0-9]$/.test(selector) ? Number(selector) : -1;
-}
-
 /** Exits with a usage error if `text` cannot refer to a member of any cluster. */
 function checkMemberArgument(text: string, command: Command): void {
   if (!/^(leader|follower|[0-8]|[a-z][a-z0-9-]*-[0-8])$/.test(text)) {
     command.error(
       `"${text}" is not a valid member; specify leader, follower, an ordinal from 0 to 8, or a name such as demo-2.`,
-      {
-        exitCode: EXIT.usage,
-      },
     );
   }
 }

@@ -1,17 +1,15 @@
 /** The implementation of `quorate restore` and `quorate recover`, which replace the data of the local cluster. */
+
 import { statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { openStore } from '../../adapters/backup-store/open-store.ts';
 import { parseStoreUrl } from '../../adapters/backup-store/parse-store-url.ts';
-import type { StoreSettings } from '../../adapters/backup-store/store-settings.ts';
 import { folderOf } from '../../backup-catalog/backup-names.ts';
 import type { Survivor } from '../../model/surviving-member.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
-import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
-import { isInstallProblem } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
-import { assertRecoverable, formationAccess, localClusterFacts } from '../local/cluster-state-for-restore.ts';
+import { assertRecoverable, localClusterFacts } from '../local/cluster-state-for-restore.ts';
 import { desiredSizeOf } from '../local/fake-api-state.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 import {
@@ -30,18 +28,16 @@ import {
   buildLocalDataFromSurvivor,
 } from './build-restored-data-directory.ts';
 import { stopLocalCluster } from './run-down.ts';
-import { ensureEtcd } from './run-etcd-install.ts';
-import { runUp, type UpArguments } from './run-up.ts';
-import { stateFolderOf } from './state-folder.ts';
+import { etcdForCommand } from './run-etcd-install.ts';
+import { runUp } from './run-up.ts';
+import { type ClusterArguments, stateFolderOf } from './state-folder.ts';
 
-export type RestoreArguments = {
+export type RestoreArguments = ClusterArguments & {
   readonly revision?: number;
   /** In milliseconds since the epoch. */
   readonly time?: number;
   readonly history?: string;
   readonly skipHashCheck?: boolean;
-  readonly state?: string;
-  readonly output: OutputFormat;
 };
 
 /**
@@ -54,99 +50,66 @@ export async function runRestore(text: string, options: RestoreArguments, comman
   const backup = parseBackupLocation(text, process.env);
   const settings = isPointInTime ? parseStoreUrl(text, process.env) : backup?.settings;
   if (settings === undefined) {
-    command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`, {
-      exitCode: EXIT.usage,
-    });
+    command.error(`"${text}" is not a valid backup location; specify a file path or s3://BUCKET/NAME`);
   }
   if (!isPointInTime && statSync(text, { throwIfNoEntry: false })?.isDirectory() === true) {
-    command.error(
-      `"${text}" is a directory; specify the point in time to restore with --revision or --time`,
-      {
-        exitCode: EXIT.usage,
-      },
-    );
+    command.error(`"${text}" is a directory; specify the point in time to restore with --revision or --time`);
   }
   const folder = stateFolderOf(options.state, process.env);
-  const pickFor = (cluster: string): BackupPick =>
-    isPointInTime || backup === undefined
-      ? {
-          kind: 'newest',
-          folder: folderOf({ namespace: null, name: cluster }),
-          ...(revision === undefined ? {} : { untilRevision: revision }),
-          ...(time === undefined ? {} : { untilMs: time }),
-          ...(history === undefined ? {} : { history }),
+  return interruptible(async (signal) => {
+    const { file } = openState(pathsOf(folder), {}, Date.now());
+    const version = checkEtcdVersion(file.etcdVersion);
+    const etcd = await etcdForCommand('restore', version, signal);
+    if (etcd === undefined) {
+      return EXIT.failure;
+    }
+    const pick: BackupPick =
+      isPointInTime || backup === undefined
+        ? pointInTimeOf(file.name, options)
+        : { kind: 'named', name: backup.file };
+    const store = await openStore(settings);
+    try {
+      const source = { store, version, etcd, skipsHashCheck: options.skipHashCheck === true };
+      const build = async (data: RestoreDataTarget): Promise<BuiltRevision> => {
+        const built = await buildLocalData(source, pick, data, signal);
+        for (const line of [`Prepared the data at revision ${built.revision}.`, ...built.remarks]) {
+          process.stderr.write(`${line}\n`);
         }
-      : { kind: 'named', name: backup.file };
-  const isRestored = await interruptible((signal) =>
-    restore(
-      folder,
-      { settings, pickFor, skipsHashCheck: options.skipHashCheck === true },
-      memberControls(folder, options, command, signal),
-      signal,
-    ),
-  );
-  return isRestored ? EXIT.ok : EXIT.failure;
+        return built;
+      };
+      await replaceData({ kind: 'Replace', build }, options, command, signal);
+      return EXIT.ok;
+    } finally {
+      await store.close();
+    }
+  });
 }
 
-type RestoreInput = {
-  readonly settings: StoreSettings;
-  readonly pickFor: (cluster: string) => BackupPick;
-  readonly skipsHashCheck: boolean;
-};
-
-async function restore(
-  folder: string,
-  { settings, pickFor, skipsHashCheck }: RestoreInput,
-  controls: Pick<RestoreDataDeps, 'stop' | 'start'>,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const { file } = openState(pathsOf(folder), {}, Date.now());
-  const version = checkEtcdVersion(file.etcdVersion);
-  const etcd = await ensureEtcd(version, process.stderr, signal);
-  if (isInstallProblem(etcd)) {
-    process.stderr.write(`quorate restore: ${etcd.code}: ${etcd.message}\n`);
-    return false;
-  }
-  const store = await openStore(settings);
-  try {
-    const build = async (data: RestoreDataTarget): Promise<BuiltRevision> => {
-      const built = await buildLocalData(
-        { store, version, etcd, skipsHashCheck },
-        pickFor(file.name),
-        data,
-        signal,
-      );
-      process.stderr.write(`Prepared the data at revision ${built.revision}.\n`);
-      for (const remark of built.remarks) {
-        process.stderr.write(`${remark}\n`);
-      }
-      return built;
-    };
-    await restoreData(folder, { kind: 'Replace', build, ...controls }, signal);
-    return true;
-  } finally {
-    await store.close();
-  }
+function pointInTimeOf(cluster: string, { revision, time, history }: RestoreArguments): BackupPick {
+  return {
+    kind: 'newest',
+    folder: folderOf({ namespace: null, name: cluster }),
+    ...(revision === undefined ? {} : { untilRevision: revision }),
+    ...(time === undefined ? {} : { untilMs: time }),
+    ...(history === undefined ? {} : { history }),
+  };
 }
-
-export type RecoverArguments = { readonly state?: string; readonly output: OutputFormat };
 
 /**
  * Recovers the cluster and returns the exit code.
  * @throws LocalClusterError if the cluster cannot be recovered, in which case its data is unchanged
  */
-export function runRecover(options: RecoverArguments, command: Command): Promise<number> {
+export function runRecover(options: ClusterArguments, command: Command): Promise<number> {
   const folder = stateFolderOf(options.state, process.env);
   return interruptible(async (signal) => {
     const paths = pathsOf(folder);
     const { file, api } = openExisting(paths);
     await rollBackAbandonedRestore(folder);
-    const { stored } = await readState(formationAccess(folder));
+    const { stored } = readState(folder);
     assertRecoverable(await localClusterFacts(folder, stored, 'old'), desiredSizeOf(api));
     const version = checkEtcdVersion(file.etcdVersion);
-    const etcd = await ensureEtcd(version, process.stderr, signal);
-    if (isInstallProblem(etcd)) {
-      process.stderr.write(`quorate recover: ${etcd.code}: ${etcd.message}\n`);
+    const etcd = await etcdForCommand('recover', version, signal);
+    if (etcd === undefined) {
       return EXIT.failure;
     }
     const build = async (data: RestoreDataTarget, ordinal: number) => {
@@ -158,11 +121,7 @@ export function runRecover(options: RecoverArguments, command: Command): Promise
       process.stderr.write(`Prepared the data at revision ${revision}.\n`);
       return { revision };
     };
-    await restoreData(
-      folder,
-      { kind: 'Survivor', build, ...memberControls(folder, options, command, signal) },
-      signal,
-    );
+    await replaceData({ kind: 'Survivor', build }, options, command, signal);
     return EXIT.ok;
   });
 }
@@ -173,22 +132,22 @@ function textOf({ name, last }: Survivor): string {
     : `${name}: the raft log cannot be read (${last?.unreadable})\n`;
 }
 
-/** Returns the functions with which a restore stops and starts the members, like `quorate down` and `quorate up`. */
-function memberControls(
-  folder: string,
-  options: Pick<UpArguments, 'state' | 'output'>,
+/** Runs a restore that stops and starts the members like `quorate down` and `quorate up`. */
+function replaceData(
+  source: Pick<RestoreDataDeps, 'kind' | 'build'>,
+  options: ClusterArguments,
   command: Command,
   signal: AbortSignal,
-): Pick<RestoreDataDeps, 'stop' | 'start'> {
-  return {
-    stop: async () => void (await stopLocalCluster(folder, signal)),
-    start: async () => {
-      if ((await runUp({ ...options, foreground: false }, command)) !== EXIT.ok) {
-        throw new LocalClusterError(
-          'RESTORE_FAILED',
-          'the members did not start; run `quorate status` for details',
-        );
-      }
-    },
+): Promise<void> {
+  const folder = stateFolderOf(options.state, process.env);
+  const stop = async (): Promise<void> => void (await stopLocalCluster(folder, signal));
+  const start = async (): Promise<void> => {
+    if ((await runUp({ ...options, foreground: false }, command)) !== EXIT.ok) {
+      throw new LocalClusterError(
+        'RESTORE_FAILED',
+        'the members did not start; run `quorate status` for details',
+      );
+    }
   };
+  return restoreData(folder, { ...source, stop, start }, signal);
 }

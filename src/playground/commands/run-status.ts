@@ -4,7 +4,6 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import { LiveScreen } from '../../runtime/terminal/live-screen.ts';
-import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { plainTable } from '../../runtime/terminal/plain-table.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { type Paint, paintFor, type Style } from '../../runtime/terminal/text-colors.ts';
@@ -12,15 +11,10 @@ import type { MemberRole } from '../demo/member-states.ts';
 import { type ClusterSnapshot, snapshotUnsupervised } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
-import { stateFlagOf, stateFolderOf } from './state-folder.ts';
+import { type ClusterArguments, stateFlagOf, stateFolderOf } from './state-folder.ts';
 import { type MemberReport, type StatusReport, statusReportOf } from './status-report.ts';
 
-export type StatusArguments = {
-  readonly state?: string;
-  readonly watch: boolean;
-  readonly json: boolean;
-  readonly output: OutputFormat;
-};
+export type StatusArguments = ClusterArguments & { readonly watch: boolean; readonly json: boolean };
 
 const WATCH_MS = 1_000;
 

@@ -9,35 +9,31 @@ import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts'
 import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
-import { errorText } from '../../runtime/error-text.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
-import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { plainView } from '../demo/demo-view.ts';
 import { entryOfEvent, entryOfLine, type TimelineEntry } from '../demo/event-display-lines.ts';
-import { type EtcdBinaries, isInstallProblem } from '../install/etcd-binaries.ts';
+import type { EtcdBinaries } from '../install/etcd-binaries.ts';
 import { pathsOf } from '../local/cluster-paths-and-addresses.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { exitOnSignals } from '../local/exit-on-signals.ts';
 import { startLocalCluster } from '../local/local-cluster.ts';
 import { LocalClusterError } from '../local/local-cluster-error.ts';
 import { rollBackAbandonedRestore } from '../local/restore-local-cluster.ts';
-import { type LocalClusterSettings, openState } from '../local/state-directory.ts';
+import { type LocalClusterSettings, openState, unwritableStateError } from '../local/state-directory.ts';
 import { runningSupervisor } from '../local/supervisor-processes.ts';
-import { networkOf, parseEtcdVersionArgument } from './cluster-arguments.ts';
+import { etcdVersionOf, networkOf } from './cluster-arguments.ts';
 import { agentProgram, thisProgram } from './program-paths.ts';
-import { ensureEtcd } from './run-etcd-install.ts';
-import { stateFlagOf, stateFolderOf } from './state-folder.ts';
-import { type StatusReport, statusReportOf } from './status-report.ts';
-import { waitForMembers, waitTimeoutText } from './wait-for-members.ts';
+import { etcdForCommand } from './run-etcd-install.ts';
+import { type ClusterArguments, stateFlagOf, stateFolderOf } from './state-folder.ts';
+import type { StatusReport } from './status-report.ts';
+import { waitForMembers } from './wait-for-members.ts';
 
-export type UpArguments = {
+export type UpArguments = ClusterArguments & {
   readonly size?: number;
   readonly etcd?: string;
   readonly network?: string;
-  readonly state?: string;
   readonly foreground: boolean;
-  readonly output: OutputFormat;
 };
 
 /**
@@ -46,24 +42,20 @@ export type UpArguments = {
  */
 export async function runUp(options: UpArguments, command: Command): Promise<number> {
   if (options.etcd !== undefined) {
-    const version = parseEtcdVersionArgument(options.etcd);
-    if ('invalid' in version) {
-      command.error(`--etcd ${version.invalid}`, { exitCode: EXIT.usage });
-    }
+    etcdVersionOf(options.etcd, command);
   }
   const folder = stateFolderOf(options.state, process.env);
   const settings = settingsOf(options, command);
   const { version, name } = inspectStateDirectory(folder, settings);
-  const etcd = await interruptible((signal) => ensureEtcd(version, process.stderr, signal));
-  if (isInstallProblem(etcd)) {
-    process.stderr.write(`quorate up: ${etcd.code}: ${etcd.message}\n`);
+  const etcd = await interruptible((signal) => etcdForCommand('up', version, signal));
+  if (etcd === undefined) {
     return EXIT.failure;
   }
   if (existsSync(pathsOf(folder).clusterFile)) {
     await rollBackAbandonedRestore(folder);
   }
   if (options.foreground) {
-    return supervise({ folder, name, ...settings }, etcd);
+    return supervise(folder, name, settings, etcd);
   }
   return interruptible((signal) => startInBackground(folder, etcd, options, signal));
 }
@@ -107,26 +99,24 @@ async function startInBackground(
   options: UpArguments,
   signal: AbortSignal,
 ): Promise<number> {
-  const logFile = join(folder, 'supervisor.log');
+  const logFile = pathsOf(folder).supervisorLog;
+  const stateFlag = stateFlagOf(options.state);
   const child = spawnSupervisor(folder, logFile, options);
   const finished = new AbortController();
   const exited = once(child, 'exit', { signal: finished.signal }).then(() => 'exited' as const);
   exited.catch(() => undefined);
   try {
     await Promise.race([waitForSupervisor(folder, AbortSignal.any([signal, finished.signal])), exited]);
-    const waited = await Promise.race([waitForMembers(folder, signal), exited]);
+    const waited = await Promise.race([waitForMembers(folder, stateFlag, signal), exited]);
     if (waited === 'exited') {
       process.stderr.write(`quorate up: the supervisor exited: ${readLastError(logFile)}\n`);
       return EXIT.failure;
     }
-    if (waited.kind === 'timed-out') {
-      process.stderr.write(
-        `quorate up: ${waitTimeoutText(waited, `quorate status${stateFlagOf(options.state)}`)}`,
-      );
+    if ('timedOut' in waited) {
+      process.stderr.write(`quorate up: ${waited.timedOut}\n`);
       return EXIT.failure;
     }
-    const report = statusReportOf(waited.snapshot);
-    printResult(options.output, report, formatWelcome(report, etcd, stateFlagOf(options.state)));
+    printResult(options.output, waited, formatWelcome(waited, etcd, stateFlag));
     return EXIT.ok;
   } catch (error) {
     if (!signal.aborted) {
@@ -149,11 +139,7 @@ function spawnSupervisor(folder: string, logFile: string, options: UpArguments):
     ensureDirectory(folder, 0o700);
     log = openSync(logFile, 'w', 0o600);
   } catch (error) {
-    throw new LocalClusterError(
-      'STATE_UNWRITABLE',
-      `${folder} cannot be written (${errorText(error)}); free up disk space, or use a state directory that you can write to`,
-      error,
-    );
+    throw unwritableStateError(folder, error);
   }
   const { size, etcd, network } = options;
   const settings = Object.entries({ size, etcd, network }).flatMap(([name, value]) =>
@@ -215,18 +201,17 @@ Try these commands:
 `;
 }
 
-type SuperviseOptions = LocalClusterSettings & {
-  readonly folder: string;
-  /** The name of the cluster in the state directory. */
-  readonly name: string;
-};
-
 /**
  * Runs the cluster of a state directory in this process, and prints its events until `quorate down`, Ctrl-C or SIGTERM.
  * Returns the exit code.
  * @throws LocalClusterError the same errors as `startLocalCluster`
  */
-async function supervise(options: SuperviseOptions, etcd: EtcdBinaries): Promise<number> {
+async function supervise(
+  folder: string,
+  name: string,
+  settings: LocalClusterSettings,
+  etcd: EtcdBinaries,
+): Promise<number> {
   const view = plainView((line) => process.stdout.write(line), Date.now());
   const print = (entry: TimelineEntry | undefined): void => {
     if (entry !== undefined) {
@@ -234,10 +219,10 @@ async function supervise(options: SuperviseOptions, etcd: EtcdBinaries): Promise
     }
   };
   const stopping = new AbortController();
-  const { name, ...start } = options;
   const starting = startLocalCluster(
     {
-      ...start,
+      ...settings,
+      folder,
       keep: true,
       agentEntry: [agentProgram()],
       onEvent: (event) => print(entryOfEvent(event, name)),
@@ -248,10 +233,8 @@ async function supervise(options: SuperviseOptions, etcd: EtcdBinaries): Promise
   );
   const undo = exitOnSignals(async () => {
     stopping.abort();
-    await starting.then(
-      (cluster) => cluster.stop(),
-      () => undefined,
-    );
+    const cluster = await starting.catch(() => undefined);
+    await cluster?.stop();
   });
   try {
     const cluster = await starting;

@@ -9,25 +9,51 @@ import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import { findMemberProblems, verifyMemberLists } from '../demo/cluster-health.ts';
 import type { ClusterSnapshot } from '../local/cluster-snapshot.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
-import { memberStatesOf, statusReportOf } from './status-report.ts';
+import { memberStatesOf, type StatusReport, statusReportOf } from './status-report.ts';
+
+/** The supervisor sends no notifications, so poll it at this interval. */
+const POLL_MS = 100;
+
+/** A healthy cluster needs a few seconds, and a little longer for its first start on a busy machine. */
+const TIMEOUT_MS = 60_000;
 
 /**
- * Waits like `pollUntilHealthy`, and shows the progress on stderr.
- * @throws the same errors as `pollUntilHealthy`
+ * Waits until exactly the desired members are serving, and shows the progress on stderr. After one minute, `timedOut` is
+ * an error clause that lists the members that are not in their desired state.
+ * @throws LocalClusterError the same errors as `fetchSnapshot`; the signal's reason if it is aborted
  */
-export async function waitForMembers(folder: string, signal: AbortSignal): Promise<HealthWaitResult> {
+export async function waitForMembers(
+  folder: string,
+  stateFlag: string,
+  signal: AbortSignal,
+): Promise<StatusReport | { readonly timedOut: string }> {
   const line = createProgressLine(process.stderr);
+  const clients = createEtcd3Clients();
+  const members = createEtcd3MemberApi(clients);
+  const limited = signalWithTimeout(signal, TIMEOUT_MS);
   try {
-    return await pollUntilHealthy(
-      folder,
-      (snapshot, missing) => {
-        if (missing.length > 0) {
-          line.show(progressText(snapshot, missing));
-        }
-      },
-      signal,
-    );
+    for (;;) {
+      const snapshot = await fetchSnapshot(folder, signal);
+      const report = statusReportOf(snapshot);
+      const missing = [
+        ...(report.held === null ? [] : [report.held]),
+        ...(report.missing === null ? [] : [missingText(report.missing)]),
+        ...(await findHealthProblems(snapshot, members, signal)),
+      ];
+      if (missing.length === 0) {
+        return report;
+      }
+      line.show(progressText(snapshot, missing));
+      if (limited.aborted) {
+        signal.throwIfAborted();
+        return {
+          timedOut: `timed out after ${TIMEOUT_MS / 1000} s waiting for the members: ${missing.join('; ')}; the cluster keeps trying in the background, so check its progress with \`quorate status${stateFlag}\``,
+        };
+      }
+      await pause(POLL_MS, limited);
+    }
   } finally {
+    clients.close();
     line.end();
   }
 }
@@ -42,61 +68,6 @@ function progressText({ members, replicas }: ClusterSnapshot, missing: readonly 
       word.status.decision.stage === 'serving',
   ).length;
   return `${serving} of ${replicas} members are serving; ${missing[0] ?? ''}`;
-}
-
-/** Returns the message for a wait that timed out. It ends with a newline. */
-export function waitTimeoutText(
-  waited: Extract<HealthWaitResult, { readonly kind: 'timed-out' }>,
-  statusCommand: string,
-): string {
-  return `timed out after ${waited.limitSeconds} s waiting for the members: ${waited.missing.join('; ')}; the cluster keeps trying in the background, so check its progress with \`${statusCommand}\`\n`;
-}
-
-/** The supervisor sends no notifications, so poll it at this interval. */
-const POLL_MS = 100;
-
-/** A healthy cluster needs a few seconds, and a little longer for its first start on a busy machine. */
-const TIMEOUT_MS = 60_000;
-
-type HealthWaitResult =
-  | { readonly kind: 'healthy'; readonly snapshot: ClusterSnapshot }
-  /** The wait timed out. `missing` has one clause for each member that is not in its desired state. */
-  | { readonly kind: 'timed-out'; readonly limitSeconds: number; readonly missing: readonly string[] };
-
-/**
- * Resolves when exactly the desired members are serving, or after one minute.
- * @throws LocalClusterError the same errors as `fetchSnapshot`; the signal's reason if it is aborted
- */
-async function pollUntilHealthy(
-  folder: string,
-  onPoll: (snapshot: ClusterSnapshot, missing: readonly string[]) => void,
-  signal: AbortSignal,
-): Promise<HealthWaitResult> {
-  const clients = createEtcd3Clients();
-  const members = createEtcd3MemberApi(clients);
-  const limited = signalWithTimeout(signal, TIMEOUT_MS);
-  try {
-    for (;;) {
-      const snapshot = await fetchSnapshot(folder, signal);
-      const missingVoters = statusReportOf(snapshot).missing;
-      const missing = [
-        ...(snapshot.held === undefined ? [] : [snapshot.held]),
-        ...(missingVoters === null ? [] : [missingText(missingVoters)]),
-        ...(await findHealthProblems(snapshot, members, signal)),
-      ];
-      onPoll(snapshot, missing);
-      if (missing.length === 0) {
-        return { kind: 'healthy', snapshot };
-      }
-      if (limited.aborted) {
-        signal.throwIfAborted();
-        return { kind: 'timed-out', limitSeconds: TIMEOUT_MS / 1000, missing };
-      }
-      await pause(POLL_MS, limited);
-    }
-  } finally {
-    clients.close();
-  }
 }
 
 async function findHealthProblems(

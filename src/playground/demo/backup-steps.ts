@@ -13,7 +13,7 @@ import { endpointsOf, membersOf, roleOf } from './member-states.ts';
 import { killEtcds } from './run-step.ts';
 import type { MemberWatch } from './track-member-states.ts';
 import { readBack } from './verify-acknowledged-writes.ts';
-import { DEMO_KEYS, type NumberRanges, type WriteLedger } from './write-ledger.ts';
+import { DEMO_KEYS, type WriteLedger } from './write-ledger.ts';
 
 /** A running continuous backup of the demo cluster: a snapshot, and an archive of every later change. */
 export type DemoBackup = {
@@ -107,16 +107,22 @@ export class BackupSteps {
     waitUntilHealthy: WaitUntilHealthy,
     signal: AbortSignal,
   ): Promise<string> {
-    const { api, watch } = this.#deps;
+    const { api, watch, ledger } = this.#deps;
     const backup = this.#backup;
     const revision = requested ?? this.#beforeDeletion;
     if (backup === undefined || revision === undefined) {
       throw new Error('there is no backup to restore; add a backup step before this step');
     }
     const last = await this.#lastWriteAt(revision, await backup.begun, signal);
-    const { before, after } = await this.#replaceData({ backup, revision, last }, waitUntilHealthy, signal);
-    this.#backup = undefined;
-    this.#beforeDeletion = undefined;
+    let before = ledger.expected();
+    let after = before;
+    const build = (target: RestoreDataTarget) => backup.dataAt(revision, target, signal);
+    // The client keeps writing until the members stop, so the expected writes are known only then.
+    await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
+      before = ledger.expected();
+      ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
+      after = ledger.expected();
+    });
     const read = await readBack(api, endpointsOf(watch.states), after, signal);
     if (read.kind === 'unreadable' || read.lost > 0) {
       const why = read.kind === 'unreadable' ? read.why : `${read.lost} of ${after.total} keys are missing`;
@@ -143,30 +149,6 @@ export class BackupSteps {
     return key === undefined ? 0 : (DEMO_KEYS.numberOf(key) ?? Number.NaN);
   }
 
-  /**
-   * Restores the data, and returns the writes that are expected to exist before and after the restore. The client keeps
-   * writing until the members stop.
-   */
-  async #replaceData(
-    {
-      backup,
-      revision,
-      last,
-    }: { readonly backup: DemoBackup; readonly revision: bigint; readonly last: number },
-    waitUntilHealthy: WaitUntilHealthy,
-    signal: AbortSignal,
-  ): Promise<{ readonly before: NumberRanges; readonly after: NumberRanges }> {
-    const { ledger } = this.#deps;
-    let expected = { before: ledger.expected(), after: ledger.expected() };
-    const build = (target: RestoreDataTarget) => backup.dataAt(revision, target, signal);
-    await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
-      const before = ledger.expected();
-      ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
-      expected = { before, after: ledger.expected() };
-    });
-    return expected;
-  }
-
   /** Stops the members, replaces their data and starts them again. `beforeStart` runs while all members are stopped. */
   async #restartWithNewData(
     kind: RestoreDataDeps['kind'],
@@ -188,6 +170,8 @@ export class BackupSteps {
       cluster.scale(size);
       throw error;
     }
+    this.#backup = undefined;
+    this.#beforeDeletion = undefined;
   }
 
   /** Wipes all followers and recovers from the leader. The leader has every acknowledged write, so none may be lost. */
@@ -204,8 +188,6 @@ export class BackupSteps {
       revision: await recover(cluster.template.paths.dataOf(survivor), target, signal),
     });
     await this.#restartWithNewData('Survivor', build, waitUntilHealthy, signal);
-    this.#backup = undefined;
-    this.#beforeDeletion = undefined;
     return `wiped ${lost.length} of ${members.length} volumes, and recovered the cluster with all data of member ${leader.ordinal}`;
   }
 
@@ -217,7 +199,10 @@ export class BackupSteps {
       signal.throwIfAborted();
       // Their data will be quarantined, so kill them. Skip Pods that are not being deleted yet, because the kubelet
       // would restart their etcd.
-      killEtcds(cluster, terminatingOrdinals(watch));
+      const terminating = membersOf(watch.states).flatMap(({ ordinal, isDeleting }) =>
+        isDeleting ? [ordinal] : [],
+      );
+      killEtcds(cluster, terminating);
       await watch.changed(signal);
     }
     // After this, the ledger has every write that the old cluster acknowledged.
@@ -231,8 +216,4 @@ export class BackupSteps {
     }
     return endpoint;
   }
-}
-
-function terminatingOrdinals({ states: board }: MemberWatch): readonly number[] {
-  return membersOf(board).flatMap(({ ordinal, isDeleting }) => (isDeleting ? [ordinal] : []));
 }

@@ -3,10 +3,9 @@
  * no response is counted as unknown and is not retried. The next put immediately goes to the next member.
  */
 
-import { pause } from '../../runtime/abort-signals.ts';
+import { pause, unlessAborted } from '../../runtime/abort-signals.ts';
 import type { KeyValueApi } from './etcd3-key-value-api.ts';
-import type { WriteLedger } from './write-ledger.ts';
-import { DEMO_KEYS } from './write-ledger.ts';
+import { DEMO_KEYS, type WriteLedger } from './write-ledger.ts';
 
 /** About 200 puts per second: enough to detect a gap of 10 ms, while leaving most of the machine to etcd. */
 const PUT_INTERVAL_MS = 5;
@@ -31,7 +30,7 @@ type WriterDeps = {
 
 export class Writer {
   readonly #deps: WriterDeps;
-  readonly #waiting = new Set<() => void>();
+  #nextAcknowledgment = Promise.withResolvers<void>();
   #nextNumber = 1;
   #endpoint: string | undefined;
   #failedInARow = 0;
@@ -88,19 +87,10 @@ export class Writer {
 
   /** Resolves when a put that starts after this call is acknowledged. */
   async waitForNewAcknowledgment(signal: AbortSignal): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
     const from = this.#nextNumber;
-    const check = (): void => {
-      if (signal.aborted || this.#deps.ledger.acknowledged.largest >= from) {
-        resolve();
-      }
-    };
-    this.#waiting.add(check);
-    signal.addEventListener('abort', check, { once: true });
-    check();
-    await promise;
-    signal.removeEventListener('abort', check);
-    this.#waiting.delete(check);
+    while (this.#deps.ledger.acknowledged.largest < from) {
+      await unlessAborted(this.#nextAcknowledgment.promise, signal);
+    }
     signal.throwIfAborted();
   }
 
@@ -148,9 +138,8 @@ export class Writer {
       // The writer was paused while this put was in flight, so the time after it is not a gap.
       ledger.recordPaused();
     }
-    for (const check of this.#waiting) {
-      check();
-    }
+    this.#nextAcknowledgment.resolve();
+    this.#nextAcknowledgment = Promise.withResolvers();
     return true;
   }
 

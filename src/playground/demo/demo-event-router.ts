@@ -1,53 +1,57 @@
-/** Receives all events of a running demo, and forwards each to the component that tracks it. */
+/** Receives all events of a running demo, forwards each to the component that tracks it, and keeps the timeline. */
 
-import { memberNameOf } from '../../model/member-names-and-urls.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
 import type { AgentLine } from '../local/agent-log.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
-import type { LocalCluster } from '../local/local-cluster.ts';
 import { type DashboardState, type DashboardStep, dashboardMemberOf } from './dashboard.ts';
 import type { Step } from './demo-steps.ts';
 import type { DemoView } from './demo-view.ts';
 import { entryOfEvent, entryOfLine, type TimelineEntry, type Tone } from './event-display-lines.ts';
-import { type MemberStates, membersOf } from './member-states.ts';
+import { membersOf } from './member-states.ts';
 import { MembershipCallCount } from './membership-call-count.ts';
-import type { StepDeadline, StepProgress } from './run-demo-steps.ts';
+import type { RunStepsDeps, StepDeadline, StepProgress } from './run-demo-steps.ts';
 import { MemberWatch } from './track-member-states.ts';
 
 /** Write gaps of at least this length appear in the timeline. */
 const GAP_MS_MIN = 250;
 
+/** More entries than the tallest terminal can show. */
+const TIMELINE_MAX = 200;
+
+/** The name of the cluster, which is also the prefix of the member names. */
+export const DEMO_CLUSTER = 'demo';
+
 export class DemoEventRouter {
   readonly watch = new MemberWatch();
   readonly calls = new MembershipCallCount(() => performance.now());
-  readonly state: DemoProgress;
+  /** When the demo started, on the monotonic clock. */
+  readonly startedMs = performance.now();
+  /** The deadline of the current step, which restart backoffs extend. */
+  deadline: StepDeadline | undefined;
+  readonly #startedAtMs = Date.now();
   readonly #steps: readonly Step[];
   readonly #view: DemoView;
-  readonly #cluster: string;
-  #deadline: StepDeadline | undefined;
+  /** The progress of the steps that have begun, by index. */
+  readonly #progress: StepProgress[] = [];
+  readonly #timeline: TimelineEntry[] = [];
+  #clusterId: string | null = null;
 
-  constructor(
-    steps: readonly Step[],
-    cluster: string,
-    view: DemoView,
-    start: { readonly atMs: number; readonly monotonicMs: number },
-  ) {
+  constructor(steps: readonly Step[], view: DemoView) {
     this.#steps = steps;
-    this.#cluster = cluster;
     this.#view = view;
-    this.state = new DemoProgress(steps, start);
   }
 
   recordEvent(event: ClusterEvent): void {
     this.watch.recordEvent(event);
     if (event.kind === 'container-waiting') {
-      this.#deadline?.extend(event.delayMs);
+      this.deadline?.extend(event.delayMs);
     }
-    this.#addEntry(entryOfEvent(event, this.#cluster));
+    this.#addEntry(entryOfEvent(event, DEMO_CLUSTER));
   }
 
   recordLogLine(ordinal: number, line: AgentLine): void {
     this.calls.recordLogLine(line);
-    const entry = entryOfLine(`${this.#cluster}-${ordinal}`, line, Date.now());
+    const entry = entryOfLine(`${DEMO_CLUSTER}-${ordinal}`, line, Date.now());
     if (entry !== undefined) {
       this.#addEntry(entry);
     }
@@ -64,12 +68,8 @@ export class DemoEventRouter {
     this.#addMessage('client', `no response from ${endpoint}: ${why.replace(/,.*$/s, '')}`, 'plain');
   }
 
-  setDeadline(deadline: StepDeadline): void {
-    this.#deadline = deadline;
-  }
-
   recordProgress(index: number, progress: StepProgress): void {
-    this.state.recordProgress(index, progress);
+    this.#progress[index] = progress;
     const step = this.#steps[index]?.text ?? '';
     switch (progress.kind) {
       case 'settling':
@@ -78,12 +78,13 @@ export class DemoEventRouter {
       case 'running':
         this.#addMessage(
           'demo',
-          progress.ordinal === null ? `starting ${step}` : `${step}: ${this.#cluster}-${progress.ordinal}`,
+          progress.ordinal === null ? `starting ${step}` : `${step}: ${DEMO_CLUSTER}-${progress.ordinal}`,
           'step',
         );
         return;
       case 'done': {
-        const { problem, result, seconds, longestWriteGapMs } = progress.report;
+        const { problem, result, seconds, longestWriteGapMs, clusterId } = progress.report;
+        this.#clusterId = clusterId ?? this.#clusterId;
         if (result !== null) {
           this.#addMessage('demo', `${step}: ${result}`, 'good');
         }
@@ -93,70 +94,36 @@ export class DemoEventRouter {
     }
   }
 
+  /** Returns the current state of the dashboard. */
+  dashboardState({
+    cluster,
+    ledger,
+    writer,
+  }: Pick<RunStepsDeps, 'cluster' | 'ledger' | 'writer'>): DashboardState {
+    const nowMs = performance.now();
+    const members = membersOf(this.watch.states);
+    const reportedId = members.find(({ status }) => status?.etcd.clusterId)?.status?.etcd.clusterId;
+    return {
+      etcdVersion: cluster.template.etcdVersion,
+      replicas: cluster.replicas(),
+      clusterId: this.#clusterId ?? reportedId ?? null,
+      elapsedMs: nowMs - this.startedMs,
+      startedAtMs: this.#startedAtMs,
+      members: members.map((member) => dashboardMemberOf(podNameOf(DEMO_CLUSTER, member.ordinal), member)),
+      steps: this.#steps.map(({ text }, index) => dashboardStepOf(text, this.#progress[index], nowMs)),
+      writes: { ...ledger.totals(nowMs), isPaused: writer.isPaused },
+      timeline: this.#timeline,
+    };
+  }
+
   #addMessage(who: string, text: string, tone: Tone): void {
     this.#addEntry({ atMs: Date.now(), who, text, tone });
   }
 
   #addEntry(entry: TimelineEntry): void {
-    this.state.addEntry(entry);
-    this.#view.addEntry(entry);
-  }
-}
-
-/** More entries than the tallest terminal can show. */
-const TIMELINE_MAX = 200;
-
-class DemoProgress {
-  readonly #startedAtMs: number;
-  readonly #startedMs: number;
-  readonly #steps: { readonly text: string; progress: StepProgress | undefined }[];
-  readonly #timeline: TimelineEntry[] = [];
-  #clusterId: string | null = null;
-
-  constructor(steps: readonly Step[], start: { readonly atMs: number; readonly monotonicMs: number }) {
-    this.#steps = steps.map(({ text }) => ({ text, progress: undefined }));
-    this.#startedAtMs = start.atMs;
-    this.#startedMs = start.monotonicMs;
-  }
-
-  addEntry(entry: TimelineEntry): void {
     this.#timeline.push(entry);
     this.#timeline.splice(0, this.#timeline.length - TIMELINE_MAX);
-  }
-
-  recordProgress(index: number, progress: StepProgress): void {
-    const step = this.#steps[index];
-    if (step !== undefined) {
-      step.progress = progress;
-    }
-    if (progress.kind === 'done') {
-      this.#clusterId = progress.report.clusterId ?? this.#clusterId;
-    }
-  }
-
-  /** Returns the dashboard state at `nowMs` on the monotonic clock. */
-  toDashboardState(
-    cluster: Pick<LocalCluster, 'template' | 'replicas'>,
-    states: MemberStates,
-    writes: DashboardState['writes'],
-    nowMs: number,
-  ): DashboardState {
-    const { names, etcdVersion } = cluster.template;
-    const members = membersOf(states);
-    return {
-      etcdVersion,
-      replicas: cluster.replicas(),
-      clusterId:
-        this.#clusterId ??
-        members.find(({ status }) => status?.etcd.clusterId)?.status?.etcd.clusterId ??
-        null,
-      elapsedMs: nowMs - this.#startedMs,
-      startedAtMs: this.#startedAtMs,
-      members: members.map((member) => dashboardMemberOf(memberNameOf(names, member.ordinal), member)),
-      steps: this.#steps.map(({ text, progress }) => dashboardStepOf(text, progress, nowMs)),
-      writes,
-      timeline: this.#timeline,
-    };
+    this.#view.addEntry(entry);
   }
 }
 

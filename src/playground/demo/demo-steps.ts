@@ -47,11 +47,11 @@ export function isBackupStep(step: Step): step is BackupStep {
 /** The report and the dashboard list every step, so a longer demo must be split. */
 const STEPS_MAX = 200;
 
-/** One hour. */
-const WAIT_SECONDS_MAX = 3600;
-
 /** The maximum number of members in a cluster. */
 const SIZE_MAX = ORDINAL_MAX + 1;
+
+/** One hour. */
+const WAIT_SECONDS_MAX = 3600;
 
 const VALID_MEMBERS = `leader, follower or an ordinal from 0 to ${ORDINAL_MAX}`;
 
@@ -94,88 +94,69 @@ export function parseSteps(text: string): readonly Step[] | { readonly invalid: 
 
 type Parsed = StepAction | { readonly invalid: string };
 
-function parseAction(word: string): Parsed {
-  const colon = word.indexOf(':');
-  const name = colon < 0 ? word : word.slice(0, colon);
-  const value = colon < 0 ? undefined : word.slice(colon + 1);
-  return value === undefined ? parseBare(name) : parseWithValue(name, value);
-}
+/** Parses the value after the colon, which is undefined if the step has no colon. */
+type StepParser = (name: string, value: string | undefined) => Parsed;
+
+const PARSERS = new Map<string, StepParser>([
+  ['form', withoutValue({ kind: 'form' })],
+  ['scale', withNumber(SIZE_MAX, 5, (replicas) => ({ kind: 'scale', replicas }))],
+  ['hibernate', withoutValue({ kind: 'scale', replicas: 0 })],
+  ['kill', withMember((who) => ({ kind: 'kill', container: 'etcd', who }))],
+  ['kill-agent', withMember((who) => ({ kind: 'kill', container: 'agent', who }))],
+  ['freeze', withMember((who) => ({ kind: 'freeze', who }))],
+  ['wipe', withMember((who) => ({ kind: 'wipe', who }))],
+  ['delete-pod', withMember((who) => ({ kind: 'delete-pod', who }))],
+  ['roll', withoutValue({ kind: 'roll' })],
+  ['wait', withNumber(WAIT_SECONDS_MAX, 10, (seconds) => ({ kind: 'wait', seconds }))],
+  ['backup', withoutValue({ kind: 'backup' })],
+  ['delete', withoutValue({ kind: 'delete' })],
+  ['restore', parseRestore],
+  ['recover', withoutValue({ kind: 'recover' })],
+]);
 
 const NAMES =
   'form, scale:N, hibernate, kill:MEMBER, kill-agent:MEMBER, freeze:MEMBER, wipe:MEMBER, delete-pod:MEMBER, roll, wait:SECONDS, backup, delete, restore, restore:REVISION and recover';
 
-function parseBare(name: string): Parsed {
-  switch (name) {
-    case 'form':
-      return { kind: 'form' };
-    case 'roll':
-    case 'backup':
-    case 'delete':
-    case 'recover':
-      return { kind: name };
-    case 'restore':
-      return { kind: 'restore', revision: undefined };
-    case 'hibernate':
-      return { kind: 'scale', replicas: 0 };
-    case '':
-      return { invalid: 'the step is empty; separate steps with a single comma' };
-    case 'scale':
-    case 'wait':
-      return { invalid: `the step needs a number, such as ${name}:${name === 'scale' ? 5 : 10}` };
-    case 'kill':
-    case 'kill-agent':
-    case 'freeze':
-    case 'wipe':
-    case 'delete-pod':
+function parseAction(word: string): Parsed {
+  if (word === '') {
+    return { invalid: 'the step is empty; separate steps with a single comma' };
+  }
+  const [, name = word, value] = /^(.*?):(.*)$/s.exec(word) ?? [];
+  return PARSERS.get(name)?.(name, value) ?? { invalid: `unknown step; valid steps are ${NAMES}` };
+}
+
+function withoutValue(action: StepAction): StepParser {
+  return (name, value) => (value === undefined ? action : { invalid: `${name} takes no value` });
+}
+
+function withNumber(max: number, example: number, make: (value: number) => StepAction): StepParser {
+  return (name, value) => {
+    if (value === undefined) {
+      return { invalid: `the step needs a number, such as ${name}:${example}` };
+    }
+    return /^(0|[1-9][0-9]{0,5})$/.test(value) && Number(value) <= max
+      ? make(Number(value))
+      : { invalid: `"${value}" must be an integer from 0 to ${max}` };
+  };
+}
+
+function withMember(make: (who: MemberSelector) => StepAction): StepParser {
+  return (name, value) => {
+    if (value === undefined) {
       return { invalid: `the step needs a member, such as ${name}:leader` };
-    default:
-      return { invalid: `unknown step; valid steps are ${NAMES}` };
-  }
+    }
+    if (value === 'leader' || value === 'follower') {
+      return make(value);
+    }
+    const isOrdinal = /^[0-9]$/.test(value) && Number(value) <= ORDINAL_MAX;
+    return isOrdinal ? make(Number(value)) : { invalid: `"${value}" must be ${VALID_MEMBERS}` };
+  };
 }
 
-function parseWithValue(name: string, value: string): Parsed {
-  switch (name) {
-    case 'scale':
-      return withNumber(value, SIZE_MAX, (replicas) => ({ kind: 'scale', replicas }));
-    case 'wait':
-      return withNumber(value, WAIT_SECONDS_MAX, (seconds) => ({ kind: 'wait', seconds }));
-    case 'kill':
-      return withMember(value, (who) => ({ kind: 'kill', container: 'etcd', who }));
-    case 'kill-agent':
-      return withMember(value, (who) => ({ kind: 'kill', container: 'agent', who }));
-    case 'freeze':
-    case 'wipe':
-    case 'delete-pod':
-      return withMember(value, (who) => ({ kind: name, who }));
-    case 'restore':
-      return /^[1-9][0-9]{0,17}$/.test(value)
-        ? { kind: 'restore', revision: BigInt(value) }
-        : { invalid: `"${value}" must be a revision (a positive integer)` };
-    case 'form':
-    case 'roll':
-    case 'hibernate':
-    case 'backup':
-    case 'delete':
-    case 'recover':
-      return { invalid: `${name} takes no value` };
-    default:
-      return { invalid: `unknown step; valid steps are ${NAMES}` };
-  }
-}
-
-function withNumber(value: string, max: number, make: (value: number) => StepAction): Parsed {
-  const isNumber = /^(0|[1-9][0-9]{0,5})$/.test(value);
-  return isNumber && Number(value) <= max
-    ? make(Number(value))
-    : { invalid: `"${value}" must be an integer from 0 to ${max}` };
-}
-
-function withMember(value: string, make: (who: MemberSelector) => StepAction): Parsed {
-  if (value === 'leader' || value === 'follower') {
-    return make(value);
-  }
-  const isOrdinal = /^[0-9]$/.test(value) && Number(value) <= ORDINAL_MAX;
-  return isOrdinal ? make(Number(value)) : { invalid: `"${value}" must be ${VALID_MEMBERS}` };
+function parseRestore(_name: string, value: string | undefined): Parsed {
+  return value === undefined || /^[1-9][0-9]{0,17}$/.test(value)
+    ? { kind: 'restore', revision: value === undefined ? undefined : BigInt(value) }
+    : { invalid: `"${value}" must be a revision (a positive integer)` };
 }
 
 /** With fewer voters, losing one disk loses quorum, and with it the data. */

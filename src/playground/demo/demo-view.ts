@@ -1,8 +1,7 @@
 /** Displays a running demo: as a live dashboard on a terminal, and line by line otherwise. */
 import { LiveScreen, type ScreenStream } from '../../runtime/terminal/live-screen.ts';
 import type { Paint } from '../../runtime/terminal/text-colors.ts';
-import type { DashboardState } from './dashboard.ts';
-import { renderDemoDashboard } from './dashboard.ts';
+import { type DashboardState, renderDemoDashboard } from './dashboard.ts';
 import type { TimelineEntry } from './event-display-lines.ts';
 
 export type DemoView = {

@@ -1,7 +1,7 @@
 /** Runs the demo steps in order, and waits after each step until the cluster is fully healthy again. */
 
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
-import { clientUrlOf, memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
+import { clientUrlOf, memberNameOf, ordinalsOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import { pause, signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
@@ -185,7 +185,7 @@ export async function waitForHealthyCluster(
 
 function desiredMembers(cluster: LocalCluster): readonly DesiredMember[] {
   const { names } = cluster.template;
-  return Array.from({ length: cluster.replicas() }, (_, ordinal) => ({
+  return ordinalsOf(cluster.replicas()).map((ordinal) => ({
     ordinal,
     name: memberNameOf(names, ordinal),
     clientUrl: clientUrlOf(names, ordinal),

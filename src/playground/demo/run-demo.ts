@@ -2,28 +2,25 @@
  * Runs a demo from start to finish: the local cluster, a client that writes continuously, the steps, and the final
  * check.
  */
+
 import { createEtcd3Clients } from '../../adapters/etcd/etcd3-clients.ts';
 import { createEtcd3MaintenanceApi } from '../../adapters/etcd/etcd3-maintenance-api.ts';
 import { createEtcd3MemberApi } from '../../adapters/etcd/etcd3-member-api.ts';
-import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
 import { createPeerHttp, type PeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
 import type { AddressBlock } from '../local/cluster-paths-and-addresses.ts';
-import { type LocalCluster, startLocalCluster } from '../local/local-cluster.ts';
-import type { DemoBackup } from './backup-steps.ts';
-import { BackupSteps, type BackupStepsDeps } from './backup-steps.ts';
+import { startLocalCluster } from '../local/local-cluster.ts';
+import { BackupSteps, type BackupStepsDeps, type DemoBackup } from './backup-steps.ts';
 import { Writer } from './continuous-write-client.ts';
-import type { DashboardState } from './dashboard.ts';
-import { DemoEventRouter } from './demo-event-router.ts';
+import { DEMO_CLUSTER, DemoEventRouter } from './demo-event-router.ts';
 import type { DemoReport, StepReport } from './demo-report.ts';
-import type { Step } from './demo-steps.ts';
-import { memberCountAfter } from './demo-steps.ts';
+import { memberCountAfter, type Step } from './demo-steps.ts';
 import type { DemoView } from './demo-view.ts';
-import type { KeyValueApi } from './etcd3-key-value-api.ts';
 import {
   createEtcd3KeyHistoryApi,
   createEtcd3KeyValueApi,
   type KeyHistoryApi,
+  type KeyValueApi,
 } from './etcd3-key-value-api.ts';
 import { collectClusterIds, type FinalCheck, runFinalCheck } from './final-data-integrity-check.ts';
 import { endpointsOf } from './member-states.ts';
@@ -59,9 +56,6 @@ type DemoDeps = {
   readonly view: DemoView;
 };
 
-/** The name of the cluster, which is also the prefix of the member names. */
-const CLUSTER = 'demo';
-
 /**
  * Runs the demo. All processes are stopped afterward, regardless of the outcome.
  * @throws LocalClusterError the same errors as `startLocalCluster`; the signal's reason if it is aborted
@@ -71,18 +65,14 @@ export async function runDemo(
   deps: DemoDeps,
   signal: AbortSignal,
 ): Promise<DemoReport> {
-  const start = { atMs: Date.now(), monotonicMs: performance.now() };
-  const router = new DemoEventRouter(options.steps, CLUSTER, deps.view, start);
+  const router = new DemoEventRouter(options.steps, deps.view);
+  const { watch } = router;
   await using opened = new AsyncDisposableStack();
   const cluster = await startLocalCluster(
     {
-      folder: options.folder,
+      ...options,
       keep: true,
-      name: CLUSTER,
-      size: options.size,
-      etcdVersion: options.etcdVersion,
-      seed: options.seed,
-      ...(options.block === undefined ? {} : { block: options.block }),
+      name: DEMO_CLUSTER,
       agentEntry: deps.agentEntry,
       // Membership calls are counted from the agents' logs.
       agentEnv: { QUORATE_LOG_LEVEL: 'info' },
@@ -92,39 +82,32 @@ export async function runDemo(
     { findEtcd: () => Promise.resolve(deps.etcdPath), environment: deps.environment },
     signal,
   );
-  opened.defer(() => stopCluster(cluster, router, options.keep));
-  router.watch.start(cluster);
-  opened.defer(() => router.watch.stop());
-  const parts = partsOf(router, opened);
-  const writing = parts.writer.run(parts.stopped.signal);
-  opened.defer(async () => {
-    parts.stopped.abort();
-    await writing;
+  opened.defer(() => {
+    const stopped = cluster.stop();
+    // Unless the data is kept, kill etcd instead of waiting for a graceful stop.
+    killEtcds(cluster, options.keep ? [] : watch.states.keys());
+    return stopped;
   });
-  deps.view.start(() => dashboardStateOf(cluster, router, parts));
+  watch.start(cluster);
+  opened.defer(() => watch.stop());
+  const parts = { ...startClients(router, opened), cluster, watch };
+  deps.view.start(() => router.dashboardState(parts));
   opened.defer(() => deps.view.stop());
-  const { startBackup, recover } = deps;
-  const backups = new BackupSteps({ ...parts, cluster, watch: router.watch, startBackup, recover });
+  const backups = new BackupSteps({ ...deps, ...parts });
   opened.defer(() => backups.stop());
-  return await runStepsAndCheck(options, cluster, router, { ...parts, backups }, start.monotonicMs, signal);
+  return await runStepsAndCheck(options, router, { ...parts, backups }, signal);
 }
 
-type Parts = {
-  readonly ledger: WriteLedger;
-  readonly writer: Writer;
+type Clients = Pick<RunStepsDeps, 'ledger' | 'writer' | 'members' | 'maintenance'> & {
   readonly api: KeyValueApi;
   readonly history: KeyHistoryApi;
-  readonly members: MemberApi;
-  readonly maintenance: MaintenanceApi;
   readonly peers: PeerHttp;
-  readonly stopped: AbortController;
 };
 
-function partsOf(router: DemoEventRouter, opened: AsyncDisposableStack): Parts {
-  const clients = createEtcd3Clients();
-  opened.defer(() => clients.close());
-  const http = createHttpClient();
-  opened.defer(() => http.close());
+/** Creates the clients of the cluster and starts the writer. They stop when `opened` is disposed of. */
+function startClients(router: DemoEventRouter, opened: AsyncDisposableStack): Clients {
+  const clients = opened.adopt(createEtcd3Clients(), (each) => each.close());
+  const http = opened.adopt(createHttpClient(), (each) => each.close());
   const api = createEtcd3KeyValueApi(clients);
   const ledger = new WriteLedger(performance.now());
   const writer = new Writer({
@@ -135,6 +118,12 @@ function partsOf(router: DemoEventRouter, opened: AsyncDisposableStack): Parts {
     onGap: (gapMs) => router.recordGap(gapMs),
     onUnanswered: (endpoint, why) => router.recordUnanswered(endpoint, why),
   });
+  const stopping = new AbortController();
+  const writing = writer.run(stopping.signal);
+  opened.defer(() => {
+    stopping.abort();
+    return writing;
+  });
   return {
     ledger,
     writer,
@@ -143,60 +132,39 @@ function partsOf(router: DemoEventRouter, opened: AsyncDisposableStack): Parts {
     members: createEtcd3MemberApi(clients),
     maintenance: createEtcd3MaintenanceApi(clients),
     peers: createPeerHttp(http),
-    stopped: new AbortController(),
   };
-}
-
-function dashboardStateOf(
-  cluster: LocalCluster,
-  router: DemoEventRouter,
-  { ledger, writer }: Parts,
-): DashboardState {
-  const nowMs = performance.now();
-  const writes = { ...ledger.totals(nowMs), isPaused: writer.isPaused };
-  return router.state.toDashboardState(cluster, router.watch.states, writes, nowMs);
 }
 
 async function runStepsAndCheck(
   options: DemoOptions,
-  cluster: LocalCluster,
   router: DemoEventRouter,
-  parts: Parts & { readonly backups: BackupSteps },
-  startedMs: number,
+  parts: Clients & Pick<RunStepsDeps, 'cluster' | 'watch' | 'backups'>,
   signal: AbortSignal,
 ): Promise<DemoReport> {
-  const { watch, calls } = router;
-  const clusterIds = new Set<string>();
+  const seenIds: string[] = [];
   const recordClusterIds = async (): Promise<void> => {
-    for (const id of await collectClusterIds({ cluster, watch }, parts.peers, signal)) {
-      clusterIds.add(id);
-    }
+    seenIds.push(...(await collectClusterIds(parts, parts.peers, signal)));
   };
   const deps: RunStepsDeps = {
     ...parts,
-    cluster,
-    watch,
-    calls,
-    demoStartedMs: startedMs,
+    calls: router.calls,
+    demoStartedMs: router.startedMs,
     random: createRandom(options.seed),
     nowMs: () => performance.now(),
     settle: options.settle,
     onProgress: (index, progress) => router.recordProgress(index, progress),
-    onDeadline: (deadline) => router.setDeadline(deadline),
+    onDeadline: (deadline) => {
+      router.deadline = deadline;
+    },
     afterStep: recordClusterIds,
   };
   const steps = await runDemoSteps(options.steps, deps, signal);
   const hasFailed = steps.some((step) => step.problem !== null);
-  const check = await runFinalCheck(
-    { ...parts, cluster, watch, hasFailed },
-    memberCountAfter(options.steps, options.size),
-    signal,
-  );
+  const size = memberCountAfter(options.steps, options.size);
+  const check = await runFinalCheck({ ...parts, hasFailed }, size, signal);
   await recordClusterIds();
-  for (const id of parts.ledger.clusterIds) {
-    clusterIds.add(id);
-  }
-  return reportOf(options, steps, check, [...clusterIds], parts.ledger, performance.now() - startedMs);
+  const clusterIds = [...new Set([...seenIds, ...parts.ledger.clusterIds])];
+  return reportOf(options, steps, check, clusterIds, parts.ledger, performance.now() - router.startedMs);
 }
 
 function reportOf(
@@ -241,11 +209,4 @@ function reportOf(
     steps,
     problems,
   };
-}
-
-/** Stops the cluster. Unless the data is kept, it kills etcd instead of waiting for a graceful stop. */
-async function stopCluster(cluster: LocalCluster, { watch }: DemoEventRouter, keep: boolean): Promise<void> {
-  const stopped = cluster.stop();
-  killEtcds(cluster, keep ? [] : watch.states.keys());
-  await stopped;
 }

@@ -1,7 +1,7 @@
 /** Keeps the member states up to date from supervisor events and one long poll per agent. */
 
 import type { AgentStatus } from '../../model/agent-status.ts';
-import { pause } from '../../runtime/abort-signals.ts';
+import { pause, unlessAborted } from '../../runtime/abort-signals.ts';
 import type { ClusterEvent } from '../local/cluster-event.ts';
 import type { LocalCluster } from '../local/local-cluster.ts';
 import {
@@ -21,7 +21,7 @@ export class MemberWatch {
   #states: MemberStates = new Map();
   #cluster: Pick<LocalCluster, 'agentStatus'> | undefined;
   readonly #polls = new Map<string, AbortController>();
-  readonly #listeners = new Set<() => void>();
+  #nextChange = Promise.withResolvers<void>();
 
   get states(): MemberStates {
     return this.#states;
@@ -54,26 +54,14 @@ export class MemberWatch {
 
   /** Resolves at the next change, or when `signal` is aborted. */
   changed(signal: AbortSignal): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const done = (): void => {
-      this.#listeners.delete(done);
-      signal.removeEventListener('abort', done);
-      resolve();
-    };
-    this.#listeners.add(done);
-    signal.addEventListener('abort', done, { once: true });
-    if (signal.aborted) {
-      done();
-    }
-    return promise;
+    return unlessAborted(this.#nextChange.promise, signal).catch(() => undefined);
   }
 
   #publish(states: MemberStates): void {
     if (states !== this.#states) {
       this.#states = states;
-      for (const listener of this.#listeners) {
-        listener();
-      }
+      this.#nextChange.resolve();
+      this.#nextChange = Promise.withResolvers();
     }
   }
 

@@ -2,8 +2,7 @@
 
 import { pause } from '../../runtime/abort-signals.ts';
 import type { KeyValueApi, Page, PageRequest } from './etcd3-key-value-api.ts';
-import type { NumberRanges } from './write-ledger.ts';
-import { DEMO_KEYS, WriteCheck } from './write-ledger.ts';
+import { DEMO_KEYS, type NumberRanges, WriteCheck } from './write-ledger.ts';
 
 type ReadBack =
   | {

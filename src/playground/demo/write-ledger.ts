@@ -140,7 +140,7 @@ export type Gap = {
 };
 
 /** The writes during one step of a demo or a test. A gap belongs to the step in which it ends. */
-export type StepWrites = { readonly name: string; acknowledged: number; longestGap: Gap };
+type StepWrites = { readonly name: string; acknowledged: number; longestGap: Gap };
 
 const NO_GAP: Gap = { ms: 0, sinceMs: 0, failures: {} };
 

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { errorCode } from '../../runtime/error-text.ts';
 import { ETCD_PROGRAMS, type EtcdSource, type EtcdSourceResult, type InstallDeps } from './etcd-binaries.ts';
 import { verifyBinaries } from './verify-binaries.ts';
 
@@ -16,11 +18,7 @@ export async function binariesFromCache(
   signal: AbortSignal,
 ): Promise<EtcdSourceResult> {
   const directory = cachedDirectoryOf(version, deps);
-  const exists = await stat(directory).then(
-    () => true,
-    () => false,
-  );
-  return exists
+  return existsSync(directory)
     ? verifyBinaries(directory, version, 'cache', deps, signal)
     : { refused: `not cached in ${directory}` };
 }
@@ -94,7 +92,7 @@ function isRunning(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EPERM';
+    return errorCode(error) === 'EPERM';
   }
 }
 

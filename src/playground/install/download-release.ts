@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { EnvHttpProxyAgent, fetch } from 'undici';
 import { runCommand } from '../../runtime/run-external-command.ts';
 import { makeStagingFolder, publishToCache } from './binary-cache.ts';
@@ -37,7 +38,7 @@ export async function downloadRelease(
     return { refused: `there is no release archive for ${deps.platform} on ${deps.arch}` };
   }
   const name = `etcd-v${version}-linux-${architecture}`;
-  const step = (text: string): void => deps.report({ kind: 'step', version, source: 'release', text });
+  const step = (what: string): void => deps.report({ kind: 'step', version, source: 'release', text: what });
   await using staging = await makeStagingFolder(deps.cacheDirectory, version);
   const archive = join(staging.path, `${name}.tar.gz`);
   step(`downloading ${name}.tar.gz`);
@@ -80,13 +81,8 @@ async function fetchVerified(
 
 /** Returns the checksum of `name` from text in the output format of sha256sum (coreutils). */
 function checksumOf(checksums: string, name: string): string | undefined {
-  for (const line of checksums.split('\n')) {
-    const match = /^(?<sum>[0-9a-f]{64}) [ *](?<file>\S+)$/.exec(line.trim());
-    if (match?.groups?.['file'] === name) {
-      return match.groups['sum'];
-    }
-  }
-  return undefined;
+  const lines = checksums.split('\n').map((line) => /^([0-9a-f]{64}) [ *](\S+)$/.exec(line.trim()));
+  return lines.find((match) => match?.[2] === name)?.[1];
 }
 
 /** Returns the underlying error message. undici reports only "fetch failed", and puts the details in `cause`. */
@@ -168,13 +164,7 @@ function openDownloads(
     }
   }
   return {
-    read: async (path, bytesMax) => {
-      const chunks: Uint8Array[] = [];
-      for await (const chunk of chunksOf(path, bytesMax)) {
-        chunks.push(chunk);
-      }
-      return Buffer.concat(chunks).toString('utf8');
-    },
+    read: (path, bytesMax) => text(chunksOf(path, bytesMax)),
     save: async (path, target, bytesMax) => {
       const hash = createHash('sha256');
       await using file = await open(target, 'wx');

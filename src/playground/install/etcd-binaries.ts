@@ -77,7 +77,7 @@ export function installDeps(
 ): InstallDeps {
   return {
     environment,
-    cacheDirectory: cacheDirectoryOf(environment),
+    cacheDirectory: join(xdgDirectory(environment, 'XDG_CACHE_HOME', '.cache'), 'quorate', 'etcd'),
     releaseBaseUrl: OFFICIAL_RELEASES,
     platform: process.platform,
     arch: process.arch,
@@ -85,13 +85,11 @@ export function installDeps(
   };
 }
 
-/** Returns `$XDG_CACHE_HOME/quorate/etcd`. A relative XDG_CACHE_HOME is ignored (XDG Base Directory 0.8). */
-function cacheDirectoryOf(environment: InstallDeps['environment']): string {
-  const configured = environment['XDG_CACHE_HOME'];
-  const home = environment['HOME'];
-  const base =
-    configured !== undefined && isAbsolute(configured)
-      ? configured
-      : join(home === undefined || home === '' ? homedir() : home, '.cache');
-  return join(base, 'quorate', 'etcd');
+/**
+ * Returns the directory in `variable`, or by default `belowHome` in the home directory. A relative path in the variable is
+ * ignored (XDG Base Directory 0.8).
+ */
+export function xdgDirectory(environment: NodeJS.ProcessEnv, variable: string, belowHome: string): string {
+  const configured = environment[variable] ?? '';
+  return isAbsolute(configured) ? configured : join(environment['HOME'] || homedir(), belowHome);
 }

@@ -3,12 +3,12 @@ import { type EtcdVersion, formatEtcdVersion } from '../../model/etcd-version.ts
 import { binariesFromCache } from './binary-cache.ts';
 import { buildFromGo } from './build-etcd-from-source.ts';
 import { downloadRelease } from './download-release.ts';
-import type { InstallDeps } from './etcd-binaries.ts';
 import {
   ETCD_SOURCES,
   type EtcdBinaries,
   type EtcdSource,
   type EtcdSourceResult,
+  type InstallDeps,
   type InstallProblem,
 } from './etcd-binaries.ts';
 import { binariesFromEnvironment } from './verify-binaries.ts';

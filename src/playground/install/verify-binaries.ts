@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { runCommand } from '../../runtime/run-external-command.ts';
 import {
@@ -74,12 +74,14 @@ export async function binariesFromEnvironment(
     return undefined;
   }
   const path = resolve(named);
-  const isFolder = await stat(path).then(
-    (entry) => entry.isDirectory(),
-    () => undefined,
-  );
-  if (isFolder === undefined) {
+  if (!existsSync(path)) {
     return { refused: `ETCD_BIN=${named} does not exist` };
   }
-  return verifyBinaries(isFolder ? path : dirname(path), version, 'ETCD_BIN', deps, signal);
+  return verifyBinaries(
+    statSync(path).isDirectory() ? path : dirname(path),
+    version,
+    'ETCD_BIN',
+    deps,
+    signal,
+  );
 }

@@ -1,7 +1,9 @@
 /** An HTTP client for the agents of a local cluster. */
+
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
 import type { HttpClient, HttpClientResult } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
 import { PORTS } from './cluster-paths-and-addresses.ts';
 
 /** The result of a status request: the agent's status, or the reason why there is none. */
@@ -68,10 +70,8 @@ function toStatusResult(answer: HttpClientResult): AgentStatusResult {
 }
 
 function parseStatusBody(body: string): AgentStatusResult {
-  let json: unknown;
-  try {
-    json = JSON.parse(body);
-  } catch {
+  const json = parseJson(body);
+  if (json === undefined) {
     return { kind: 'silent', why: 'the status response is not JSON' };
   }
   const status = parseAgentStatus(json);

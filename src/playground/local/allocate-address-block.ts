@@ -1,4 +1,5 @@
 /** Finds a block of unused addresses, so that several clusters can run on one machine at the same time. */
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
@@ -8,6 +9,11 @@ import { listenOn } from './server-sockets.ts';
 
 /** One machine does not run this many clusters. If all attempts fail, a port is probably in use on all addresses. */
 const BLOCK_TRIES_MAX = 24;
+
+/** Returns a random unsigned 32-bit integer. */
+export function randomSeed(): number {
+  return randomInt(2 ** 32);
+}
 
 /**
  * Tries address blocks in turn until `occupy` succeeds, and returns the block and the result of `occupy`.
@@ -39,9 +45,7 @@ export async function checkMemberPorts(block: AddressBlock): Promise<void> {
     for (const port of MEMBER_PORTS) {
       const probe = createServer();
       await listenOn(probe, { host: podAddressOf(block, ordinal), port });
-      const closed = once(probe, 'close');
-      probe.close();
-      await closed;
+      await once(probe.close(), 'close');
     }
   }
 }

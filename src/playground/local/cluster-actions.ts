@@ -1,9 +1,12 @@
 /** The operations on a running local cluster. An operation that is rejected throws a LocalClusterError. */
+
 import { FORM_WITHOUT_KEY } from '../../model/cluster-formation-record.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
 import { type ContainerName, formationNameOf } from './cluster-paths-and-addresses.ts';
-import type { ApiStore } from './fake-api-state.ts';
 import {
   type ApiState,
+  type ApiStore,
+  configMapNamed,
   deleteStatefulSet,
   markPodDeleted,
   type Pod,
@@ -11,9 +14,10 @@ import {
   removePod,
   scaleStatefulSet,
   setDesiredSize,
+  sortedPods,
 } from './fake-api-state.ts';
 import type { Kubelet } from './kubelet.ts';
-import { LocalClusterError } from './local-cluster-error.ts';
+import { LocalClusterError, unknownMemberError } from './local-cluster-error.ts';
 import { checkSize } from './state-directory.ts';
 
 export type ClusterActions = {
@@ -51,11 +55,7 @@ export type ClusterActions = {
 };
 
 /** Returns the operations on the cluster whose state is in `store` and whose processes `kubelet` runs. */
-export function clusterActions(
-  store: ApiStore,
-  kubelet: Kubelet,
-  context: { readonly graceSeconds: number; readonly now: () => number; readonly stopped: AbortSignal },
-): ClusterActions {
+export function clusterActions(store: ApiStore, kubelet: Kubelet, stopped: AbortSignal): ClusterActions {
   return {
     scale: (replicas) => {
       checkSize(replicas);
@@ -67,11 +67,11 @@ export function clusterActions(
     },
     deletePod: async (ordinal, options = {}) => {
       const { uid } = podAt(store, ordinal);
-      const gone = waitForPodDeletion(store, uid, context.stopped);
+      const gone = waitForPodDeletion(store, uid, stopped);
       store.update((state) =>
         options.force === true
           ? removePod(state, uid)
-          : markPodDeleted(state, uid, context.graceSeconds, context.now()),
+          : markPodDeleted(state, uid, kubelet.template.graceSeconds, Date.now()),
       );
       await gone;
     },
@@ -86,15 +86,15 @@ export function clusterActions(
       }
       await emptied;
     },
-    formWithout: (ordinals) => store.update((state) => recordFormWithout(state, ordinals, context.now())),
-    deleteStatefulSet: () => store.update((state) => deleteStatefulSet(state, context.now())),
+    formWithout: (ordinals) => store.update((state) => recordFormWithout(state, ordinals, Date.now())),
+    deleteStatefulSet: () => store.update((state) => deleteStatefulSet(state, Date.now())),
   };
 }
 
 function recordFormWithout(state: ApiState, ordinals: readonly number[], nowMs: number): ApiState {
   const cluster = state.statefulSet.name;
-  const formation = state.configMaps.find(({ name }) => name === formationNameOf(cluster));
-  const names = ordinals.map((ordinal) => `${cluster}-${ordinal}`).join(' ');
+  const formation = configMapNamed(state, formationNameOf(cluster));
+  const names = ordinals.map((ordinal) => podNameOf(cluster, ordinal)).join(' ');
   return formation === undefined
     ? state
     : putConfigMap(state, { ...formation, data: { ...formation.data, [FORM_WITHOUT_KEY]: names } }, nowMs);
@@ -106,9 +106,9 @@ function signalContainer(
   container: ContainerName,
   signal: NodeJS.Signals,
 ): number {
-  const runner = kubelet.runnerOf(pod.ordinal);
-  const pid = runner?.podUid === pod.uid ? runner.containerOf(container).pid : null;
-  if (pid === null || runner?.signal(container, signal) !== true) {
+  const running = kubelet.containerOf(pod, container);
+  const pid = running?.view().pid ?? null;
+  if (pid === null || running?.signal(signal) !== true) {
     throw new LocalClusterError(
       'CONTAINER_NOT_RUNNING',
       `the ${container} container of ${pod.name} is not running; check \`quorate status\` and try again when it is`,
@@ -118,13 +118,12 @@ function signalContainer(
 }
 
 function podAt(store: ApiStore, ordinal: number): Pod {
-  const { pods } = store.read();
+  const pods = sortedPods(store.read());
   const pod = pods.find((each) => each.ordinal === ordinal);
   if (pod === undefined) {
-    const existing = pods.map((each) => each.ordinal).sort((a, b) => a - b);
-    throw new LocalClusterError(
-      'ORDINAL_INVALID',
-      `member ${ordinal} does not exist; ${existing.length === 0 ? 'the cluster currently has no members' : `existing members: ${existing.join(', ')}`}`,
+    throw unknownMemberError(
+      ordinal,
+      pods.map((each) => each.ordinal),
     );
   }
   return pod;

@@ -55,12 +55,9 @@ type ApiEvent =
 /** Returns the events that lead from `before` to `after`. */
 export function apiEventsBetween(before: ApiState, after: ApiState): readonly ApiEvent[] {
   const events: ApiEvent[] = [];
-  if (after.statefulSet.replicas !== before.statefulSet.replicas) {
-    events.push({
-      kind: 'scaled',
-      replicas: after.statefulSet.replicas,
-      replicasBefore: before.statefulSet.replicas,
-    });
+  const { replicas } = after.statefulSet;
+  if (replicas !== before.statefulSet.replicas) {
+    events.push({ kind: 'scaled', replicas, replicasBefore: before.statefulSet.replicas });
   }
   for (const pod of before.pods) {
     if (!after.pods.some((each) => each.uid === pod.uid)) {
@@ -108,9 +105,7 @@ export function publishEvents(store: ApiStore, first?: Listener): ClusterEvents 
     emitError: (error) => emit({ kind: 'trouble', message: errorText(error) }),
     subscribe: (listener) => {
       listeners.add(listener);
-      return () => {
-        listeners.delete(listener);
-      };
+      return () => listeners.delete(listener);
     },
   };
 }

@@ -9,8 +9,10 @@
  *            run/ORDINAL/etcd.yaml  the gate; the directory is emptied for each new Pod, like an emptyDir
  *            log/ORDINAL/           agent.log and etcd.log
  */
+
 import { join } from 'node:path';
 import type { ClusterNames } from '../../model/member-names-and-urls.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
 
 /** The two containers of a Pod. */
 export const CONTAINERS = ['agent', 'etcd'] as const;
@@ -40,6 +42,7 @@ export type ClusterPaths = {
   readonly apiFile: string;
   readonly lockFile: string;
   readonly controlSocket: string;
+  readonly supervisorLog: string;
   readonly volumes: string;
   readonly runs: string;
   readonly logs: string;
@@ -63,6 +66,7 @@ export function pathsOf(folder: string): ClusterPaths {
     apiFile: join(folder, 'api.json'),
     lockFile: join(folder, 'supervisor.json'),
     controlSocket: join(folder, 'control.sock'),
+    supervisorLog: join(folder, 'supervisor.log'),
     volumes,
     runs,
     logs,
@@ -106,6 +110,11 @@ export function blockToTry(seed: number, attempt: number): AddressBlock {
 /** Returns the address of the fake Kubernetes API server and the DNS server. */
 export function serviceAddressOf(block: AddressBlock): string {
   return addressIn(block, '2');
+}
+
+/** Returns the URL of the fake Kubernetes API server. */
+export function apiUrlOf(block: AddressBlock): string {
+  return `http://${urlHostOf(serviceAddressOf(block))}:${PORTS.api}`;
 }
 
 /** Returns the Pod address of `ordinal`: `127.A.B.10` for 0, `127.A.B.11` for 1, and so on. */

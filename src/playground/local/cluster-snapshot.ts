@@ -3,63 +3,23 @@
 import * as v from 'valibot';
 import { createPeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { type AgentStatus, parseAgentStatus } from '../../model/agent-status.ts';
-import type { PeerContact } from '../../model/member-list-query-result.ts';
 import { clientUrlOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { type AgentStatusResult, fetchLocalAgentStatus } from './agent-client.ts';
+import { fetchLocalAgentStatus } from './agent-client.ts';
 import {
+  apiUrlOf,
   type ContainerName,
   namesOf,
   PORTS,
   pathsOf,
   podAddressOf,
-  serviceAddressOf,
 } from './cluster-paths-and-addresses.ts';
 import { POD_UID_VARIABLE, type PodTemplate } from './container-command-lines.ts';
 import type { ContainerView } from './container-process.ts';
-import { type ApiState, desiredSizeOf, type Pod } from './fake-api-state.ts';
+import { type ApiState, desiredSizeOf, type Pod, sortedPods } from './fake-api-state.ts';
 import { openState } from './state-directory.ts';
 import { argumentsOf, findOrphans, processesWithVariable, realPathOf } from './supervisor-processes.ts';
-
-export type ClusterSnapshot = {
-  readonly name: string;
-  readonly namespace: string;
-  readonly folder: string;
-  readonly etcdVersion: string;
-  readonly apiUrl: string;
-  /** The desired size. */
-  readonly replicas: number;
-  /** A sentence that explains why the number of Pods differs from the desired size. */
-  readonly held?: string;
-  /** Set if the supervisor has died and left its processes running. They are not restarted and have no API server. */
-  readonly isUnsupervised?: true;
-  /** Sorted by ordinal. */
-  readonly members: readonly MemberSnapshot[];
-};
-
-export type MemberSnapshot = {
-  readonly name: string;
-  readonly ordinal: number;
-  readonly podUid: string;
-  readonly address: string;
-  readonly peerUrl: string;
-  readonly clientUrl: string;
-  readonly agentUrl: string;
-  /** Whether the Pod is being deleted. */
-  readonly isDeleting: boolean;
-  readonly agent: ContainerView;
-  readonly etcd: ContainerView;
-  readonly volume: string;
-  /** etcd's data directory inside the volume. */
-  readonly dataFolder: string;
-  readonly agentLog: string;
-  readonly etcdLog: string;
-  /** The agent's status, or the reason why there is none. */
-  readonly word: Exclude<AgentStatusResult, { readonly kind: 'unchanged' }>;
-  /** The result of connecting to etcd's peer port, which is only tried if the agent does not respond. */
-  readonly peerPort?: PeerContact['kind'];
-};
 
 const containerSchema: v.GenericSchema<unknown, ContainerView> = v.object({
   state: v.picklist(['created', 'running', 'waiting', 'ended']),
@@ -88,35 +48,46 @@ const memberSchema = v.object({
   peerUrl: v.string(),
   clientUrl: v.string(),
   agentUrl: v.string(),
+  /** Whether the Pod is being deleted. */
   isDeleting: v.boolean(),
   agent: containerSchema,
   etcd: containerSchema,
   volume: v.string(),
+  /** etcd's data directory inside the volume. */
   dataFolder: v.string(),
   agentLog: v.string(),
   etcdLog: v.string(),
+  /** The agent's status, or the reason why there is none. */
   word: v.variant('kind', [
     v.object({ kind: v.literal('answers'), status: statusSchema }),
     v.object({ kind: v.literal('silent'), why: v.string() }),
   ]),
+  /** The result of connecting to etcd's peer port, which is only tried if the agent does not respond. */
   peerPort: v.exactOptional(v.picklist(['answers', 'refuses', 'silent', 'unresolved', 'misdirected'])),
 });
 
 /** Validates a snapshot that was received as JSON from another process. */
-export const clusterSnapshotSchema: v.GenericSchema<unknown, ClusterSnapshot> = v.object({
+export const clusterSnapshotSchema = v.object({
   name: v.string(),
   namespace: v.string(),
   folder: v.string(),
   etcdVersion: v.string(),
   apiUrl: v.string(),
+  /** The desired size. */
   replicas: v.number(),
+  /** A sentence that explains why the number of Pods differs from the desired size. */
   held: v.exactOptional(v.string()),
+  /** Set if the supervisor has died and left its processes running. They are not restarted and have no API server. */
   isUnsupervised: v.exactOptional(v.literal(true)),
-  members: v.array(memberSchema),
+  /** Sorted by ordinal. */
+  members: v.pipe(v.array(memberSchema), v.readonly()),
 });
 
+export type ClusterSnapshot = Readonly<v.InferOutput<typeof clusterSnapshotSchema>>;
+export type MemberSnapshot = Readonly<v.InferOutput<typeof memberSchema>>;
+
 /** The information that a snapshot needs in addition to the API state. */
-type SnapshotSource = Pick<PodTemplate, 'names' | 'paths' | 'block' | 'etcdVersion' | 'apiUrl'> & {
+type SnapshotSource = Pick<PodTemplate, 'names' | 'paths' | 'block' | 'etcdVersion'> & {
   /** See `ClusterSnapshot`. */
   readonly held?: string | undefined;
   /** Returns the state of a Pod's container, or undefined if the container has not been created yet. */
@@ -130,9 +101,8 @@ export async function takeSnapshot(
   http: HttpClient,
   signal: AbortSignal,
 ): Promise<ClusterSnapshot> {
-  const pods = [...state.pods].sort((a, b) => a.ordinal - b.ordinal);
   const members = await Promise.all(
-    pods.map(async (pod) => ({
+    sortedPods(state).map(async (pod) => ({
       ...memberSnapshot(pod, source),
       ...(await queryMember(pod.ordinal, source, http, signal)),
     })),
@@ -142,7 +112,7 @@ export async function takeSnapshot(
     namespace: state.namespace,
     folder: source.paths.folder,
     etcdVersion: source.etcdVersion,
-    apiUrl: source.apiUrl,
+    apiUrl: apiUrlOf(source.block),
     replicas: desiredSizeOf(state),
     ...(source.held === undefined ? {} : { held: source.held }),
     members,
@@ -213,46 +183,26 @@ export async function snapshotUnsupervised(
     return undefined;
   }
   const { name, namespace, block, etcdVersion } = state.file;
-  const orphans = orphansOf(folder);
-  const containerOf = (pod: Pod, container: ContainerName): ContainerView =>
-    viewOf(
+  const orphans = findOrphans(folder).map(({ pid }) => pid);
+  const agents = processesWithVariable(POD_UID_VARIABLE)
+    .map(({ identity: { pid }, value: podUid }) => ({ pid, podUid }))
+    .filter(({ pid }) => orphans.includes(pid) && argumentsOf(pid).at(-1) === 'agent');
+  const containerOf = (pod: Pod, container: ContainerName): ContainerView => {
+    const pid =
       container === 'agent'
-        ? orphans.agents.get(pod.uid)
-        : orphans.etcds.get(`--config-file=${paths.gateOf(pod.ordinal)}`),
-    );
-  const apiUrl = `http://${urlHostOf(serviceAddressOf(block))}:${PORTS.api}`;
+        ? agents.findLast(({ podUid }) => podUid === pod.uid)?.pid
+        : orphans.findLast((each) =>
+            argumentsOf(each).includes(`--config-file=${paths.gateOf(pod.ordinal)}`),
+          );
+    // The start time and the restart count were lost with the supervisor.
+    return { ...NOT_STARTED, state: pid === undefined ? 'ended' : 'running', pid: pid ?? null };
+  };
   const http = createHttpClient();
   try {
     const names = namesOf(name, namespace, block);
-    const source = { names, paths, block, etcdVersion, apiUrl, containerOf };
+    const source = { names, paths, block, etcdVersion, containerOf };
     return { ...(await takeSnapshot(state.api, source, http, signal)), isUnsupervised: true };
   } finally {
     await http.close();
   }
-}
-
-type Orphans = {
-  /** The PIDs of the agents, by Pod UID. */
-  readonly agents: ReadonlyMap<string, number>;
-  /** The PIDs of the etcd processes, by their `--config-file` argument. */
-  readonly etcds: ReadonlyMap<string, number>;
-};
-
-function orphansOf(folder: string): Orphans {
-  const pids = new Set(findOrphans(folder).map(({ pid }) => pid));
-  const agents = processesWithVariable(POD_UID_VARIABLE).filter(
-    ({ identity }) => pids.has(identity.pid) && argumentsOf(identity.pid).at(-1) === 'agent',
-  );
-  return {
-    agents: new Map(agents.map(({ identity, value }) => [value, identity.pid])),
-    etcds: new Map([...pids].flatMap((pid) => argumentsOf(pid).map((argument) => [argument, pid] as const))),
-  };
-}
-
-/** Returns the state of a container. Its start time and restart count were lost with the supervisor. */
-function viewOf(pid: number | undefined): ContainerView {
-  const unknown = { startedAtMs: null, restarts: 0, lastExit: null };
-  return pid === undefined
-    ? { state: 'ended', pid: null, ...unknown }
-    : { state: 'running', pid, ...unknown };
 }

@@ -1,4 +1,5 @@
 /** The restore state machine's view of a local cluster, read from its volumes and its formation ConfigMap. */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -6,17 +7,22 @@ import { readLastEntry } from '../../adapters/etcd/read-last-wal-entry.ts';
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { readMarker } from '../../adapters/volume/read-volume-identity-marker.ts';
 import { type EtcdId, quorumOf } from '../../model/member.ts';
-import { memberNameOf } from '../../model/member-names-and-urls.ts';
+import { podNameOf } from '../../model/member-names-and-urls.ts';
 import type { ConfigMapData } from '../../model/restore/config-map-state.ts';
 import type { ClusterFacts, StoredState } from '../../model/restore/state-machine-types.ts';
 import { entriesSinceStart } from '../../model/restore-revision-bump.ts';
 import { chooseSurvivor, NEWEST, type Survivor, survivorText } from '../../model/surviving-member.ts';
 import { MARKER_FILE } from '../../model/volume-identity-marker.ts';
-import { urlHostOf } from '../../runtime/ip-address.ts';
-import { formationNameOf, namesOf, PORTS, pathsOf, serviceAddressOf } from './cluster-paths-and-addresses.ts';
-import { desiredSizeOf, formatApiState, putConfigMap } from './fake-api-state.ts';
+import { apiUrlOf, type ClusterPaths, formationNameOf, pathsOf } from './cluster-paths-and-addresses.ts';
+import {
+  type ApiState,
+  type ConfigMap,
+  configMapNamed,
+  desiredSizeOf,
+  putConfigMap,
+} from './fake-api-state.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { openExisting, writeStateFileAtomically } from './state-directory.ts';
+import { type ClusterFile, openExisting, saveApiState } from './state-directory.ts';
 import { runningSupervisor } from './supervisor-processes.ts';
 
 type MemberVolume = {
@@ -27,7 +33,7 @@ type MemberVolume = {
 };
 
 /** The state of the members: possibly running with the old data, stopped, starting, or all serving. */
-type MembersState = 'old' | 'stopped' | 'starting' | 'serving';
+export type MembersState = 'old' | 'stopped' | 'starting' | 'serving';
 
 const READ_MS_MAX = 60_000;
 
@@ -36,9 +42,10 @@ export async function localClusterFacts(
   stored: StoredState,
   members: MembersState,
 ): Promise<ClusterFacts> {
-  const { file, api } = openExisting(pathsOf(folder));
+  const paths = pathsOf(folder);
+  const { file, api } = openExisting(paths);
   const { formation, restores } = stored;
-  const volumes = members === 'starting' ? [] : await readVolumes(folder);
+  const volumes = members === 'starting' ? [] : await readVolumes(paths, file.name);
   const active = restores?.active;
   const generation = active?.from?.generation ?? formation.generation;
   const own = volumes.filter(
@@ -92,23 +99,25 @@ export function assertRecoverable({ survivors, quorumSize }: ClusterFacts, size:
 }
 
 /** Returns the volumes that hold data, except those that are retained from removed members. */
-async function readVolumes(folder: string): Promise<readonly MemberVolume[]> {
-  const paths = pathsOf(folder);
-  const { file } = openExisting(paths);
-  const names = namesOf(file.name, file.namespace, file.block);
+async function readVolumes(paths: ClusterPaths, cluster: string): Promise<readonly MemberVolume[]> {
   const volumes: MemberVolume[] = [];
   for (const ordinal of (existsSync(paths.volumes) ? readdirSync(paths.volumes) : [])
     .map(Number)
     .toSorted()) {
     const directory = paths.dataOf(ordinal);
     const wal = await readWal(directory, AbortSignal.timeout(READ_MS_MAX));
-    const found = await readMarker(join(paths.volumeOf(ordinal), MARKER_FILE));
-    const removed = found.kind === 'present' ? found.marker.removedMember : undefined;
+    const removed = await readRemovedMember(paths.volumeOf(ordinal));
     if (wal.kind === 'present' && wal.memberId !== removed) {
-      volumes.push({ name: memberNameOf(names, ordinal), ordinal, directory, clusterId: wal.clusterId });
+      volumes.push({ name: podNameOf(cluster, ordinal), ordinal, directory, clusterId: wal.clusterId });
     }
   }
   return volumes;
+}
+
+/** Returns the ID of the member that left the cluster, according to the marker on `volume`. */
+export async function readRemovedMember(volume: string): Promise<string | undefined> {
+  const found = await readMarker(join(volume, MARKER_FILE));
+  return found.kind === 'present' ? found.marker.removedMember : undefined;
 }
 
 function survivorsOn(volumes: readonly MemberVolume[], isFenced: boolean): Promise<readonly Survivor[]> {
@@ -122,62 +131,50 @@ function survivorsOn(volumes: readonly MemberVolume[], isFenced: boolean): Promi
   );
 }
 
-// Reads and updates (compare-and-swap) the formation ConfigMap of a local cluster. Updates go through the API if a
-// supervisor is running, and directly to the file otherwise.
-
-export type FormationAccess = {
-  read(): Promise<{ readonly data: ConfigMapData; readonly version: number }>;
-  /** Does nothing if the ConfigMap no longer has `version`, or the supervisor is starting or stopping. */
-  swap(data: ConfigMapData, version: number): Promise<void>;
-};
-
 const API_MS_MAX = 5_000;
 const RETRY_MS = 50;
 
+/** The supervisor writes each change to the file before it responds, so the file is always current. */
+function openFormation(paths: ClusterPaths): { file: ClusterFile; api: ApiState; configMap: ConfigMap } {
+  const { file, api } = openExisting(paths);
+  const configMap = configMapNamed(api, formationNameOf(file.name));
+  if (configMap === undefined) {
+    throw new LocalClusterError(
+      'STATE_UNREADABLE',
+      `${paths.apiFile} has no formation record (the ConfigMap that records whether the cluster was bootstrapped)`,
+    );
+  }
+  return { file, api, configMap };
+}
+
 /**
- * Returns access to the formation ConfigMap of the cluster in `folder`.
+ * Reads the formation ConfigMap of the cluster in `folder`.
  * @throws LocalClusterError the same errors as `openExisting`
  */
-export function formationAccess(folder: string): FormationAccess {
+export function readFormation(folder: string): ConfigMap {
+  return openFormation(pathsOf(folder)).configMap;
+}
+
+/**
+ * Replaces the data of the formation ConfigMap: through the API if a supervisor is running, and in the file otherwise.
+ * Does nothing if the ConfigMap no longer has `version`, or the supervisor is starting or stopping.
+ */
+export async function swapFormation(folder: string, data: ConfigMapData, version: number): Promise<void> {
   const paths = pathsOf(folder);
-  // The supervisor writes each change to the file before it responds, so the file is always current.
-  const open = () => {
-    const { file, api } = openExisting(paths);
-    const configMap = api.configMaps.find(({ name }) => name === formationNameOf(file.name));
-    if (configMap === undefined) {
-      throw new LocalClusterError(
-        'STATE_UNREADABLE',
-        `${paths.apiFile} has no formation record (the ConfigMap that records whether the cluster was bootstrapped)`,
-      );
+  const { file, api, configMap } = openFormation(paths);
+  if (runningSupervisor(paths.lockFile) === undefined) {
+    if (configMap.resourceVersion === version) {
+      saveApiState(paths, putConfigMap(api, { ...configMap, data }, Date.now()));
     }
-    return { file, api, configMap };
-  };
-  return {
-    read: async () => {
-      const { data, resourceVersion } = open().configMap;
-      return { data, version: resourceVersion };
-    },
-    swap: async (data, version) => {
-      const { file, api, configMap } = open();
-      if (runningSupervisor(paths.lockFile) === undefined) {
-        if (configMap.resourceVersion === version) {
-          writeStateFileAtomically(
-            paths.apiFile,
-            formatApiState(putConfigMap(api, { ...configMap, data }, Date.now())),
-          );
-        }
-        return;
-      }
-      const origin = `http://${urlHostOf(serviceAddressOf(file.block))}:${PORTS.api}`;
-      await fetch(`${origin}/api/v1/namespaces/${file.namespace}/configmaps/${configMap.name}`, {
-        method: 'PUT',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ metadata: { resourceVersion: String(version) }, data }),
-        signal: AbortSignal.timeout(API_MS_MAX),
-      }).then(
-        (response) => response.arrayBuffer(),
-        () => delay(RETRY_MS),
-      );
-    },
-  };
+    return;
+  }
+  await fetch(`${apiUrlOf(file.block)}/api/v1/namespaces/${file.namespace}/configmaps/${configMap.name}`, {
+    method: 'PUT',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ metadata: { resourceVersion: String(version) }, data }),
+    signal: AbortSignal.timeout(API_MS_MAX),
+  }).then(
+    (response) => response.arrayBuffer(),
+    () => delay(RETRY_MS),
+  );
 }

@@ -1,14 +1,13 @@
-/** The client for control-server.ts, used by `quorate scale`, `kill`, `wipe`, `status` and `down`. */
-import { once } from 'node:events';
-import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { request as httpRequest } from 'node:http';
 import * as v from 'valibot';
 import { signalWithTimeout } from '../../runtime/abort-signals.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { readUpTo, sendHttpRequest } from '../../runtime/http-response.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
 import { pathsOf } from './cluster-paths-and-addresses.ts';
 import { type ClusterSnapshot, clusterSnapshotSchema } from './cluster-snapshot.ts';
 import { CONTROL_ANSWER_BYTES_MAX, type ControlRequest, controlErrorSchema } from './control-protocol.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
-import { readBody } from './server-sockets.ts';
 import { findOrphans } from './supervisor-processes.ts';
 
 /** Long enough to empty a large volume, or to stop nine etcd processes that use up a grace period. */
@@ -24,19 +23,14 @@ export async function sendCommand(
   command: ControlRequest,
   signal: AbortSignal,
 ): Promise<unknown> {
-  const answer = await postCommand(
-    folder,
-    JSON.stringify(command),
-    signalWithTimeout(signal, COMMAND_TIMEOUT_MS),
-  );
-  const json = v.safeParse(v.pipe(v.string(), v.parseJson()), answer.body);
-  if (!json.success) {
+  const answer = await postCommand(folder, command, signalWithTimeout(signal, COMMAND_TIMEOUT_MS));
+  if (answer.json === undefined) {
     throw controlFailedError(folder, 'the response is not JSON');
   }
   if (answer.status === 200) {
-    return json.output;
+    return answer.json;
   }
-  const rejection = v.safeParse(controlErrorSchema, json.output);
+  const rejection = v.safeParse(controlErrorSchema, answer.json);
   throw rejection.success
     ? new LocalClusterError(rejection.output.code, rejection.output.message)
     : controlFailedError(folder, `HTTP status ${answer.status}`);
@@ -57,9 +51,10 @@ export async function fetchSnapshot(folder: string, signal: AbortSignal): Promis
 
 async function postCommand(
   folder: string,
-  body: string,
+  command: ControlRequest,
   signal: AbortSignal,
-): Promise<{ readonly status: number; readonly body: string | 'too-large' }> {
+): Promise<{ readonly status: number; readonly json: unknown }> {
+  const body = JSON.stringify(command);
   try {
     const request = httpRequest({
       socketPath: pathsOf(folder).controlSocket,
@@ -69,12 +64,9 @@ async function postCommand(
       agent: false,
       signal,
     });
-    request.end(body);
-    const [response]: IncomingMessage[] = await once(request, 'response');
-    if (response === undefined) {
-      throw new Error('no response');
-    }
-    return { status: response.statusCode ?? 0, body: await readBody(response, CONTROL_ANSWER_BYTES_MAX) };
+    const response = await sendHttpRequest(request, body, signal);
+    const text = await readUpTo(CONTROL_ANSWER_BYTES_MAX, response);
+    return { status: response.statusCode ?? 0, json: parseJson(text ?? '') };
   } catch (error) {
     throw toConnectionError(folder, error);
   }
@@ -101,11 +93,16 @@ function toConnectionError(folder: string, error: unknown): LocalClusterError {
         `the supervisor process of the cluster in ${folder} has died, and ${orphans} of its processes are still running; run \`quorate up\` to restart the cluster with all its data, or \`quorate down\` to stop the processes`,
         error,
       )
-    : new LocalClusterError(
-        'CLUSTER_NOT_RUNNING',
-        `no cluster is running in ${folder}; start one with \`quorate up\`, or select another state directory with --state`,
-        error,
-      );
+    : notRunningError(folder, error);
+}
+
+/** Returns the error for a state directory without a supervisor. */
+export function notRunningError(folder: string, cause?: unknown): LocalClusterError {
+  return new LocalClusterError(
+    'CLUSTER_NOT_RUNNING',
+    `no cluster is running in ${folder}; start one with \`quorate up\`, or select another state directory with --state`,
+    cause,
+  );
 }
 
 function controlFailedError(folder: string, why: string, cause?: unknown): LocalClusterError {

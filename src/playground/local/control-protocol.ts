@@ -25,7 +25,6 @@ export const controlRequestSchema = v.variant('command', [
     container: v.picklist(CONTAINERS),
     signal: v.picklist(KILL_SIGNALS),
   }),
-  v.object({ command: v.literal('delete-pod'), ordinal, force: v.boolean() }),
   v.object({ command: v.literal('wipe'), ordinal }),
   v.object({ command: v.literal('form'), without: v.array(ordinal) }),
   v.object({ command: v.literal('down') }),

@@ -9,8 +9,8 @@ import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http
 import type { ClusterActions } from './cluster-actions.ts';
 import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import { CONTROL_REQUEST_BYTES_MAX, type ControlRequest, controlRequestSchema } from './control-protocol.ts';
-import { type LocalClusterCode, LocalClusterError } from './local-cluster-error.ts';
-import { listenOn, readBody } from './server-sockets.ts';
+import { LocalClusterError } from './local-cluster-error.ts';
+import { listenOn, readBody, sendJson } from './server-sockets.ts';
 
 type ControlServer = {
   /** Stops accepting commands. Commands in progress still get their responses. */
@@ -60,35 +60,25 @@ async function serve(
 ): Promise<void> {
   const body = await readBody(request, CONTROL_REQUEST_BYTES_MAX);
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), controlRequestSchema), body);
+  response.shouldKeepAlive = false;
   if (!parsed.success) {
-    send(response, 400, errorBody('CONTROL_FAILED', `invalid command: ${v.summarize(parsed.issues)}`));
+    sendJson(response, 400, {
+      code: 'CONTROL_FAILED',
+      message: `invalid command: ${v.summarize(parsed.issues)}`,
+    });
     return;
   }
   try {
-    send(response, 200, await handle(parsed.output));
+    sendJson(response, 200, await handle(parsed.output));
   } catch (error) {
-    const json =
-      error instanceof LocalClusterError
-        ? errorBody(error.code, error.message)
-        : errorBody('CONTROL_FAILED', errorText(error));
-    send(response, 409, json);
+    const { code, message } =
+      error instanceof LocalClusterError ? error : { code: 'CONTROL_FAILED', message: errorText(error) };
+    sendJson(response, 409, { code, message });
   }
 }
 
-function errorBody(code: LocalClusterCode, message: string): unknown {
-  return { code, message };
-}
-
-function send(response: ServerResponse, code: number, json: unknown): void {
-  response.writeHead(code, { 'content-type': 'application/json', connection: 'close' });
-  response.end(`${JSON.stringify(json)}\n`);
-}
-
 /** The operations that are available to commands. */
-type ControlTarget = Pick<
-  ClusterActions,
-  'resize' | 'deletePod' | 'killContainer' | 'wipeVolume' | 'formWithout'
-> & {
+type ControlTarget = Pick<ClusterActions, 'resize' | 'killContainer' | 'wipeVolume' | 'formWithout'> & {
   readonly snapshot: () => Promise<ClusterSnapshot>;
   readonly stop: () => Promise<void>;
 };
@@ -106,9 +96,6 @@ export async function handleControlRequest(
       return {};
     case 'kill':
       return { pid: cluster.killContainer(request.ordinal, request.container, request.signal) };
-    case 'delete-pod':
-      await cluster.deletePod(request.ordinal, { force: request.force });
-      return {};
     case 'wipe':
       await cluster.wipeVolume(request.ordinal);
       return {};

@@ -30,7 +30,6 @@ type DnsServerOptions = {
   readonly port: number;
   /** The named ports of the Services, for SRV records. */
   readonly ports: readonly ServicePort[];
-  readonly ttlSeconds?: number;
   readonly idleTimeoutMs?: number;
 };
 
@@ -47,8 +46,8 @@ export type DnsServer = {
 export async function startDnsServer(options: DnsServerOptions): Promise<DnsServer> {
   let fault: DnsFault = { kind: 'none' };
   const answer = (query: Buffer, transport: DnsTransport): Buffer | undefined => {
-    const { domain, ports, ttlSeconds = DNS_TTL_SECONDS } = options;
-    return answerQuery(query, { domain, ports, ttlSeconds, pods: options.records() }, transport, fault);
+    const zone = { ...options, ttlSeconds: DNS_TTL_SECONDS, pods: options.records() };
+    return answerQuery(query, zone, transport, fault);
   };
   const sockets = await bindBoth(options.address, options.port);
   serveUdp(sockets.udp, (query) => answer(query, 'udp'));

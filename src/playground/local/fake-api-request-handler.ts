@@ -5,7 +5,17 @@
 
 import * as v from 'valibot';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
-import { type ApiState, type ConfigMap, type Pod, putConfigMap, scaleStatefulSet } from './fake-api-state.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
+import {
+  type ApiState,
+  type ConfigMap,
+  configMapNamed,
+  type ObjectBase,
+  type Pod,
+  putConfigMap,
+  scaleStatefulSet,
+  sortedPods,
+} from './fake-api-state.ts';
 
 /** A received request. `path` excludes the query string, and `body` is the complete body. */
 type ApiRequest = {
@@ -21,56 +31,66 @@ export type ApiAnswer = { readonly code: number; readonly json: Json; readonly s
 /** The maximum size of a request body: 3 MiB, as in the real API server. */
 export const API_BODY_BYTES_MAX = 3 * 1024 * 1024;
 
+const STATEFUL_SETS = 'statefulsets.apps';
+
+/** Handles a request for the object `name`, which is empty for a collection. */
+type Handler = (state: ApiState, name: string, request: ApiRequest, nowMs: number) => ApiAnswer;
+
+type Route = {
+  /** Captures the namespace and the name. */
+  readonly path: RegExp;
+  readonly resource: string;
+  readonly methods: Readonly<Record<string, Handler>>;
+};
+
+/** Only the routes that the agent and quorate's commands use are supported. */
+const ROUTES: readonly Route[] = [
+  {
+    path: /^\/apis\/apps\/v1\/namespaces\/([a-z0-9-]+)\/statefulsets\/([a-z0-9.-]+)$/,
+    resource: STATEFUL_SETS,
+    methods: { GET: (state) => ok(state, statefulSetJson(state)) },
+  },
+  {
+    path: /^\/apis\/apps\/v1\/namespaces\/([a-z0-9-]+)\/statefulsets\/([a-z0-9.-]+)\/scale$/,
+    resource: STATEFUL_SETS,
+    methods: { GET: (state) => ok(state, scaleJson(state)), PATCH: patchScale },
+  },
+  { path: /^\/api\/v1\/namespaces\/([a-z0-9-]+)\/configmaps$/, resource: 'configmaps', methods: {} },
+  {
+    path: /^\/api\/v1\/namespaces\/([a-z0-9-]+)\/configmaps\/([a-z0-9.-]+)$/,
+    resource: 'configmaps',
+    methods: { GET: getConfigMap, PUT: updateConfigMap },
+  },
+  {
+    path: /^\/api\/v1\/namespaces\/([a-z0-9-]+)\/pods(?:\/([a-z0-9.-]+))?$/,
+    resource: 'pods',
+    methods: { GET: (state, name) => (name === '' ? ok(state, podListJson(state)) : getPod(state, name)) },
+  },
+];
+
 /** Handles one request against `state`. */
 export function answerApiRequest(state: ApiState, request: ApiRequest, nowMs: number): ApiAnswer {
-  const route = routeOf(request.method, request.path);
-  switch (route.kind) {
-    case 'unknown':
-      return errorResponse(state, 404, 'NotFound', 'the server could not find the requested resource');
-    case 'not-allowed':
-      return errorResponse(
-        state,
-        405,
-        'MethodNotAllowed',
-        'the server does not allow this method on the requested resource',
-      );
-    default:
-      return route.namespace === state.namespace
-        ? answerRoute(state, route, request, nowMs)
-        : notFound(state, route.kind, route.name);
+  const route = ROUTES.find(({ path }) => path.test(request.path));
+  if (route === undefined) {
+    return errorResponse(state, 404, 'NotFound', 'the server could not find the requested resource');
   }
-}
-
-/** Returns the API server's error for a body that exceeds the limit. */
-export function tooLargeJson(): Json {
-  return statusJson(413, 'RequestEntityTooLarge', `Request entity too large: limit is ${API_BODY_BYTES_MAX}`);
-}
-
-type Route = Exclude<ApiRoute, { readonly kind: 'unknown' | 'not-allowed' }>;
-
-function answerRoute(state: ApiState, route: Route, request: ApiRequest, nowMs: number): ApiAnswer {
-  switch (route.kind) {
-    case 'statefulsets':
-      return isStatefulSet(state, route.name)
-        ? ok(state, statefulSetJson(state))
-        : notFound(state, route.kind, route.name);
-    case 'scale':
-      if (!isStatefulSet(state, route.name)) {
-        return notFound(state, 'statefulsets', route.name);
-      }
-      return route.verb === 'get' ? ok(state, scaleJson(state)) : patchScale(state, request);
-    case 'configmaps':
-      return route.verb === 'get'
-        ? getConfigMap(state, route.name)
-        : updateConfigMap(state, route.name, request, nowMs);
-    case 'pods':
-      return route.name === '' ? ok(state, podListJson(state)) : getPod(state, route.name);
+  const handler = route.methods[request.method];
+  if (handler === undefined) {
+    const message = 'the server does not allow this method on the requested resource';
+    return errorResponse(state, 405, 'MethodNotAllowed', message);
   }
+  const [, namespace, name = ''] = route.path.exec(request.path) ?? [];
+  const isOtherStatefulSet = route.resource === STATEFUL_SETS && name !== state.statefulSet.name;
+  return namespace !== state.namespace || isOtherStatefulSet
+    ? notFound(state, route.resource, name)
+    : handler(state, name, request, nowMs);
 }
 
 function getPod(state: ApiState, name: string): ApiAnswer {
   const pod = state.pods.find((each) => each.name === name);
-  return pod === undefined ? notFound(state, 'pods', name) : ok(state, podJson(state, pod));
+  return pod === undefined
+    ? notFound(state, 'pods', name)
+    : ok(state, { kind: 'Pod', apiVersion: 'v1', ...podBody(state, pod) });
 }
 
 function getConfigMap(state: ApiState, name: string): ApiAnswer {
@@ -90,12 +110,9 @@ const configMapSchema = v.object({
 });
 
 function updateConfigMap(state: ApiState, name: string, request: ApiRequest, nowMs: number): ApiAnswer {
-  if (request.contentType !== 'application/json') {
-    return unsupportedMediaType(state, request.contentType);
-  }
-  const body = parseBody(configMapSchema, request.body);
-  if (!body.ok) {
-    return errorResponse(state, 400, 'BadRequest', body.why);
+  const body = parseBody(state, request, ['application/json'], configMapSchema);
+  if ('code' in body) {
+    return body;
   }
   const { metadata, data } = body.value;
   if (metadata.name !== '' && metadata.name !== name) {
@@ -127,15 +144,13 @@ const scalePatchSchema = v.object({
 });
 
 /** Applies a merge patch to the Scale. Only `spec.replicas` can be changed. */
-function patchScale(state: ApiState, request: ApiRequest): ApiAnswer {
-  if (!PATCH_TYPES.has(request.contentType)) {
-    return unsupportedMediaType(state, request.contentType);
+function patchScale(state: ApiState, _name: string, request: ApiRequest): ApiAnswer {
+  const types = ['application/merge-patch+json', 'application/strategic-merge-patch+json'];
+  const body = parseBody(state, request, types, scalePatchSchema);
+  if ('code' in body) {
+    return body;
   }
-  const body = parseBody(scalePatchSchema, request.body);
-  if (!body.ok) {
-    return errorResponse(state, 400, 'BadRequest', body.why);
-  }
-  const conflict = checkPreconditions('statefulsets.apps', state.statefulSet, body.value.metadata);
+  const conflict = checkPreconditions(STATEFUL_SETS, state.statefulSet, body.value.metadata);
   if (conflict !== undefined) {
     return errorResponse(state, 409, 'Conflict', conflict);
   }
@@ -152,11 +167,6 @@ function patchScale(state: ApiState, request: ApiRequest): ApiAnswer {
   return ok(next, scaleJson(next));
 }
 
-const PATCH_TYPES: ReadonlySet<string> = new Set([
-  'application/merge-patch+json',
-  'application/strategic-merge-patch+json',
-]);
-
 /**
  * Checks the compare-and-swap preconditions, and returns an error message if the request has a resourceVersion or UID
  * that differs from the object's. An update without a resourceVersion is unconditional, which is allowed for ConfigMaps
@@ -164,11 +174,10 @@ const PATCH_TYPES: ReadonlySet<string> = new Set([
  */
 function checkPreconditions(
   resource: string,
-  object: { readonly name: string; readonly uid: string; readonly resourceVersion: number },
-  preconditions: { readonly uid?: string; readonly resourceVersion?: string },
+  object: ObjectBase,
+  { uid, resourceVersion }: { readonly uid: string; readonly resourceVersion: string },
 ): string | undefined {
   const operation = `Operation cannot be fulfilled on ${resource} "${object.name}"`;
-  const { uid = '', resourceVersion = '' } = preconditions;
   if (uid !== '' && uid !== object.uid) {
     return `${operation}: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${object.uid}`;
   }
@@ -177,114 +186,44 @@ function checkPreconditions(
     : undefined;
 }
 
-type Parsed<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
-
-function parseBody<S extends v.GenericSchema>(schema: S, body: string): Parsed<v.InferOutput<S>> {
-  let json: unknown;
-  try {
-    json = JSON.parse(body);
-  } catch {
-    return { ok: false, why: 'the body of the request is not JSON' };
+/** Parses the body of a request, or returns the error response. */
+function parseBody<S extends v.GenericSchema>(
+  state: ApiState,
+  { contentType, body }: ApiRequest,
+  contentTypes: readonly string[],
+  schema: S,
+): { readonly value: v.InferOutput<S> } | ApiAnswer {
+  if (!contentTypes.includes(contentType)) {
+    const message = `the body of the request was in an unknown format: ${contentType || 'none given'}`;
+    return errorResponse(state, 415, 'UnsupportedMediaType', message);
   }
+  const json = parseJson(body);
   const parsed = v.safeParse(schema, json);
-  return parsed.success
-    ? { ok: true, value: parsed.output }
-    : { ok: false, why: `the body of the request was unexpected: ${v.summarize(parsed.issues)}` };
-}
-
-function isStatefulSet(state: ApiState, name: string): boolean {
-  return state.statefulSet.name === name;
-}
-
-function configMapNamed(state: ApiState, name: string): ConfigMap | undefined {
-  return state.configMaps.find((each) => each.name === name);
+  if (parsed.success) {
+    return { value: parsed.output };
+  }
+  const why = json === undefined ? 'is not JSON' : `was unexpected: ${v.summarize(parsed.issues)}`;
+  return errorResponse(state, 400, 'BadRequest', `the body of the request ${why}`);
 }
 
 function ok(state: ApiState, json: Json): ApiAnswer {
   return { code: 200, json, state };
 }
 
-function notFound(state: ApiState, kind: Route['kind'], name: string): ApiAnswer {
-  const resource = kind === 'statefulsets' || kind === 'scale' ? 'statefulsets.apps' : kind;
+function notFound(state: ApiState, resource: string, name: string): ApiAnswer {
   return errorResponse(state, 404, 'NotFound', `${resource} "${name}" not found`);
 }
 
-function unsupportedMediaType(state: ApiState, contentType: string): ApiAnswer {
-  return errorResponse(
-    state,
-    415,
-    'UnsupportedMediaType',
-    `the body of the request was in an unknown format: ${contentType === '' ? 'none given' : contentType}`,
-  );
+/** Returns an error response (meta/v1 Status), which leaves the state unchanged. */
+export function errorResponse(state: ApiState, code: number, reason: string, message: string): ApiAnswer {
+  const json = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code };
+  return { code, json, state };
 }
-
-function errorResponse(state: ApiState, code: number, reason: string, message: string): ApiAnswer {
-  return { code, json: statusJson(code, reason, message), state };
-}
-
-/** The target of a request. Only the routes that the agent and quorate's commands use are supported. */
-type ApiRoute =
-  | { readonly kind: 'unknown' }
-  | { readonly kind: 'not-allowed' }
-  | { readonly kind: 'statefulsets'; readonly namespace: string; readonly name: string; readonly verb: 'get' }
-  | {
-      readonly kind: 'scale';
-      readonly namespace: string;
-      readonly name: string;
-      readonly verb: 'get' | 'patch';
-    }
-  | {
-      readonly kind: 'configmaps';
-      readonly namespace: string;
-      readonly name: string;
-      readonly verb: 'get' | 'update';
-    }
-  /** An empty name requests the list of Pods. */
-  | { readonly kind: 'pods'; readonly namespace: string; readonly name: string; readonly verb: 'get' };
-
-/** Returns the route of a request. `path` excludes the query string. */
-function routeOf(method: string, path: string): ApiRoute {
-  const apps = /^\/apis\/apps\/v1\/namespaces\/([a-z0-9-]+)\/statefulsets\/([a-z0-9.-]+)(\/scale)?$/.exec(
-    path,
-  );
-  const core = /^\/api\/v1\/namespaces\/([a-z0-9-]+)\/(configmaps|pods)(?:\/([a-z0-9.-]+))?$/.exec(path);
-  if (apps !== null) {
-    const [, namespace = '', name = '', scale] = apps;
-    return scale === undefined
-      ? allow(method, { GET: { kind: 'statefulsets', namespace, name, verb: 'get' } })
-      : allow(method, {
-          GET: { kind: 'scale', namespace, name, verb: 'get' },
-          PATCH: { kind: 'scale', namespace, name, verb: 'patch' },
-        });
-  }
-  if (core !== null) {
-    const [, namespace = '', resource, name = ''] = core;
-    return resource === 'pods'
-      ? allow(method, { GET: { kind: 'pods', namespace, name, verb: 'get' } })
-      : configMapRoute(method, namespace, name);
-  }
-  return { kind: 'unknown' };
-}
-
-function configMapRoute(method: string, namespace: string, name: string): ApiRoute {
-  return name === ''
-    ? { kind: 'not-allowed' }
-    : allow(method, {
-        GET: { kind: 'configmaps', namespace, name, verb: 'get' },
-        PUT: { kind: 'configmaps', namespace, name, verb: 'update' },
-      });
-}
-
-function allow(method: string, routes: Readonly<Record<string, ApiRoute>>): ApiRoute {
-  return Object.hasOwn(routes, method) ? (routes[method] ?? NOT_ALLOWED) : NOT_ALLOWED;
-}
-
-const NOT_ALLOWED: ApiRoute = { kind: 'not-allowed' };
 
 // Renders the state as Kubernetes JSON. It includes only the fields that are needed for the agent's three API calls and
 // for inspection with curl. Names and shapes follow Kubernetes 1.34 (apps/v1, v1, autoscaling/v1).
 
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
+type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
 /** Renders the StatefulSet. Its status counts the Pods that currently exist. */
 function statefulSetJson(state: ApiState): Json {
@@ -334,24 +273,14 @@ function configMapJson(state: ApiState, configMap: ConfigMap): Json {
   };
 }
 
-function podJson(state: ApiState, pod: Pod): Json {
-  return { kind: 'Pod', apiVersion: 'v1', ...podBody(state, pod) };
-}
-
 /** Renders all Pods, sorted by ordinal. The list has the resourceVersion of the state. */
 function podListJson(state: ApiState): Json {
-  const pods = [...state.pods].sort((a, b) => a.ordinal - b.ordinal);
   return {
     kind: 'PodList',
     apiVersion: 'v1',
     metadata: { resourceVersion: String(state.resourceVersion) },
-    items: pods.map((pod) => podBody(state, pod)),
+    items: sortedPods(state).map((pod) => podBody(state, pod)),
   };
-}
-
-/** Renders an error response (meta/v1 Status). */
-export function statusJson(code: number, reason: string, message: string): Json {
-  return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, code };
 }
 
 type Body = { readonly [key: string]: Json };
@@ -392,15 +321,7 @@ function containersOf({ etcdEnd }: Pod): Body {
 /** All Pods of a local cluster run on one node, the local machine. */
 const NODE_NAME = 'localhost';
 
-function metadataOf(
-  namespace: string,
-  object: {
-    readonly name: string;
-    readonly uid: string;
-    readonly resourceVersion: number;
-    readonly createdAt: string;
-  },
-): Body {
+function metadataOf(namespace: string, object: ObjectBase): Body {
   return {
     name: object.name,
     namespace,

@@ -3,7 +3,7 @@
  * file handles sockets, limits and fault injection. The request handling is in fake-api-request-handler.ts.
  */
 
-import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http-server-with-limits.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
@@ -11,12 +11,10 @@ import {
   API_BODY_BYTES_MAX,
   type ApiAnswer,
   answerApiRequest,
-  type Json,
-  statusJson,
-  tooLargeJson,
+  errorResponse,
 } from './fake-api-request-handler.ts';
 import type { ApiState, ApiStore } from './fake-api-state.ts';
-import { listenOn, readBody } from './server-sockets.ts';
+import { listenOn, readBody, sendJson } from './server-sockets.ts';
 
 /** A fault to inject into the fake API server. It can be set and cleared at any time. */
 export type ApiFault =
@@ -60,7 +58,7 @@ export async function startFakeApiServer(options: {
   readonly address: string;
   /** 0 picks a free port. */
   readonly port: number;
-  readonly fault?: ApiFault;
+  readonly fault?: ApiFault | undefined;
   readonly now?: () => number;
   readonly timeouts?: HttpServerTimeouts;
 }): Promise<FakeApiServer> {
@@ -84,7 +82,10 @@ export async function startFakeApiServer(options: {
     },
     close: () => {
       stopping.abort();
-      return closeServer(server);
+      // The only possible error is that the server was already closed.
+      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+      server.closeAllConnections();
+      return closed;
     },
   };
 }
@@ -98,82 +99,47 @@ type Context = {
 
 async function serve(request: IncomingMessage, response: ServerResponse, context: Context): Promise<void> {
   const { fault } = context.armed;
-  if (fault.kind === 'unreachable') {
+  const answer = fault.kind === 'unreachable' ? undefined : await executeRequest(request, context);
+  if (answer === undefined) {
     request.socket.destroy();
-    return;
+  } else {
+    sendJson(response, answer.code, answer.json);
   }
-  const body = await readBody(request, API_BODY_BYTES_MAX);
-  if (fault.kind === 'status') {
-    send(
-      response,
-      fault.code,
-      statusJson(fault.code, 'ServiceUnavailable', 'injected fault: the API server fails all requests'),
-    );
-    return;
-  }
-  if (fault.kind === 'forbid-writes' && request.method !== 'GET') {
-    send(response, 403, statusJson(403, 'Forbidden', 'injected fault: the agent is not permitted to write'));
-    return;
-  }
-  if (fault.kind === 'slow') {
-    await delay(Math.min(fault.delayMs, FAULT_DELAY_MS_MAX), undefined, { signal: context.stopped });
-  }
-  if (body === 'too-large') {
-    send(response, 413, tooLargeJson());
-    return;
-  }
-  const answer = executeRequest(request, body, context);
-  if (fault.kind === 'lose-acks' && request.method !== 'GET') {
-    request.socket.destroy();
-    return;
-  }
-  send(response, answer.code, answer.json);
 }
 
-function executeRequest(
+/** Executes a request under the active fault. Returns undefined if the fault loses the response. */
+async function executeRequest(
   request: IncomingMessage,
-  body: string,
-  context: Context,
-): { readonly code: number; readonly json: Json } {
-  const { store, armed } = context;
-  const isStaleRead = armed.fault.kind === 'stale-reads' && request.method === 'GET';
-  const answerIn = (state: ApiState): ApiAnswer =>
-    answerApiRequest(
-      state,
-      {
-        method: request.method ?? '',
-        path: new URL(request.url ?? '/', 'http://api').pathname,
-        contentType: (request.headers['content-type'] ?? '').split(';')[0]?.trim() ?? '',
-        body,
-      },
-      context.now(),
-    );
-  if (isStaleRead) {
-    return answerIn(armed.snapshot);
+  { store, armed: { fault, snapshot }, now, stopped }: Context,
+): Promise<ApiAnswer | undefined> {
+  const { method = '', url = '/', headers } = request;
+  const isWrite = method !== 'GET';
+  const reject = (code: number, reason: string, message: string): ApiAnswer =>
+    errorResponse(store.read(), code, reason, message);
+  const body = await readBody(request, API_BODY_BYTES_MAX);
+  if (fault.kind === 'status') {
+    return reject(fault.code, 'ServiceUnavailable', 'injected fault: the API server fails all requests');
   }
-  const answer = answerIn(store.read());
+  if (fault.kind === 'forbid-writes' && isWrite) {
+    return reject(403, 'Forbidden', 'injected fault: the agent is not permitted to write');
+  }
+  if (fault.kind === 'slow') {
+    await delay(Math.min(fault.delayMs, FAULT_DELAY_MS_MAX), undefined, { signal: stopped });
+  }
+  if (body === 'too-large') {
+    return reject(413, 'RequestEntityTooLarge', `Request entity too large: limit is ${API_BODY_BYTES_MAX}`);
+  }
+  const contentType = headers['content-type']?.split(';')[0]?.trim() ?? '';
+  const received = { method, path: new URL(url, 'http://api').pathname, contentType, body };
+  if (fault.kind === 'stale-reads' && !isWrite) {
+    return answerApiRequest(snapshot, received, now());
+  }
+  let answer = answerApiRequest(store.read(), received, now());
   try {
     store.update(() => answer.state);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return {
-      code: 500,
-      json: statusJson(500, 'InternalError', `the fake API server failed to store the write: ${why}`),
-    };
+    answer = reject(500, 'InternalError', `the fake API server failed to store the write: ${why}`);
   }
-  return answer;
-}
-
-function send(response: ServerResponse, code: number, json: Json): void {
-  const text = `${JSON.stringify(json)}\n`;
-  response.writeHead(code, { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) });
-  response.end(text);
-}
-
-function closeServer(server: Server): Promise<void> {
-  const { promise, resolve } = Promise.withResolvers<void>();
-  // The only possible error is that the server was already closed.
-  server.close(() => resolve());
-  server.closeAllConnections();
-  return promise;
+  return fault.kind === 'lose-acks' && isWrite ? undefined : answer;
 }

@@ -4,47 +4,64 @@
  * higher resourceVersion, as etcd's revision does in a real API server.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import type { ContainerTermination } from '../../model/container-termination.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
 
-type ObjectBase = {
-  readonly name: string;
-  readonly uid: string;
-  readonly resourceVersion: number;
+const nonNegativeInteger = v.pipe(v.number(), v.integer(), v.minValue(0));
+
+const baseSchema = v.object({
+  name: v.string(),
+  uid: v.string(),
+  resourceVersion: nonNegativeInteger,
   /** An RFC 3339 timestamp in UTC with whole seconds, as the API server writes it. */
-  readonly createdAt: string;
-};
+  createdAt: v.string(),
+});
 
-export type StatefulSet = ObjectBase & {
-  readonly generation: number;
-  readonly replicas: number;
+const statefulSetSchema = v.object({
+  ...baseSchema.entries,
+  generation: nonNegativeInteger,
+  replicas: nonNegativeInteger,
   /** Null unless the StatefulSet is being deleted. */
-  readonly deletionTimestamp: string | null;
-};
+  deletionTimestamp: v.nullable(v.string()),
+});
 
-export type ConfigMap = ObjectBase & { readonly data: Readonly<Record<string, string>> };
+const configMapSchema = v.object({ ...baseSchema.entries, data: v.record(v.string(), v.string()) });
 
-export type Pod = ObjectBase & {
-  readonly ordinal: number;
+const podSchema = v.object({
+  ...baseSchema.entries,
+  ordinal: nonNegativeInteger,
   /** Null unless the Pod is being deleted. */
-  readonly deletion: { readonly timestamp: string; readonly graceSeconds: number } | null;
-  readonly phase: 'Pending' | 'Running';
+  deletion: v.nullable(v.object({ timestamp: v.string(), graceSeconds: v.number() })),
+  phase: v.picklist(['Pending', 'Running']),
   /** Null until the kubelet has started the Pod. */
-  readonly podIp: string | null;
+  podIp: v.nullable(v.string()),
   /** The last termination state of the etcd container. Absent if etcd has not exited yet. */
-  readonly etcdEnd?: ContainerTermination;
-};
+  etcdEnd: v.exactOptional(v.object({ exitCode: v.number(), reason: v.string(), words: v.string() })),
+});
 
-export type ApiState = {
-  readonly namespace: string;
+const apiStateSchema = v.object({
+  namespace: v.string(),
   /** The highest resourceVersion assigned so far. */
-  readonly resourceVersion: number;
-  /** The desired size, like `spec.size` of an EtcdCluster. Null if the StatefulSet was scaled directly. */
-  readonly wantedSize: number | null;
-  readonly statefulSet: StatefulSet;
-  readonly configMaps: readonly ConfigMap[];
-  readonly pods: readonly Pod[];
-};
+  resourceVersion: nonNegativeInteger,
+  /**
+   * The desired size, like `spec.size` of an EtcdCluster. Null if the StatefulSet was scaled directly, and in older files.
+   */
+  wantedSize: v.optional(v.nullable(nonNegativeInteger), null),
+  statefulSet: statefulSetSchema,
+  configMaps: v.array(configMapSchema),
+  pods: v.array(podSchema),
+});
+
+export type ObjectBase = Parsed<typeof baseSchema>;
+export type ConfigMap = Parsed<typeof configMapSchema>;
+export type Pod = Parsed<typeof podSchema>;
+export type ApiState = Parsed<typeof apiStateSchema>;
+
+/** The output of a schema, read-only at every depth. */
+type Parsed<S extends v.GenericSchema> = Frozen<v.InferOutput<S>>;
+type Frozen<T> = T extends string | number ? T : { readonly [K in keyof T]: Frozen<T[K]> };
 
 /** Creates the initial state of a new cluster: a StatefulSet without Pods or ConfigMaps. */
 export function createApiState(initial: {
@@ -54,7 +71,7 @@ export function createApiState(initial: {
   readonly replicas: number;
   readonly nowMs: number;
 }): ApiState {
-  const statefulSet: StatefulSet = {
+  const statefulSet = {
     name: initial.name,
     uid: initial.uid,
     resourceVersion: 1,
@@ -70,6 +87,15 @@ export function createApiState(initial: {
 /** Returns the size that the cluster should eventually have. */
 export function desiredSizeOf({ wantedSize, statefulSet }: ApiState): number {
   return wantedSize ?? statefulSet.replicas;
+}
+
+/** Returns the Pods, sorted by ordinal. */
+export function sortedPods({ pods }: ApiState): readonly Pod[] {
+  return pods.toSorted((a, b) => a.ordinal - b.ordinal);
+}
+
+export function configMapNamed({ configMaps }: ApiState, name: string): ConfigMap | undefined {
+  return configMaps.find((each) => each.name === name);
 }
 
 /** Records the desired size. The StatefulSet is scaled toward it later, with `setReplicas`. */
@@ -117,8 +143,8 @@ export function putConfigMap(
   configMap: { readonly name: string; readonly data: ConfigMap['data']; readonly uid: string },
   nowMs: number,
 ): ApiState {
-  const before = state.configMaps.find((each) => each.name === configMap.name);
-  if (before !== undefined && isEqualData(before.data, configMap.data)) {
+  const before = configMapNamed(state, configMap.name);
+  if (before !== undefined && isDeepStrictEqual(before.data, configMap.data)) {
     return state;
   }
   const others = state.configMaps.filter((each) => each !== before);
@@ -209,50 +235,10 @@ function applyChange(state: ApiState, change: (resourceVersion: number) => Parti
   return { ...state, ...change(resourceVersion), resourceVersion };
 }
 
-function isEqualData(a: ConfigMap['data'], b: ConfigMap['data']): boolean {
-  const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key]);
-}
-
-const nonNegativeInteger = v.pipe(v.number(), v.integer(), v.minValue(0));
-
-const baseEntries = {
-  name: v.string(),
-  uid: v.string(),
-  resourceVersion: nonNegativeInteger,
-  createdAt: v.string(),
-};
-
-const apiStateSchema = v.object({
-  namespace: v.string(),
-  resourceVersion: nonNegativeInteger,
-  // Older files lack this field. Their desired size is the replica count of the StatefulSet.
-  wantedSize: v.optional(v.nullable(nonNegativeInteger), null),
-  statefulSet: v.object({
-    ...baseEntries,
-    generation: nonNegativeInteger,
-    replicas: nonNegativeInteger,
-    deletionTimestamp: v.nullable(v.string()),
-  }),
-  configMaps: v.array(v.object({ ...baseEntries, data: v.record(v.string(), v.string()) })),
-  pods: v.array(
-    v.object({
-      ...baseEntries,
-      ordinal: nonNegativeInteger,
-      deletion: v.nullable(v.object({ timestamp: v.string(), graceSeconds: v.number() })),
-      phase: v.picklist(['Pending', 'Running']),
-      podIp: v.nullable(v.string()),
-      etcdEnd: v.exactOptional(v.object({ exitCode: v.number(), reason: v.string(), words: v.string() })),
-    }),
-  ),
-});
-
 /** Parses the contents of `api.json`. If they are invalid, returns the reason as a clause. */
 export function parseApiState(text: string): ApiState | { readonly invalid: string } {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
+  const json = parseJson(text);
+  if (json === undefined) {
     return { invalid: 'it is not JSON' };
   }
   const parsed = v.safeParse(apiStateSchema, json);
@@ -298,9 +284,7 @@ export function createApiStore(initial: ApiState, persist: (state: ApiState) => 
     },
     subscribe: (listener) => {
       listeners.add(listener);
-      return () => {
-        listeners.delete(listener);
-      };
+      return () => listeners.delete(listener);
     },
   };
 }

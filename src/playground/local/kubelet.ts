@@ -2,13 +2,20 @@
  * The fake kubelet of a local cluster's only node. It reconciles processes with the Pods in the API. It is
  * level-triggered: at startup and after every change, it compares what should be running with what is running.
  */
+
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
 import type { PodTemplate } from './container-command-lines.ts';
-import type { ContainerView } from './container-process.ts';
-import type { ApiStore } from './fake-api-state.ts';
-import { type ApiState, type Pod, removePod, reportEtcdEnd, reportPod } from './fake-api-state.ts';
+import type { Container } from './container-process.ts';
+import {
+  type ApiState,
+  type ApiStore,
+  type Pod,
+  removePod,
+  reportEtcdEnd,
+  reportPod,
+} from './fake-api-state.ts';
 import { type LevelTriggered, levelTriggered } from './level-triggered-loop.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 import { type PodDeps, PodRunner } from './pod-runner.ts';
@@ -30,7 +37,8 @@ const SHUT_DOWN_MS_MAX = 4_000;
 
 export class Kubelet {
   readonly #store: ApiStore;
-  #template: PodTemplate;
+  /** The template for new Pods. Existing Pods are not updated (OnDelete). */
+  template: PodTemplate;
   readonly #deps: KubeletDeps;
   readonly #loop: LevelTriggered;
   #unsubscribe: () => void = () => undefined;
@@ -46,18 +54,9 @@ export class Kubelet {
 
   constructor(store: ApiStore, template: PodTemplate, deps: KubeletDeps) {
     this.#store = store;
-    this.#template = template;
+    this.template = template;
     this.#deps = deps;
     this.#loop = levelTriggered(() => this.#sync(), deps.onError);
-  }
-
-  /** The template for new Pods. Existing Pods are not updated (OnDelete). */
-  get template(): PodTemplate {
-    return this.#template;
-  }
-
-  set template(template: PodTemplate) {
-    this.#template = template;
   }
 
   start(): void {
@@ -67,15 +66,10 @@ export class Kubelet {
     this.#loop.wake();
   }
 
-  /** Returns the runner of the running or terminating Pod at `ordinal`. */
-  runnerOf(ordinal: number): PodRunner | undefined {
-    return this.#runners.get(ordinal);
-  }
-
-  /** Returns the state of a Pod's container, or undefined if the Pod has no containers yet. */
-  containerOf(podUid: string, name: ContainerName): ContainerView | undefined {
-    const runners = [...this.#runners.values()];
-    return runners.find((runner) => runner.podUid === podUid)?.containerOf(name);
+  /** Returns a container of a Pod, or undefined if the Pod has no containers yet. */
+  containerOf(pod: Pod, name: ContainerName): Container | undefined {
+    const runner = this.#runners.get(pod.ordinal);
+    return runner?.podUid === pod.uid ? runner[name] : undefined;
   }
 
   /**
@@ -115,10 +109,13 @@ export class Kubelet {
   #sync(): void {
     const { pods } = this.#store.read();
     for (const runner of this.#runners.values()) {
-      this.#terminateIfDeleted(
-        runner,
-        pods.find((pod) => pod.uid === runner.podUid),
-      );
+      const pod = pods.find(({ uid }) => uid === runner.podUid);
+      if (pod === undefined) {
+        // The Pod was force-deleted.
+        runner.kill();
+      } else if (pod.deletion !== null) {
+        runner.terminate(pod.deletion.graceSeconds);
+      }
     }
     for (const ordinal of this.#wipes.keys()) {
       this.#wipeIfFree(ordinal);
@@ -133,26 +130,20 @@ export class Kubelet {
     }
   }
 
-  /**
-   * Terminates a Pod that is being deleted. If the Pod object is gone, it was force-deleted, so kills its processes.
-   */
-  #terminateIfDeleted(runner: PodRunner, pod: Pod | undefined): void {
-    if (pod === undefined) {
-      runner.kill();
-    } else if (pod.deletion !== null) {
-      runner.terminate(pod.deletion.graceSeconds);
-    }
-  }
-
   #start(pod: Pod): void {
     const { ordinal, uid: podUid } = pod;
-    const podIp = podAddressOf(this.#template.block, ordinal);
+    const podIp = podAddressOf(this.template.block, ordinal);
     // A Pod gets its address when its network is set up, before any container runs.
     this.#store.update((state) => reportPod(state, podUid, pod.phase, podIp));
-    const report = (change: (state: ApiState) => ApiState): void =>
-      this.#attempt(() => this.#store.update(change));
+    const report = (change: (state: ApiState) => ApiState): void => {
+      try {
+        this.#store.update(change);
+      } catch (error) {
+        this.#deps.onError(error);
+      }
+    };
     const runner = new PodRunner(
-      this.#template,
+      this.template,
       { ordinal, podUid },
       this.#deps,
       () => report((state) => reportPod(state, podUid, 'Running', podIp)),
@@ -171,7 +162,7 @@ export class Kubelet {
     if (wipe === undefined || this.#runners.has(ordinal) || this.#wiping.has(ordinal)) {
       return;
     }
-    const volume = this.#template.paths.volumeOf(ordinal);
+    const volume = this.template.paths.volumeOf(ordinal);
     this.#wiping.add(ordinal);
     void rm(volume, { recursive: true, force: true })
       .then(() => {
@@ -184,13 +175,5 @@ export class Kubelet {
         this.#wiping.delete(ordinal);
         this.#loop.wake();
       });
-  }
-
-  #attempt(action: () => void): void {
-    try {
-      action();
-    } catch (error) {
-      this.#deps.onError(error);
-    }
   }
 }

@@ -18,7 +18,7 @@ export const LOCAL_CLUSTER_CODES = [
   'SURVIVOR_MISSING',
 ] as const;
 
-export type LocalClusterCode = (typeof LOCAL_CLUSTER_CODES)[number];
+type LocalClusterCode = (typeof LOCAL_CLUSTER_CODES)[number];
 
 /** An error whose message is one sentence for the user: what failed, with the offending value, and what to do. */
 export class LocalClusterError extends Error {
@@ -29,4 +29,16 @@ export class LocalClusterError extends Error {
     super(message, { cause });
     this.code = code;
   }
+}
+
+/** Returns the error for a member that is not one of the `existing` members. Members are ordinals or names. */
+export function unknownMemberError(
+  member: number | string,
+  existing: readonly (number | string)[],
+): LocalClusterError {
+  const hint =
+    existing.length === 0
+      ? 'the cluster currently has no members'
+      : `existing members: ${existing.join(', ')}`;
+  return new LocalClusterError('ORDINAL_INVALID', `member ${member} does not exist; ${hint}`);
 }

@@ -9,16 +9,15 @@
  *                     │  controller      └──▶ kubelet ──▶ agent + etcd, for each Pod
  *                     └──────────────────────────────────────────────┘
  */
+
 import { randomUUID } from 'node:crypto';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
-import { type AgentStatusResult, callPreStop, fetchLocalAgentStatus, type LongPoll } from './agent-client.ts';
+import { type AgentStatusResult, fetchLocalAgentStatus, type LongPoll } from './agent-client.ts';
 import type { AgentLine } from './agent-log.ts';
 import { type ClusterActions, clusterActions } from './cluster-actions.ts';
-import type { ClusterEvent } from './cluster-event.ts';
-import { type ClusterEvents, publishEvents } from './cluster-event.ts';
+import { type ClusterEvent, type ClusterEvents, publishEvents } from './cluster-event.ts';
 import { podAddressOf } from './cluster-paths-and-addresses.ts';
-import type { ClusterSnapshot } from './cluster-snapshot.ts';
-import { takeSnapshot } from './cluster-snapshot.ts';
+import { type ClusterSnapshot, takeSnapshot } from './cluster-snapshot.ts';
 import type { PodTemplate } from './container-command-lines.ts';
 import { handleControlRequest, startControlServer } from './control-server.ts';
 import type { DnsFault } from './dns-answer.ts';
@@ -29,7 +28,7 @@ import { SizeReconciler } from './member-count-reconciler.ts';
 import { type OpenedCluster, type OpenOptions, openCluster } from './prepare-cluster-startup.ts';
 import { type BackOffRule, KUBELET_BACK_OFF } from './restart-backoff.ts';
 import { type RestoreDataDeps, restoreData } from './restore-local-cluster.ts';
-import { checkEtcdVersion, removeState } from './state-directory.ts';
+import { checkEtcdVersion, removeState, saveClusterFile } from './state-directory.ts';
 import { runStatefulSetController } from './stateful-set-controller.ts';
 
 export type LocalClusterOptions = OpenOptions & {
@@ -61,10 +60,6 @@ export type LocalCluster = ClusterActions & {
   /** Returns the current desired size. */
   readonly replicas: () => number;
   readonly snapshot: () => Promise<ClusterSnapshot>;
-  /** Fetches the status of every Pod's agent, sorted by ordinal. */
-  readonly statuses: (
-    signal: AbortSignal,
-  ) => Promise<readonly { readonly ordinal: number; readonly word: AgentStatusResult }[]>;
   /** Fetches the status of one agent. With `longPoll`, waits until the status changes. */
   readonly agentStatus: (
     ordinal: number,
@@ -160,7 +155,7 @@ async function assemble(
   }
   const kubelet = new Kubelet(base.store, template, {
     backOff: options.backOff ?? KUBELET_BACK_OFF,
-    callPreStop: (address, limits) => callPreStop(http, address, limits),
+    http,
     onAgentLine: options.onAgentLine ?? (() => undefined),
     onEvent: events.emit,
     onVolumeEmptied: (ordinal) => events.emit({ kind: 'volume-emptied', ordinal }),
@@ -206,11 +201,8 @@ function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposa
   const { store, services } = base;
   const stopping = new AbortController();
   const stopped = Promise.withResolvers<void>();
-  const agentStatus: LocalCluster['agentStatus'] = (ordinal, signal, longPoll) =>
-    fetchLocalAgentStatus(http, podAddressOf(template.block, ordinal), signal, longPoll);
-  const { graceSeconds } = template;
   return {
-    ...clusterActions(store, kubelet, { graceSeconds, now: Date.now, stopped: stopping.signal }),
+    ...clusterActions(store, kubelet, stopping.signal),
     get template() {
       return kubelet.template;
     },
@@ -221,20 +213,17 @@ function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposa
         {
           ...kubelet.template,
           held: sizes.held,
-          containerOf: (pod, name) => kubelet.containerOf(pod.uid, name),
+          containerOf: (pod, name) => kubelet.containerOf(pod, name)?.view(),
         },
         http,
         stopping.signal,
       ),
-    agentStatus,
-    statuses: (signal) =>
-      Promise.all(
-        ordinalsOf(base).map(async (ordinal) => ({ ordinal, word: await agentStatus(ordinal, signal) })),
-      ),
+    agentStatus: (ordinal, signal, longPoll) =>
+      fetchLocalAgentStatus(http, podAddressOf(template.block, ordinal), signal, longPoll),
     setEtcdVersion: async (etcdVersion, signal) => {
       checkEtcdVersion(etcdVersion);
       const etcdPath = await deps.findEtcd(etcdVersion, signal);
-      base.saveEtcdVersion(etcdVersion);
+      saveClusterFile(base.paths, { ...base.file, etcdVersion });
       kubelet.template = { ...kubelet.template, etcdVersion, etcdPath };
     },
     restoreData: (how, signal) => restoreData(template.paths.folder, how, signal),
@@ -250,11 +239,4 @@ function createFacade(parts: Parts, deps: LocalClusterDeps, opened: AsyncDisposa
       return stopped.promise;
     },
   };
-}
-
-function ordinalsOf(base: OpenedCluster): readonly number[] {
-  return base.store
-    .read()
-    .pods.map((pod) => pod.ordinal)
-    .sort((a, b) => a - b);
 }

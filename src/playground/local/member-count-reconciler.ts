@@ -1,16 +1,17 @@
-/** Scales the StatefulSet of a local cluster to the desired size in safe steps, as the operator does on Kubernetes. */
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { parseFormationRecord } from '../../model/cluster-formation-record.ts';
-import type { ClusterNames } from '../../model/member-names-and-urls.ts';
-import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
-import { MARKER_FILE, parseMarker } from '../../model/volume-identity-marker.ts';
+import { type ClusterNames, ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import type { AgentStatusResult } from './agent-client.ts';
 import { type ClusterPaths, formationNameOf } from './cluster-paths-and-addresses.ts';
-import type { ApiStore } from './fake-api-state.ts';
-import { type ApiState, desiredSizeOf, setInitialReplicas, setReplicas } from './fake-api-state.ts';
+import { readRemovedMember } from './cluster-state-for-restore.ts';
+import {
+  type ApiState,
+  type ApiStore,
+  desiredSizeOf,
+  setInitialReplicas,
+  setReplicas,
+} from './fake-api-state.ts';
 import { initialReplicas, planSize } from './plan-replica-count.ts';
 
 type SizeReconcilerDeps = {
@@ -30,15 +31,11 @@ export class SizeReconciler {
   readonly #stopping = new AbortController();
   #unsubscribe: () => void = () => undefined;
   #isRunning = false;
-  #held: string | undefined;
+  /** A sentence that explains why the number of Pods differs from the desired size. Undefined if they are equal. */
+  held: string | undefined;
 
   constructor(deps: SizeReconcilerDeps) {
     this.#deps = deps;
-  }
-
-  /** A sentence that explains why the number of Pods differs from the desired size. Undefined if they are equal. */
-  get held(): string | undefined {
-    return this.#held;
   }
 
   /** Starts reconciling. Call this before any Pod is created: an existing cluster may need more Pods than desired. */
@@ -79,7 +76,7 @@ export class SizeReconciler {
       }
       await pause(POLL_MS, signal);
     }
-    this.#held = undefined;
+    this.held = undefined;
     this.#isRunning = false;
   }
 
@@ -105,7 +102,7 @@ export class SizeReconciler {
       sizeOnVolumes: onVolumes,
       isUnformed: isUnformed(now),
     });
-    this.#held = step.held;
+    this.held = step.held;
     store.update((state) => setReplicas(state, step.replicas));
   }
 }
@@ -116,13 +113,11 @@ function isUnformed({ statefulSet, configMaps }: ApiState): boolean {
   return !('invalid' in record) && record.phase === 'Unformed';
 }
 
-type Volumes = Pick<ClusterPaths, 'volumeOf' | 'dataOf'>;
-
 /**
  * Returns the smallest size that gives a Pod to every volume with member data, except for members that are known to
  * have left. With fewer Pods, the cluster might not reach quorum.
  */
-async function sizeOnVolumes(volumes: Volumes, signal: AbortSignal): Promise<number> {
+async function sizeOnVolumes(volumes: ClusterPaths, signal: AbortSignal): Promise<number> {
   for (let ordinal = ORDINAL_MAX; ordinal >= 0; ordinal--) {
     if (await mayHoldMember(volumes, ordinal, signal)) {
       return ordinal + 1;
@@ -131,19 +126,14 @@ async function sizeOnVolumes(volumes: Volumes, signal: AbortSignal): Promise<num
   return 0;
 }
 
-async function mayHoldMember(volumes: Volumes, ordinal: number, signal: AbortSignal): Promise<boolean> {
+async function mayHoldMember(volumes: ClusterPaths, ordinal: number, signal: AbortSignal): Promise<boolean> {
   try {
     const wal = await readWal(volumes.dataOf(ordinal), signal);
     return wal.kind === 'present'
-      ? wal.memberId !== (await readRemovedMemberId(volumes, ordinal))
+      ? wal.memberId !== (await readRemovedMember(volumes.volumeOf(ordinal)))
       : wal.kind !== 'none';
   } catch {
     // An unreadable volume may still contain data. Its Pod will report the error.
     return true;
   }
-}
-
-async function readRemovedMemberId({ volumeOf }: Volumes, ordinal: number): Promise<string | undefined> {
-  const marker = parseMarker(await readFile(join(volumeOf(ordinal), MARKER_FILE), 'utf8'));
-  return 'invalid' in marker ? undefined : marker.removedMember;
 }

@@ -10,21 +10,19 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { ContainerTermination } from '../../model/container-termination.ts';
-import type { HttpClientResult } from '../../runtime/http-client.ts';
+import type { HttpClient } from '../../runtime/http-client.ts';
+import { callPreStop } from './agent-client.ts';
 import { type AgentLine, parseAgentLine, splitLines } from './agent-log.ts';
 import type { PodEvent } from './cluster-event.ts';
 import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
 import { agentCommand, etcdCommand, type PodTemplate } from './container-command-lines.ts';
-import { Container, type ContainerView, type Exit, openContainerLog } from './container-process.ts';
+import { Container, type Exit, openContainerLog } from './container-process.ts';
 import type { BackOffRule } from './restart-backoff.ts';
 
 /** The dependencies of a Pod, in addition to its template. */
 export type PodDeps = {
   readonly backOff: BackOffRule;
-  readonly callPreStop: (
-    address: string,
-    limits: { readonly timeoutMs: number; readonly signal: AbortSignal },
-  ) => Promise<HttpClientResult>;
+  readonly http: HttpClient;
   readonly onEvent: (event: PodEvent) => void;
   readonly onAgentLine: (ordinal: number, line: AgentLine) => void;
 };
@@ -38,10 +36,12 @@ export class PodRunner {
   readonly #template: PodTemplate;
   readonly #deps: PodDeps;
   readonly #onEtcdEnd: (end: ContainerTermination) => void;
-  readonly #agent: Container;
-  readonly #etcd: Container;
+  readonly agent: Container;
+  readonly etcd: Container;
   readonly #killed = new AbortController();
   readonly #ended = Promise.withResolvers<void>();
+  /** Resolves when all processes of this Pod have exited and will not be restarted. */
+  readonly ended = this.#ended.promise;
   #isTerminating = false;
 
   constructor(
@@ -56,29 +56,15 @@ export class PodRunner {
     this.#template = template;
     this.#deps = deps;
     this.#onEtcdEnd = onEtcdEnd;
-    this.#etcd = this.#makeContainer('etcd', onRunning);
+    this.etcd = this.#makeContainer('etcd', onRunning);
     // A native sidecar without a startup probe counts as started as soon as its process runs. etcd starts next.
-    this.#agent = this.#makeContainer('agent', () => this.#etcd.start());
-  }
-
-  /** Resolves when all processes of this Pod have exited and will not be restarted. */
-  get ended(): Promise<void> {
-    return this.#ended.promise;
+    this.agent = this.#makeContainer('agent', () => this.etcd.start());
   }
 
   start(): void {
     // An emptyDir has the lifetime of its Pod, so a new Pod starts with an empty directory.
     rmSync(this.#template.paths.runFolderOf(this.ordinal), { recursive: true, force: true });
-    this.#agent.start();
-  }
-
-  containerOf(name: ContainerName): ContainerView {
-    return this.#container(name).view();
-  }
-
-  /** Sends a signal to a container's process without affecting restarts. Returns false if it is not running. */
-  signal(name: ContainerName, signal: NodeJS.Signals): boolean {
-    return this.#container(name).signal(signal);
+    this.agent.start();
   }
 
   /** Terminates the Pod gracefully, starting with the preStop hook. Does nothing if the Pod is already terminating. */
@@ -87,8 +73,8 @@ export class PodRunner {
       const deadlineMs = performance.now() + graceSeconds * 1000;
       const leftMs = (): number => Math.max(GRACE_MS_MIN, deadlineMs - performance.now());
       await this.#callPreStop(graceSeconds * 1000);
-      await this.#etcd.stop(leftMs());
-      await this.#agent.stop(leftMs());
+      await this.etcd.stop(leftMs());
+      await this.agent.stop(leftMs());
     });
   }
 
@@ -98,47 +84,41 @@ export class PodRunner {
    */
   shutDown(etcdGraceMs: number): void {
     this.#terminateWith(async () => {
-      await this.#etcd.stop(etcdGraceMs);
-      await this.#agent.stop(GRACE_MS_MIN);
+      await this.etcd.stop(etcdGraceMs);
+      await this.agent.stop(GRACE_MS_MIN);
     });
   }
 
   /** Sends SIGKILL to both processes immediately, even during a graceful termination. */
   kill(): void {
     this.#killed.abort();
-    const gone = Promise.all([this.#agent.kill(), this.#etcd.kill()]);
-    this.#terminateWith(async () => {
-      await gone;
-    });
+    const gone = Promise.all([this.agent.kill(), this.etcd.kill()]);
+    this.#terminateWith(() => gone);
   }
 
   /**
    * Runs a termination sequence once. Like the kubelet, it restarts no container of a terminating Pod, including
    * sidecars.
    */
-  #terminateWith(sequence: () => Promise<void>): void {
+  #terminateWith(sequence: () => Promise<unknown>): void {
     if (!this.#isTerminating) {
       this.#isTerminating = true;
-      this.#agent.forbidRestart();
-      this.#etcd.forbidRestart();
-      void sequence().then(this.#ended.resolve);
+      this.agent.forbidRestart();
+      this.etcd.forbidRestart();
+      void sequence().then(() => this.#ended.resolve());
     }
   }
 
   async #callPreStop(timeoutMs: number): Promise<void> {
     const pod = { ordinal: this.ordinal, podUid: this.podUid };
     // The hook only runs for a running container, not for a container in restart backoff.
-    if (this.#etcd.view().state !== 'running') {
+    if (this.etcd.view().state !== 'running') {
       return;
     }
     this.#deps.onEvent({ ...pod, kind: 'pre-stop-called' });
     const address = podAddressOf(this.#template.block, this.ordinal);
-    const answer = await this.#deps.callPreStop(address, { timeoutMs, signal: this.#killed.signal });
+    const answer = await callPreStop(this.#deps.http, address, { timeoutMs, signal: this.#killed.signal });
     this.#deps.onEvent({ ...pod, kind: 'pre-stop-returned', answer });
-  }
-
-  #container(name: ContainerName): Container {
-    return name === 'agent' ? this.#agent : this.#etcd;
   }
 
   #makeContainer(container: ContainerName, onFirstStart: () => void): Container {

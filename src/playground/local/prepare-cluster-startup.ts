@@ -1,12 +1,10 @@
 /** Sets up what a cluster needs before its first process starts: the directory, lock, state and addresses. */
 
-import { randomInt } from 'node:crypto';
-import { realpathSync } from 'node:fs';
+import { realpathSync, rmSync } from 'node:fs';
 import type { ClusterNames } from '../../model/member-names-and-urls.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
-import { errorText } from '../../runtime/error-text.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { allocateAddressBlock, checkMemberPorts } from './allocate-address-block.ts';
+import { allocateAddressBlock, checkMemberPorts, randomSeed } from './allocate-address-block.ts';
 import {
   type AddressBlock,
   type ClusterPaths,
@@ -19,30 +17,26 @@ import type { DnsFault } from './dns-answer.ts';
 import { type DnsServer, startDnsServer } from './dns-server.ts';
 import type { PodRecord } from './dns-zone.ts';
 import { type ApiFault, type FakeApiServer, startFakeApiServer } from './fake-api-server.ts';
-import { type ApiState, type ApiStore, createApiStore, formatApiState } from './fake-api-state.ts';
-import { LocalClusterError } from './local-cluster-error.ts';
+import { type ApiStore, createApiStore } from './fake-api-state.ts';
 import { addressInUse } from './server-sockets.ts';
 import {
   type ClusterFile,
-  formatClusterFile,
   type LocalClusterSettings,
-  type OpenedState,
   openState,
-  writeStateFileAtomically,
+  saveApiState,
+  saveClusterFile,
+  unwritableStateError,
 } from './state-directory.ts';
-import {
-  killOrphans,
-  releaseSupervisorLock,
-  supervisorMarkOf,
-  takeSupervisorLock,
-} from './supervisor-processes.ts';
+import { killOrphans, supervisorMarkOf, takeSupervisorLock } from './supervisor-processes.ts';
 
-export type OpenOptions = LocalClusterSettings &
-  InitialFaults & {
-    readonly folder: string;
-    /** An unsigned 32-bit integer that makes the address selection for a new cluster reproducible. */
-    readonly seed?: number;
-  };
+export type OpenOptions = LocalClusterSettings & {
+  readonly folder: string;
+  /** An unsigned 32-bit integer that makes the address selection for a new cluster reproducible. */
+  readonly seed?: number;
+  /** Faults that are active from startup. */
+  readonly apiFault?: ApiFault;
+  readonly dnsFault?: DnsFault;
+};
 
 export type OpenedCluster = {
   readonly paths: ClusterPaths;
@@ -53,8 +47,6 @@ export type OpenedCluster = {
   readonly services: ClusterServices;
   /** The value of `SUPERVISOR_MARK` for the environment of every child process. */
   readonly supervisorMark: string;
-  /** Saves a new etcd version for the next time the cluster is opened. */
-  readonly saveEtcdVersion: (etcdVersion: string) => void;
   /** The number of orphaned processes of a previous supervisor that were killed. */
   readonly orphansEnded: number;
   /** Releases the addresses and the lock. */
@@ -70,16 +62,23 @@ export async function openCluster(options: OpenOptions, signal: AbortSignal): Pr
   await using opened = new AsyncDisposableStack();
   const paths = pathsOf(realFolder(options.folder));
   const supervisor = takeSupervisorLock(paths.lockFile, paths.folder);
-  opened.defer(() => releaseSupervisorLock(paths.lockFile));
+  opened.defer(() => rmSync(paths.lockFile, { force: true }));
   const orphansEnded = await killOrphans(paths.folder, signal);
   const state = openState(paths, options, Date.now());
   const store = createApiStore(state.api, (api) => saveApiState(paths, api));
-  const { block, services } = await startServicesInBlock(state, store, options);
+  // An existing cluster keeps its block, because the member list contains the addresses.
+  const fixed = state.isNew ? options.block : state.file.block;
+  const start = (block: AddressBlock): Promise<ClusterServices> =>
+    startClusterServices(store, block, options);
+  const { block, occupied: services } =
+    fixed === undefined
+      ? await allocateAddressBlock(options.seed ?? randomSeed(), start)
+      : { block: fixed, occupied: await start(fixed) };
   opened.defer(() => services.close());
   const file = { ...state.file, block };
   // Write cluster.json last, because its presence implies that the other files exist.
   saveApiState(paths, store.read());
-  save(paths.clusterFile, formatClusterFile(file));
+  saveClusterFile(paths, file);
   const running = opened.move();
   return {
     paths,
@@ -88,31 +87,10 @@ export async function openCluster(options: OpenOptions, signal: AbortSignal): Pr
     store,
     services,
     supervisorMark: supervisorMarkOf(supervisor, paths.folder),
-    saveEtcdVersion: (etcdVersion) => save(paths.clusterFile, formatClusterFile({ ...file, etcdVersion })),
     orphansEnded,
     close: () => running.disposeAsync(),
   };
 }
-
-/**
- * Starts the services in the cluster's address block. An existing cluster keeps its block, because the member list
- * contains the addresses. A new cluster uses the block in `options`, or searches for a free one.
- */
-async function startServicesInBlock(
-  state: OpenedState,
-  store: ApiStore,
-  options: OpenOptions,
-): Promise<{ readonly block: AddressBlock; readonly services: ClusterServices }> {
-  const block = state.isNew ? options.block : state.file.block;
-  if (block !== undefined) {
-    return { block, services: await startClusterServices(store, block, options) };
-  }
-  const seed = options.seed ?? randomInt(SEED_END);
-  const claimed = await allocateAddressBlock(seed, (each) => startClusterServices(store, each, options));
-  return { block: claimed.block, services: claimed.occupied };
-}
-
-const SEED_END = 2 ** 32;
 
 function realFolder(folder: string): string {
   try {
@@ -123,26 +101,6 @@ function realFolder(folder: string): string {
   }
 }
 
-function saveApiState(paths: ClusterPaths, state: ApiState): void {
-  save(paths.apiFile, formatApiState(state));
-}
-
-function save(path: string, text: string): void {
-  try {
-    writeStateFileAtomically(path, text);
-  } catch (error) {
-    throw unwritableStateError(path, error);
-  }
-}
-
-function unwritableStateError(path: string, cause: unknown): LocalClusterError {
-  return new LocalClusterError(
-    'STATE_UNWRITABLE',
-    `${path} cannot be written (${errorText(cause)}); free up disk space, or use a state directory that you can write to`,
-    cause,
-  );
-}
-
 /** The services that Kubernetes provides to Pods, the API and DNS, served at the cluster's own address. */
 type ClusterServices = {
   readonly names: ClusterNames;
@@ -151,9 +109,6 @@ type ClusterServices = {
   readonly close: () => Promise<void>;
 };
 
-/** Faults that are active from startup. */
-type InitialFaults = { readonly apiFault?: ApiFault; readonly dnsFault?: DnsFault };
-
 /**
  * Starts the API server and the DNS server in `block`, and checks that all member ports in the block are free.
  * @throws LocalClusterError `ADDRESS_IN_USE`, in which case both servers are stopped
@@ -161,24 +116,25 @@ type InitialFaults = { readonly apiFault?: ApiFault; readonly dnsFault?: DnsFaul
 async function startClusterServices(
   store: ApiStore,
   block: AddressBlock,
-  faults: InitialFaults,
+  faults: OpenOptions,
 ): Promise<ClusterServices> {
   await using opened = new AsyncDisposableStack();
   const address = serviceAddressOf(block);
   const { namespace, statefulSet } = store.read();
   const names = namesOf(statefulSet.name, namespace, block);
-  const api = await startFakeApiServer({
-    store,
-    address,
-    port: PORTS.api,
-    ...(faults.apiFault === undefined ? {} : { fault: faults.apiFault }),
-  });
+  const api = await startFakeApiServer({ store, address, port: PORTS.api, fault: faults.apiFault });
   opened.defer(() => api.close());
-  const dns = await startDns(store, names, address);
+  const dns = await startDnsServer({
+    records: () => podRecords(store, names),
+    domain: names.clusterDomain,
+    address,
+    port: PORTS.dns,
+    ports: SERVICE_PORTS,
+  }).catch((error: unknown) => {
+    throw addressInUse(`${urlHostOf(address)}:${PORTS.dns}`, error);
+  });
   opened.defer(() => dns.close());
-  if (faults.dnsFault !== undefined) {
-    dns.setFault(faults.dnsFault);
-  }
+  dns.setFault(faults.dnsFault ?? { kind: 'none' });
   await checkMemberPorts(block);
   const running = opened.move();
   return { names, api, dns, close: () => running.disposeAsync() };
@@ -189,20 +145,6 @@ const SERVICE_PORTS = [
   { name: 'peer', port: PORTS.peer },
   { name: 'client', port: PORTS.client },
 ] as const;
-
-async function startDns(store: ApiStore, names: ClusterNames, address: string): Promise<DnsServer> {
-  try {
-    return await startDnsServer({
-      records: () => podRecords(store, names),
-      domain: names.clusterDomain,
-      address,
-      port: PORTS.dns,
-      ports: SERVICE_PORTS,
-    });
-  } catch (error) {
-    throw addressInUse(`${urlHostOf(address)}:${PORTS.dns}`, error);
-  }
-}
 
 /** Returns a record for each Pod that has an address, because the Service publishes not-ready addresses. */
 function podRecords(store: ApiStore, names: ClusterNames): readonly PodRecord[] {

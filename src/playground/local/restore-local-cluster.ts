@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { inspectData } from '../../adapters/etcd/check-restored-data-directory.ts';
 import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { memberNameOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
@@ -22,12 +23,16 @@ import type {
 import type { Transaction } from '../../model/restore-progress-record.ts';
 import { startRevisionOf } from '../../model/restore-revision-bump.ts';
 import { NEWEST } from '../../model/surviving-member.ts';
-import { systemClock } from '../../runtime/clock.ts';
 import { ensureDirectory } from '../../runtime/ensure-directory.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { namesOf, PORTS, pathsOf, serviceAddressOf } from './cluster-paths-and-addresses.ts';
-import { type FormationAccess, formationAccess, localClusterFacts } from './cluster-state-for-restore.ts';
+import {
+  localClusterFacts,
+  type MembersState,
+  readFormation,
+  swapFormation,
+} from './cluster-state-for-restore.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 import { openExisting } from './state-directory.ts';
 import { identityOf, isAlive } from './supervisor-processes.ts';
@@ -56,8 +61,6 @@ export type RestoreDataDeps = {
 };
 
 const POLL_MS = 50;
-/** A signal that never fires. The loop must continue after an interruption to roll the restore back. */
-const NEVER = new AbortController().signal;
 
 /**
  * Resolves when the cluster serves the new data. If `signal` fires before the commit, the restore is rolled back.
@@ -71,8 +74,7 @@ export async function restoreData(folder: string, deps: RestoreDataDeps, signal:
 
 /** Rolls back a restore whose command was killed. The members could not start otherwise. */
 export async function rollBackAbandonedRestore(folder: string): Promise<void> {
-  const access = formationAccess(folder);
-  for (let read = await readState(access); isAbandoned(read.stored); read = await readState(access)) {
+  for (let read = readState(folder); isAbandoned(read.stored); read = readState(folder)) {
     const { stored, data, version } = read;
     const cluster = await localClusterFacts(folder, stored, 'stopped');
     const facts = { nowMs: Date.now(), stored, requests: [], cluster, isSafetyBackupRunning: false };
@@ -80,7 +82,7 @@ export async function rollBackAbandonedRestore(folder: string): Promise<void> {
     if (action.kind !== 'write') {
       return;
     }
-    await access.swap(applyStateChange(data, action.change), version);
+    await swapFormation(folder, applyStateChange(data, action.change), version);
   }
 }
 
@@ -90,8 +92,8 @@ function isAbandoned({ restores }: StoredState): boolean {
   return name !== undefined && !isAlive(JSON.parse(name));
 }
 
-export async function readState(access: FormationAccess) {
-  const { data, version } = await access.read();
+export function readState(folder: string) {
+  const { data, resourceVersion: version } = readFormation(folder);
   const stored = readStoredState(data);
   if ('invalid' in stored) {
     throw new LocalClusterError(
@@ -109,7 +111,7 @@ class LocalRestore implements AsyncDisposable {
   readonly #uid = randomUUID();
   readonly #createdAtMs = Date.now();
   readonly #cleanup = new AsyncDisposableStack();
-  #members: 'old' | 'stopped' | 'starting' | 'serving' = 'old';
+  #members: MembersState = 'old';
   #job: JobFacts = { kind: 'absent' };
   #error: unknown;
 
@@ -121,9 +123,8 @@ class LocalRestore implements AsyncDisposable {
 
   async run(): Promise<void> {
     await rollBackAbandonedRestore(this.#folder);
-    const access = formationAccess(this.#folder);
     for (;;) {
-      const { data, version, stored } = await readState(access);
+      const { data, version, stored } = readState(this.#folder);
       const finished = stored.restores?.history.find(({ uid }) => uid === this.#uid);
       if (finished?.outcome === 'Completed') {
         return;
@@ -135,7 +136,7 @@ class LocalRestore implements AsyncDisposable {
       const action = planRestores(facts);
       const active = stored.restores?.active;
       if (action.kind === 'write') {
-        await access.swap(applyStateChange(data, action.change), version);
+        await swapFormation(this.#folder, applyStateChange(data, action.change), version);
       } else if (active?.uid !== this.#uid) {
         throw new LocalClusterError('RESTORE_FAILED', notStartedText(facts));
       } else if (action.kind === 'start-job') {
@@ -232,7 +233,8 @@ class LocalRestore implements AsyncDisposable {
       );
       this.#cleanup.defer(() => started);
     } else {
-      await systemClock.pause(POLL_MS, NEVER);
+      // This ignores the signal, because the loop must continue after an interruption to roll the restore back.
+      await delay(POLL_MS);
     }
   }
 

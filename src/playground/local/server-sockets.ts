@@ -1,6 +1,6 @@
 /** Socket and HTTP handling that the supervisor's servers share. */
 import { once } from 'node:events';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ListenOptions, Server } from 'node:net';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
@@ -46,11 +46,10 @@ function remedyFor(place: string): string {
 export async function readBody(request: IncomingMessage, bytesMax: number): Promise<string | 'too-large'> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of request) {
-    const buffer = Buffer.isBuffer(chunk) ? chunk : Buffer.from(String(chunk));
-    bytes += buffer.length;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
     if (bytes <= bytesMax) {
-      chunks.push(buffer);
+      chunks.push(chunk);
     } else if (bytes > bytesMax * DRAIN_FACTOR) {
       request.destroy();
       return 'too-large';
@@ -61,3 +60,10 @@ export async function readBody(request: IncomingMessage, bytesMax: number): Prom
 
 /** The connection is closed after this multiple of the limit has been read and discarded. */
 const DRAIN_FACTOR = 4;
+
+/** Sends a complete JSON response. */
+export function sendJson(response: ServerResponse, code: number, json: unknown): void {
+  const text = `${JSON.stringify(json)}\n`;
+  response.writeHead(code, { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) });
+  response.end(text);
+}

@@ -24,6 +24,7 @@ import {
 import {
   type ApiState,
   createApiState,
+  formatApiState,
   parseApiState,
   putConfigMap,
   setDesiredSize,
@@ -41,7 +42,7 @@ export type LocalClusterSettings = {
 };
 
 /** For a new cluster, `file` has no address block yet. */
-export type OpenedState =
+type OpenedState =
   | { readonly isNew: true; readonly file: Omit<ClusterFile, 'block'>; readonly api: ApiState }
   | { readonly isNew: false; readonly file: ClusterFile; readonly api: ApiState };
 
@@ -152,31 +153,26 @@ function rejectMismatch(folder: string, what: string, actual: string, requested:
   }
 }
 
-/** The file `cluster.json`, which identifies a local cluster for the lifetime of its state directory. */
-export type ClusterFile = {
-  /** The name of the StatefulSet. */
-  readonly name: string;
-  readonly namespace: string;
-  /** The block never changes, because the etcd member list contains its addresses. */
-  readonly block: AddressBlock;
-  /** For example, `3.6.16`. */
-  readonly etcdVersion: string;
-};
-
 /** The version of the file format, so that future releases can recognize it. */
 const FORMAT = 1;
 
+/** The file `cluster.json`, which identifies a local cluster for the lifetime of its state directory. */
 const fileSchema = v.object({
   format: v.literal(FORMAT),
+  /** The name of the StatefulSet. */
   name: v.pipe(v.string(), v.regex(/^[a-z]([a-z0-9-]{0,40}[a-z0-9])?$/)),
   namespace: v.pipe(v.string(), v.minLength(1)),
+  /** The block never changes, because the etcd member list contains its addresses. */
   block: v.pipe(
     v.string(),
     v.transform(addressBlockOf),
     v.custom<AddressBlock>((block) => block !== undefined, 'not a block of loopback addresses'),
   ),
+  /** For example, `3.6.16`. */
   etcdVersion: v.pipe(v.string(), v.minLength(1)),
 });
+
+export type ClusterFile = Omit<Readonly<v.InferOutput<typeof fileSchema>>, 'format'>;
 
 /**
  * Reads `cluster.json`. Returns undefined if the state directory contains no cluster.
@@ -195,9 +191,14 @@ function readClusterFile(path: string): ClusterFile | undefined {
   return file;
 }
 
-/** Serializes the file in the format that `readClusterFile` reads. */
-export function formatClusterFile(file: ClusterFile): string {
-  return `${JSON.stringify({ format: FORMAT, ...file }, null, 2)}\n`;
+/** Writes `cluster.json`. @throws LocalClusterError `STATE_UNWRITABLE` */
+export function saveClusterFile(paths: ClusterPaths, file: ClusterFile): void {
+  save(paths.clusterFile, `${JSON.stringify({ format: FORMAT, ...file }, null, 2)}\n`);
+}
+
+/** Writes `api.json`. @throws LocalClusterError `STATE_UNWRITABLE` */
+export function saveApiState(paths: ClusterPaths, state: ApiState): void {
+  save(paths.apiFile, formatApiState(state));
 }
 
 /**
@@ -225,20 +226,25 @@ function unreadableStateError(path: string, why: string, cause?: unknown): Local
   );
 }
 
-/**
- * Replaces the file at `path` with `text` atomically. The write is synchronous, so it is complete before the caller
- * acknowledges the change.
- * @throws the file system error, such as ENOSPC or EACCES
- */
-export function writeStateFileAtomically(path: string, text: string): void {
+/** Replaces a file atomically. The write is synchronous, so it is complete before the caller acknowledges the change. */
+function save(path: string, text: string): void {
   const temporary = `${path}.new`;
   try {
     writeFileSync(temporary, text, { mode: 0o600 });
     renameSync(temporary, path);
   } catch (error) {
     rmSync(temporary, { force: true });
-    throw error;
+    throw unwritableStateError(path, error);
   }
+}
+
+/** Returns the error for a file or directory of the state that cannot be written. */
+export function unwritableStateError(path: string, cause: unknown): LocalClusterError {
+  return new LocalClusterError(
+    'STATE_UNWRITABLE',
+    `${path} cannot be written (${errorText(cause)}); free up disk space, or use a state directory that you can write to`,
+    cause,
+  );
 }
 
 /**
@@ -246,8 +252,9 @@ export function writeStateFileAtomically(path: string, text: string): void {
  * the user can choose any directory.
  */
 export async function removeState(paths: ClusterPaths): Promise<void> {
-  // Remove cluster.json first, so that a partly removed cluster is not mistaken for a valid one.
-  for (const path of [paths.clusterFile, paths.apiFile, paths.volumes, paths.runs, paths.logs]) {
+  const { apiFile, volumes, runs, logs, controlSocket, lockFile, supervisorLog, clusterFile } = paths;
+  // Without api.json, a partly removed cluster cannot be started. With cluster.json, the removal can be repeated.
+  for (const path of [apiFile, volumes, runs, logs, controlSocket, lockFile, supervisorLog, clusterFile]) {
     await rm(path, { recursive: true, force: true });
   }
   try {

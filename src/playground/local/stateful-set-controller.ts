@@ -4,8 +4,8 @@
  * volumes (persistentVolumeClaimRetentionPolicy Retain).
  */
 
-import type { ApiStore } from './fake-api-state.ts';
-import { type ApiState, addPod, markPodDeleted } from './fake-api-state.ts';
+import { ordinalsOf, podNameOf } from '../../model/member-names-and-urls.ts';
+import { type ApiState, type ApiStore, addPod, markPodDeleted, sortedPods } from './fake-api-state.ts';
 import { levelTriggered } from './level-triggered-loop.ts';
 
 type PodAction =
@@ -20,15 +20,12 @@ export function planPods(state: ApiState): readonly PodAction[] {
   const { replicas, deletionTimestamp } = state.statefulSet;
   const desired = deletionTimestamp === null ? replicas : 0;
   const taken = new Set(state.pods.map((pod) => pod.ordinal));
-  const missing: PodAction[] = [];
-  for (let ordinal = 0; ordinal < desired; ordinal++) {
-    if (!taken.has(ordinal)) {
-      missing.push({ kind: 'create', ordinal });
-    }
-  }
-  const surplus = state.pods
+  const missing = ordinalsOf(desired)
+    .filter((ordinal) => !taken.has(ordinal))
+    .map((ordinal): PodAction => ({ kind: 'create', ordinal }));
+  const surplus = sortedPods(state)
+    .toReversed()
     .filter((pod) => pod.ordinal >= desired && pod.deletion === null)
-    .sort((a, b) => b.ordinal - a.ordinal)
     .map((pod): PodAction => ({ kind: 'delete', ordinal: pod.ordinal, podUid: pod.uid }));
   return [...missing, ...surplus];
 }
@@ -37,7 +34,7 @@ export function planPods(state: ApiState): readonly PodAction[] {
 export function applyPodAction(state: ApiState, action: PodAction, context: PodContext): ApiState {
   switch (action.kind) {
     case 'create': {
-      const name = `${state.statefulSet.name}-${action.ordinal}`;
+      const name = podNameOf(state.statefulSet.name, action.ordinal);
       return addPod(state, { name, ordinal: action.ordinal, uid: context.newUid() }, context.nowMs);
     }
     case 'delete':

@@ -7,7 +7,7 @@ import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { LocalClusterError } from './local-cluster-error.ts';
 
 /** PIDs are reused, so the identity of a process also includes its start time (field 22 of /proc/PID/stat, proc(5)). */
-export type ProcessIdentity = {
+type ProcessIdentity = {
   readonly pid: number;
   /** Clock ticks between boot and the start of the process. */
   readonly startTicks: number;
@@ -15,7 +15,7 @@ export type ProcessIdentity = {
 
 /** Returns the identity of the live process `pid`, or undefined if it does not exist or is a zombie. */
 export function identityOf(pid: number): ProcessIdentity | undefined {
-  const stat = readProc(pid, 'stat');
+  const stat = readOrEmpty(`/proc/${pid}/stat`);
   // The second field is the command in parentheses, and can itself contain spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const fieldAt = (field: number): string => fields[field - FIELDS_BEFORE] ?? '';
@@ -42,7 +42,7 @@ export function processesWithVariable(
 ): readonly { readonly identity: ProcessIdentity; readonly value: string }[] {
   const prefix = `${name}=`;
   return allPids().flatMap((pid) => {
-    const entry = readProc(pid, 'environ')
+    const entry = readOrEmpty(`/proc/${pid}/environ`)
       .split('\0')
       .find((each) => each.startsWith(prefix));
     const identity = entry === undefined ? undefined : identityOf(pid);
@@ -54,7 +54,7 @@ export function processesWithVariable(
 
 /** Returns the command line of process `pid`, starting with the program. It is empty if there is no such process. */
 export function argumentsOf(pid: number): readonly string[] {
-  return readProc(pid, 'cmdline').split('\0').slice(0, -1);
+  return readOrEmpty(`/proc/${pid}/cmdline`).split('\0').slice(0, -1);
 }
 
 const STATE_FIELD = 3;
@@ -67,15 +67,6 @@ function allPids(): readonly number[] {
   return readdirSync('/proc')
     .filter((name) => /^[0-9]+$/.test(name))
     .map(Number);
-}
-
-function readProc(pid: number, file: 'stat' | 'environ' | 'cmdline'): string {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, 'utf8');
-  } catch {
-    // The process has exited, or belongs to another user.
-    return '';
-  }
 }
 
 // Ensures that a state directory has only one supervisor. The file `supervisor.json` identifies its process.
@@ -120,10 +111,6 @@ export function takeSupervisorLock(lockFile: string, folder: string): ProcessIde
   );
 }
 
-export function releaseSupervisorLock(lockFile: string): void {
-  rmSync(lockFile, { force: true });
-}
-
 /** Creates the file and its content atomically. Returns false if the file already exists. */
 function createAtomically(path: string, text: string): boolean {
   const temporary = `${path}.${process.pid}`;
@@ -141,6 +128,7 @@ function createAtomically(path: string, text: string): boolean {
   }
 }
 
+/** A file in /proc is unreadable if its process has exited, or belongs to another user. */
 function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'utf8');

@@ -15,16 +15,13 @@ import {
 
 const run = promisify(execFile);
 
-const MODULE = new URL('../../../src/playground/commands/etcd-command.ts', import.meta.url).href;
-const SCRIPT = `
-  const { etcdInstallCommand } = await import(${JSON.stringify(MODULE)});
-  await etcdInstallCommand().parseAsync(process.argv.slice(1), { from: 'user' });`;
+const PROGRAM = join(import.meta.dirname, '../../../src/playground/main.ts');
 
 type Outcome = { readonly code: number | null; readonly stdout: string; readonly stderr: string };
 
 /** Runs the command in a separate process, as a user would. */
 function start(fixture: InstallFixture, args: readonly string[]): { pid: number; outcome: Promise<Outcome> } {
-  const child = spawn(process.execPath, ['--input-type=module', '-e', SCRIPT, '--', ...args], {
+  const child = spawn(process.execPath, [PROGRAM, 'etcd', 'install', ...args], {
     // No release can be downloaded, because nothing listens on the proxy's port.
     env: { ...fixture.environment, HTTPS_PROXY: 'http://127.0.0.1:9' },
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -75,7 +72,7 @@ test('exits with 1 and prints a remedy if a version is unavailable', async (t) =
 
 test('exits with 2 for an unsupported version', async (t) => {
   const { code, stdout, stderr } = await start(await anInstallFixture(t), ['3.4.23']).outcome;
-  assert.match(stderr, /^"3\.4\.23" .*supported.*3\.6\.x.*\n$/);
+  assert.match(stderr, /^quorate etcd install: "3\.4\.23" .*supported.*3\.6\.x.*\n$/);
   assert.equal(stdout, '');
   assert.equal(code, 2);
 });

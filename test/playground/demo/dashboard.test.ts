@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DashboardMember, DashboardState } from '../../../src/playground/demo/dashboard.ts';
-import { renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
+import {
+  type DashboardMember,
+  type DashboardState,
+  renderDemoDashboard,
+} from '../../../src/playground/demo/dashboard.ts';
 import { ansiPaint, noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 import fc from '../../support/fast-check.ts';
 

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DemoReport, StepReport } from '../../../src/playground/demo/demo-report.ts';
-import { renderDemoReport } from '../../../src/playground/demo/demo-report.ts';
+import {
+  type DemoReport,
+  renderDemoReport,
+  type StepReport,
+} from '../../../src/playground/demo/demo-report.ts';
 import { noPaint } from '../../../src/runtime/terminal/text-colors.ts';
 
 function step(text: string, change: Partial<StepReport> = {}): StepReport {

@@ -3,10 +3,10 @@ import { type TestContext, test } from 'node:test';
 import type { Step } from '../../../src/playground/demo/demo-steps.ts';
 import { MembershipCallCount } from '../../../src/playground/demo/membership-call-count.ts';
 import { createRandom } from '../../../src/playground/demo/random.ts';
-import type { StepDeadline } from '../../../src/playground/demo/run-demo-steps.ts';
 import {
   type RunStepsDeps,
   runDemoSteps,
+  type StepDeadline,
   type StepProgress,
 } from '../../../src/playground/demo/run-demo-steps.ts';
 import {

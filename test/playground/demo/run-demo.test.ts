@@ -3,10 +3,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { DEFAULT_ETCD_VERSION, parseEtcdVersion } from '../../../src/model/etcd-version.ts';
 import { startDemoBackup } from '../../../src/playground/commands/run-demo-command.ts';
-import type { DashboardState } from '../../../src/playground/demo/dashboard.ts';
-import { renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
-import type { Step } from '../../../src/playground/demo/demo-steps.ts';
-import { parseSteps } from '../../../src/playground/demo/demo-steps.ts';
+import { type DashboardState, renderDemoDashboard } from '../../../src/playground/demo/dashboard.ts';
+import { parseSteps, type Step } from '../../../src/playground/demo/demo-steps.ts';
 import { type DemoView, plainView } from '../../../src/playground/demo/demo-view.ts';
 import { type DemoOptions, runDemo } from '../../../src/playground/demo/run-demo.ts';
 import {

@@ -96,15 +96,14 @@ describe('commands to a running cluster', () => {
     );
   });
 
-  it('delete a Pod and wipe a volume, and return when that is done', async (t) => {
+  it('wipe a volume and replace its Pod, and return when that is done', async (t) => {
     const { cluster, folder } = await aReadyCluster(t);
-    const [before] = (await cluster.snapshot()).members;
-    await sendCommand(folder, { command: 'delete-pod', ordinal: 0, force: true }, t.signal);
+    const [, before] = (await cluster.snapshot()).members;
     const volume = cluster.template.paths.volumeOf(1);
     writeFileSync(join(volume, 'data'), '');
     await sendCommand(folder, { command: 'wipe', ordinal: 1 }, t.signal);
     assert.equal(statSync(join(volume, 'data'), { throwIfNoEntry: false }), undefined);
-    const [after] = (await cluster.snapshot()).members;
+    const [, after] = (await cluster.snapshot()).members;
     assert.notEqual(after?.podUid, before?.podUid);
   });
 

@@ -54,7 +54,7 @@ describe('a state directory', () => {
     const { cluster, journal } = await aLocalCluster(t, { folder, size: 2, etcdVersion: '3.5.35' });
     await journal.until(() => [0, 1].every((ordinal) => hasLoggedMessage(journal, ordinal, 'gate answered')));
     const runs = async (each: LocalCluster): Promise<readonly unknown[]> =>
-      (await each.statuses(t.signal)).map(({ word }) =>
+      (await each.snapshot()).members.map(({ word }) =>
         word.kind === 'answers' ? word.status.etcd.version : word.kind,
       );
     await cluster.setEtcdVersion('3.6.16', t.signal);

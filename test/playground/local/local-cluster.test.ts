@@ -142,7 +142,7 @@ describe('watching a cluster', () => {
   it('queries all agents at once, or long-polls one agent', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { size: 2 });
     await journal.until(() => [0, 1].every((ordinal) => hasLoggedMessage(journal, ordinal, 'gate answered')));
-    const statuses = await cluster.statuses(t.signal);
+    const statuses = (await cluster.snapshot()).members;
     assert.deepEqual(
       statuses.map(({ ordinal, word }) => [ordinal, word.kind]),
       [

@@ -1,5 +1,9 @@
-import type { KeyFormat } from '../../../src/playground/demo/write-ledger.ts';
-import { keysBelow, type NumberRanges, WriteLedger } from '../../../src/playground/demo/write-ledger.ts';
+import {
+  type KeyFormat,
+  keysBelow,
+  type NumberRanges,
+  WriteLedger,
+} from '../../../src/playground/demo/write-ledger.ts';
 import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { Scenario } from './cluster-fixture.ts';
 import { WAIT_TIMEOUT_MS } from './journal.ts';
