@@ -1,7 +1,7 @@
 /** Command-line options of the benchmarks. The playground loads this file at startup, so keep its imports small. */
 import { InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_ETCD_VERSION, type EtcdVersion } from '../../src/model/etcd-version.ts';
-import { parseEtcdVersionArgument } from '../../src/playground/commands/cluster-arguments.ts';
+import { parseEtcdVersionArgument } from '../../src/playground/commands/etcd-version-arguments.ts';
 import { unwritableReason } from '../../src/playground/commands/write-demo-report-file.ts';
 import { wholeNumber } from '../../src/runtime/cli/option-values.ts';
 

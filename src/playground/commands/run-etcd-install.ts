@@ -18,7 +18,7 @@ import {
   isInstallProblem,
 } from '../install/etcd-binaries.ts';
 import { installEtcd } from '../install/find-etcd.ts';
-import { etcdVersionsOf } from './cluster-arguments.ts';
+import { etcdVersionsOf } from './etcd-version-arguments.ts';
 
 /**
  * Finds `version`, or installs it and shows the progress on `stream`. The caller must report a returned problem.

@@ -5,7 +5,7 @@ import {
   formatEtcdVersion,
   TESTED_ETCD_VERSIONS,
 } from '../../../src/model/etcd-version.ts';
-import { etcdVersionsOf } from '../../../src/playground/commands/cluster-arguments.ts';
+import { etcdVersionsOf } from '../../../src/playground/commands/etcd-version-arguments.ts';
 
 function namesOf(args: readonly string[]): readonly string[] {
   const versions = etcdVersionsOf(args);

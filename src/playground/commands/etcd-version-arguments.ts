@@ -1,5 +1,4 @@
-/** Parses the arguments that select the etcd version and the network of a cluster. */
-
+/** Parses etcd versions on the command line. The benchmarks' options load this file at startup. */
 import type { Command } from 'commander';
 import {
   DEFAULT_ETCD_VERSION,
@@ -10,7 +9,6 @@ import {
   SUPPORTED_MINORS,
   TESTED_ETCD_VERSIONS,
 } from '../../model/etcd-version.ts';
-import { type AddressBlock, addressBlockOf } from '../local/cluster-paths-and-addresses.ts';
 
 /**
  * Parses arguments such as `3.6.16`, `v3.5.35` and `all` into a list of unique versions, in argument order. Returns the
@@ -46,19 +44,3 @@ export function etcdVersionOf(text: string, command: Command): EtcdVersion {
 }
 
 const FULL_VERSION = `a full version (${SUPPORTED_MINORS.map((minor) => `3.${minor}.x`).join(', ')}), such as ${DEFAULT_ETCD_VERSION}`;
-
-/** Returns the address block in `--network`, if the option is set. Exits with a usage error if the value is invalid. */
-export function networkOf(
-  { network }: { readonly network?: string },
-  command: Command,
-): { readonly block?: AddressBlock } {
-  if (network === undefined) {
-    return {};
-  }
-  const block = addressBlockOf(network);
-  return block === undefined
-    ? command.error(
-        `--network "${network}" is not a valid prefix; specify the first four groups of a unique local IPv6 address, such as fd71:7:7:7.`,
-      )
-    : { block };
-}
