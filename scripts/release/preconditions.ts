@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { runTool } from './run-tool.ts';
+import { runCommand } from '../run-command.ts';
 import { checkReleaseVersion } from './version.ts';
 
 export type ReleaseRequest = {
@@ -24,19 +24,19 @@ const TOOLS: readonly { readonly name: string; readonly versionPattern: RegExp; 
   ];
 
 /** Returns why the release cannot be built and what to do, or undefined if all preconditions are met. */
-export async function checkReleasePreconditions({
+export function checkReleasePreconditions({
   version,
   repository = '',
   folder,
   root,
-}: ReleaseRequest): Promise<string | undefined> {
+}: ReleaseRequest): string | undefined {
   return (
     checkReleaseVersion(version) ??
     checkRepository(repository) ??
     checkOutputDirectory(folder) ??
-    (await checkTools(root)) ??
+    checkTools(root) ??
     checkPlatform() ??
-    (await checkUncommittedChanges(root))
+    checkUncommittedChanges(root)
   );
 }
 
@@ -63,10 +63,10 @@ function checkPlatform(): string | undefined {
     : `Releases must be built on Linux x64, but this machine is ${machine}. Use a Linux x64 machine or virtual machine.`;
 }
 
-async function checkTools(root: string): Promise<string | undefined> {
+function checkTools(root: string): string | undefined {
   for (const { name, versionPattern, remedy } of TOOLS) {
-    const output = await runTool(name, ['--version'], root).catch(() => '');
-    if (!versionPattern.test(output)) {
+    const { code, stdout } = runCommand([name, '--version'], { cwd: root });
+    if (code !== 0 || !versionPattern.test(stdout)) {
       return `A release needs ${name}, which is missing or is an unsupported version: ${remedy}.`;
     }
   }
@@ -74,9 +74,9 @@ async function checkTools(root: string): Promise<string | undefined> {
 }
 
 /** Returns a message if `root` is not a git repository or has uncommitted changes. */
-export async function checkUncommittedChanges(root: string): Promise<string | undefined> {
-  const status = await runTool('git', ['status', '--porcelain'], root).catch(() => undefined);
-  if (status === undefined) {
+export function checkUncommittedChanges(root: string): string | undefined {
+  const { code, stdout: status } = runCommand(['git', 'status', '--porcelain'], { cwd: root });
+  if (code !== 0) {
     return `A release is built from a commit, but ${root} is not a git repository. Run this command in a clone.`;
   }
   const [first, ...others] = status.split('\n').filter((line) => line !== '');

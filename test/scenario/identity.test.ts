@@ -6,10 +6,10 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { splitLines } from '../../src/playground/local/agent-log.ts';
 import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { agentCommand } from '../../src/playground/local/container-command-lines.ts';
-import { makeGate } from '../../src/playground/local/create-etcd-config-pipe.ts';
-import { splitLines } from '../../src/playground/local/line-splitter.ts';
+import { makeGate } from '../../src/playground/local/pod-runner.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { startCluster, temporaryFolder } from './support/cluster-fixture.ts';
@@ -86,7 +86,11 @@ test('F13: after the loss of two of three volumes, nothing changes, the survivor
     .prefix('w/')
     .serializable(true)
     .strings();
-  assert.deepEqual(new Map(Object.entries(kept)), new Map(writer.acknowledged));
+  const { keyOf, textOf } = writer.keys;
+  assert.deepEqual(
+    Object.entries(kept),
+    [...writer.acknowledged].map((number) => [keyOf(number), textOf(number)]),
+  );
 });
 
 test('F14: after the loss of every volume, no member starts an empty cluster, and all agents report PeersUnreachable', async (t) => {

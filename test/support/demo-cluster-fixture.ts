@@ -6,9 +6,9 @@ import type { EtcdStatus } from '../../src/model/local-etcd-state.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { clientUrlOf, memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
 import { Writer } from '../../src/playground/demo/continuous-write-client.ts';
-import type { KeyValueApi } from '../../src/playground/demo/key-value-api.ts';
+import type { KeyValueApi } from '../../src/playground/demo/etcd3-key-value-api.ts';
 import { MemberWatch } from '../../src/playground/demo/track-member-states.ts';
-import { WriteLedger } from '../../src/playground/demo/track-write-acknowledgments.ts';
+import { WriteLedger } from '../../src/playground/demo/write-ledger.ts';
 import { addressBlockOf, namesOf, pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { LocalCluster } from '../../src/playground/local/local-cluster.ts';
 import { anAgentStatus } from './agent-status-fixture.ts';
@@ -75,7 +75,6 @@ export function aDemoCluster(size: number, hooks: Hooks = {}): DemoCluster {
     formWithout: never,
     deleteStatefulSet: never,
     snapshot: never,
-    statuses: never,
     agentStatus: never,
     setEtcdVersion: never,
     setApiFault: never,

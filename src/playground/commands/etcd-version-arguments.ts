@@ -1,3 +1,5 @@
+/** Parses etcd versions on the command line. The benchmarks' options load this file at startup. */
+import type { Command } from 'commander';
 import {
   DEFAULT_ETCD_VERSION,
   type EtcdVersion,
@@ -18,9 +20,9 @@ export function etcdVersionsOf(
   const requested = args.length === 0 ? [DEFAULT_ETCD_VERSION] : args;
   const versions = new Map<string, EtcdVersion>();
   for (const text of requested.flatMap((arg) => (arg === 'all' ? TESTED_ETCD_VERSIONS : [arg]))) {
-    const version = parseEtcdVersion(text);
-    if (version === undefined || !isSupported(version)) {
-      return { invalid: `"${text}" is not a supported etcd version; specify ${describeSupported()}.` };
+    const version = parseEtcdVersionArgument(text);
+    if ('invalid' in version) {
+      return { invalid: `"${text}" is not a supported etcd version; specify ${FULL_VERSION}, or "all".` };
     }
     versions.set(formatEtcdVersion(version), version);
   }
@@ -35,8 +37,10 @@ export function parseEtcdVersionArgument(text: string): EtcdVersion | { readonly
     : version;
 }
 
-function describeSupported(): string {
-  return `${FULL_VERSION}, or "all"`;
+/** Parses the value of `--etcd`. Exits with a usage error if the value is invalid. */
+export function etcdVersionOf(text: string, command: Command): EtcdVersion {
+  const version = parseEtcdVersionArgument(text);
+  return 'invalid' in version ? command.error(`--etcd ${version.invalid}`) : version;
 }
 
 const FULL_VERSION = `a full version (${SUPPORTED_MINORS.map((minor) => `3.${minor}.x`).join(', ')}), such as ${DEFAULT_ETCD_VERSION}`;

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
-import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { type AddressBlock, addressBlockOf } from '../local/cluster-paths-and-addresses.ts';
+import type { AddressBlock } from '../local/cluster-paths-and-addresses.ts';
+import { addressBlockOf } from '../local/cluster-paths-and-addresses.ts';
 
 /** Returns the address block in `--network`, if the option is set. Exits with a usage error if the value is invalid. */
 export function networkOf(
@@ -14,7 +14,6 @@ export function networkOf(
   return block === undefined
     ? command.error(
         `--network "${network}" is not a valid prefix; specify the first four groups of a unique local IPv6 address, such as fd71:7:7:7.`,
-        { exitCode: EXIT.usage },
       )
     : { block };
 }

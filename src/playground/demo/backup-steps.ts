@@ -2,22 +2,32 @@
  * The demo steps that replace the cluster's data: back up, delete keys and restore; or lose quorum and recover from the
  * surviving member.
  */
+
 import { unlessAborted } from '../../runtime/abort-signals.ts';
 import type { SupervisedCluster } from '../local/local-cluster.ts';
-import type { RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
+import type { BuiltRevision, RestoreDataDeps, RestoreDataTarget } from '../local/restore-local-cluster.ts';
 import type { Writer } from './continuous-write-client.ts';
-import type { DemoBackup } from './demo-backup.ts';
-import type { BackupStep } from './demo-step-types.ts';
-import type { KeyHistoryApi } from './etcd3-key-history-api.ts';
-import type { KeyValueApi } from './key-value-api.ts';
-import { killEtcds } from './kill-etcds.ts';
-import { roleOf } from './member-role.ts';
-import { endpointsOf, membersOf } from './member-states.ts';
-import type { NumberRanges } from './number-ranges.ts';
-import { KEY_END, KEY_PREFIX, keyOf, writeNumberOfKey } from './test-key-format.ts';
+import type { BackupStep } from './demo-steps.ts';
+import type { KeyHistoryApi, KeyValueApi } from './etcd3-key-value-api.ts';
+import { endpointsOf, membersOf, roleOf } from './member-states.ts';
+import { killEtcds } from './run-step.ts';
 import type { MemberWatch } from './track-member-states.ts';
-import type { WriteLedger } from './track-write-acknowledgments.ts';
 import { readBack } from './verify-acknowledged-writes.ts';
+import { DEMO_KEYS, type WriteLedger } from './write-ledger.ts';
+
+/** A running continuous backup of the demo cluster: a snapshot, and an archive of every later change. */
+export type DemoBackup = {
+  /** Resolves to the snapshot's revision when the snapshot is stored and archiving has begun. Rejects on failure. */
+  readonly begun: Promise<bigint>;
+  /** Waits until `revision` is archived, and then builds a data directory with the state at that revision. */
+  readonly dataAt: (
+    revision: bigint,
+    target: RestoreDataTarget,
+    signal: AbortSignal,
+  ) => Promise<BuiltRevision>;
+  /** Stops the backup. It is safe to call twice. */
+  readonly stop: () => Promise<void>;
+};
 
 export type BackupStepsDeps = {
   readonly cluster: Pick<
@@ -84,7 +94,7 @@ export class BackupSteps {
   async #deleteKeys(signal: AbortSignal): Promise<string> {
     const { ledger, history } = this.#deps;
     const last = ledger.acknowledged.largest;
-    const range = [KEY_PREFIX, keyOf(last + 1)] as const;
+    const range = [DEMO_KEYS.prefix, DEMO_KEYS.keyOf(last + 1)] as const;
     const { deleted, revision } = await history.deleteKeys(this.#endpoint(), range, signal);
     ledger.discarded.recordDeleted(last, revision);
     this.#beforeDeletion = revision - 1n;
@@ -97,16 +107,22 @@ export class BackupSteps {
     waitUntilHealthy: WaitUntilHealthy,
     signal: AbortSignal,
   ): Promise<string> {
-    const { api, watch } = this.#deps;
+    const { api, watch, ledger } = this.#deps;
     const backup = this.#backup;
     const revision = requested ?? this.#beforeDeletion;
     if (backup === undefined || revision === undefined) {
       throw new Error('there is no backup to restore; add a backup step before this step');
     }
     const last = await this.#lastWriteAt(revision, await backup.begun, signal);
-    const { before, after } = await this.#replaceData({ backup, revision, last }, waitUntilHealthy, signal);
-    this.#backup = undefined;
-    this.#beforeDeletion = undefined;
+    let before = ledger.expected();
+    let after = before;
+    const build = (target: RestoreDataTarget) => backup.dataAt(revision, target, signal);
+    // The client keeps writing until the members stop, so the expected writes are known only then.
+    await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
+      before = ledger.expected();
+      ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
+      after = ledger.expected();
+    });
     const read = await readBack(api, endpointsOf(watch.states), after, signal);
     if (read.kind === 'unreadable' || read.lost > 0) {
       const why = read.kind === 'unreadable' ? read.why : `${read.lost} of ${after.total} keys are missing`;
@@ -122,7 +138,7 @@ export class BackupSteps {
    */
   async #lastWriteAt(revision: bigint, first: bigint, signal: AbortSignal): Promise<number> {
     const { history } = this.#deps;
-    const range = [KEY_PREFIX, KEY_END] as const;
+    const range = [DEMO_KEYS.prefix, DEMO_KEYS.end] as const;
     const { newest } = await history.lastKeyAt(this.#endpoint(), range, 0n, signal);
     if (revision < first || revision > newest) {
       throw new Error(
@@ -130,31 +146,7 @@ export class BackupSteps {
       );
     }
     const { key } = await history.lastKeyAt(this.#endpoint(), range, revision, signal);
-    return key === undefined ? 0 : writeNumberOfKey(key);
-  }
-
-  /**
-   * Restores the data, and returns the writes that are expected to exist before and after the restore. The client keeps
-   * writing until the members stop.
-   */
-  async #replaceData(
-    {
-      backup,
-      revision,
-      last,
-    }: { readonly backup: DemoBackup; readonly revision: bigint; readonly last: number },
-    waitUntilHealthy: WaitUntilHealthy,
-    signal: AbortSignal,
-  ): Promise<{ readonly before: NumberRanges; readonly after: NumberRanges }> {
-    const { ledger } = this.#deps;
-    let expected = { before: ledger.expected(), after: ledger.expected() };
-    const build = (target: RestoreDataTarget) => backup.dataAt(revision, target, signal);
-    await this.#restartWithNewData('Replace', build, waitUntilHealthy, signal, () => {
-      const before = ledger.expected();
-      ledger.discarded.recordRestored(revision, last, ledger.acknowledged.largest);
-      expected = { before, after: ledger.expected() };
-    });
-    return expected;
+    return key === undefined ? 0 : (DEMO_KEYS.numberOf(key) ?? Number.NaN);
   }
 
   /** Stops the members, replaces their data and starts them again. `beforeStart` runs while all members are stopped. */
@@ -178,6 +170,8 @@ export class BackupSteps {
       cluster.scale(size);
       throw error;
     }
+    this.#backup = undefined;
+    this.#beforeDeletion = undefined;
   }
 
   /** Wipes all followers and recovers from the leader. The leader has every acknowledged write, so none may be lost. */
@@ -194,8 +188,6 @@ export class BackupSteps {
       revision: await recover(cluster.template.paths.dataOf(survivor), target, signal),
     });
     await this.#restartWithNewData('Survivor', build, waitUntilHealthy, signal);
-    this.#backup = undefined;
-    this.#beforeDeletion = undefined;
     return `wiped ${lost.length} of ${members.length} volumes, and recovered the cluster with all data of member ${leader.ordinal}`;
   }
 
@@ -207,7 +199,10 @@ export class BackupSteps {
       signal.throwIfAborted();
       // Their data will be quarantined, so kill them. Skip Pods that are not being deleted yet, because the kubelet
       // would restart their etcd.
-      killEtcds(cluster, terminatingOrdinals(watch));
+      const terminating = membersOf(watch.states).flatMap(({ ordinal, isDeleting }) =>
+        isDeleting ? [ordinal] : [],
+      );
+      killEtcds(cluster, terminating);
       await watch.changed(signal);
     }
     // After this, the ledger has every write that the old cluster acknowledged.
@@ -221,8 +216,4 @@ export class BackupSteps {
     }
     return endpoint;
   }
-}
-
-function terminatingOrdinals({ states: board }: MemberWatch): readonly number[] {
-  return membersOf(board).flatMap(({ ordinal, isDeleting }) => (isDeleting ? [ordinal] : []));
 }

@@ -1,13 +1,16 @@
 /** The supervisor's control server: HTTP on a Unix socket in the state directory, accessible only to its owner. */
+
 import { chmodSync, rmSync } from 'node:fs';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import * as v from 'valibot';
+import { assertNever } from '../../model/assert-never.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { createBoundedServer, type HttpServerTimeouts } from '../../runtime/http-server-with-limits.ts';
+import type { ClusterActions } from './cluster-actions.ts';
+import type { ClusterSnapshot } from './cluster-snapshot.ts';
 import { CONTROL_REQUEST_BYTES_MAX, type ControlRequest, controlRequestSchema } from './control-protocol.ts';
-import { listenOn } from './listen-on.ts';
-import { type LocalClusterCode, LocalClusterError } from './local-cluster-error.ts';
-import { readBody } from './read-body.ts';
+import { LocalClusterError } from './local-cluster-error.ts';
+import { listenOn, readBody, sendJson } from './server-sockets.ts';
 
 type ControlServer = {
   /** Stops accepting commands. Commands in progress still get their responses. */
@@ -57,26 +60,52 @@ async function serve(
 ): Promise<void> {
   const body = await readBody(request, CONTROL_REQUEST_BYTES_MAX);
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), controlRequestSchema), body);
+  response.shouldKeepAlive = false;
   if (!parsed.success) {
-    send(response, 400, errorBody('CONTROL_FAILED', `invalid command: ${v.summarize(parsed.issues)}`));
+    sendJson(response, 400, {
+      code: 'CONTROL_FAILED',
+      message: `invalid command: ${v.summarize(parsed.issues)}`,
+    });
     return;
   }
   try {
-    send(response, 200, await handle(parsed.output));
+    sendJson(response, 200, await handle(parsed.output));
   } catch (error) {
-    const json =
-      error instanceof LocalClusterError
-        ? errorBody(error.code, error.message)
-        : errorBody('CONTROL_FAILED', errorText(error));
-    send(response, 409, json);
+    const { code, message } =
+      error instanceof LocalClusterError ? error : { code: 'CONTROL_FAILED', message: errorText(error) };
+    sendJson(response, 409, { code, message });
   }
 }
 
-function errorBody(code: LocalClusterCode, message: string): unknown {
-  return { code, message };
-}
+/** The operations that are available to commands. */
+type ControlTarget = Pick<ClusterActions, 'resize' | 'killContainer' | 'wipeVolume' | 'formWithout'> & {
+  readonly snapshot: () => Promise<ClusterSnapshot>;
+  readonly stop: () => Promise<void>;
+};
 
-function send(response: ServerResponse, code: number, json: unknown): void {
-  response.writeHead(code, { 'content-type': 'application/json', connection: 'close' });
-  response.end(`${JSON.stringify(json)}\n`);
+/** Executes one command on `cluster`, and resolves to the response when the command is done. */
+export async function handleControlRequest(
+  cluster: ControlTarget,
+  request: ControlRequest,
+): Promise<unknown> {
+  switch (request.command) {
+    case 'status':
+      return cluster.snapshot();
+    case 'scale':
+      cluster.resize(request.replicas);
+      return {};
+    case 'kill':
+      return { pid: cluster.killContainer(request.ordinal, request.container, request.signal) };
+    case 'wipe':
+      await cluster.wipeVolume(request.ordinal);
+      return {};
+    case 'form':
+      cluster.formWithout(request.without);
+      return {};
+    case 'down':
+      await cluster.stop();
+      return {};
+    default:
+      return assertNever(request);
+  }
 }

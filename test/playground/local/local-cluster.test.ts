@@ -15,10 +15,14 @@ import {
   podAddressOf,
   serviceAddressOf,
 } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
-import { listenOn } from '../../../src/playground/local/listen-on.ts';
 import { type LocalCluster, startLocalCluster } from '../../../src/playground/local/local-cluster.ts';
-import { findOrphans, killOrphans } from '../../../src/playground/local/orphaned-processes.ts';
-import { identityOf, isAlive } from '../../../src/playground/local/process-identity.ts';
+import { listenOn } from '../../../src/playground/local/server-sockets.ts';
+import {
+  findOrphans,
+  identityOf,
+  isAlive,
+  killOrphans,
+} from '../../../src/playground/local/supervisor-processes.ts';
 import {
   aLocalCluster,
   FAKE_AGENT,
@@ -138,7 +142,7 @@ describe('watching a cluster', () => {
   it('queries all agents at once, or long-polls one agent', async (t) => {
     const { cluster, journal } = await aLocalCluster(t, { size: 2 });
     await journal.until(() => [0, 1].every((ordinal) => hasLoggedMessage(journal, ordinal, 'gate answered')));
-    const statuses = await cluster.statuses(t.signal);
+    const statuses = (await cluster.snapshot()).members;
     assert.deepEqual(
       statuses.map(({ ordinal, word }) => [ordinal, word.kind]),
       [
