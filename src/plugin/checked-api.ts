@@ -35,6 +35,8 @@ export function checkedApi(access: Access, signal: AbortSignal) {
         type,
         access.api.create(type, { apiVersion: type.apiVersion, kind: type.kind, ...object }, signal),
       ),
+    dryRunCreate: (type: ResourceType, object: KubeObject) =>
+      resultOf('create', type, access.api.dryRunCreate(type, object, signal)),
     update: (type: ResourceType, object: KubeObject) =>
       resultOf('update', type, access.api.update(type, object, signal)),
     apply: (type: ResourceType, object: KubeObject) =>

@@ -24,13 +24,7 @@ export async function explainFailure(
       `no usable response from the API server ${server} (${failure.why}). Check the connection with \`kubectl version\`.`,
     );
   }
-  if (failure.kind !== 'refused') {
-    return new CtlError(
-      'REQUEST_REFUSED',
-      `the API server rejected the request to ${verb} ${type.plural}: ${failureText(failure)}.`,
-    );
-  }
-  switch (failure.status) {
+  switch (failure.kind === 'refused' ? failure.status : undefined) {
     case 401:
       return new CtlError(
         'ACCESS_DENIED',

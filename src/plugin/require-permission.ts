@@ -1,4 +1,5 @@
-import { type AccessReviewRequest, checkAccess } from '../adapters/kube/access-review.ts';
+import { checkAccess } from '../adapters/kube/access-review.ts';
+import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import type { Access } from './connect-to-kubernetes.ts';
 import { CtlError } from './plugin-error.ts';
 
@@ -10,14 +11,16 @@ import { CtlError } from './plugin-error.ts';
  */
 export async function requirePermission(
   { transport, namespace }: Pick<Access, 'transport' | 'namespace'>,
-  request: Omit<AccessReviewRequest, 'namespace'>,
+  verb: 'create' | 'patch',
+  { apiVersion, plural: resource }: Pick<ResourceType, 'apiVersion' | 'plural'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const review = await checkAccess(transport, { ...request, namespace }, signal);
+  const group = apiVersion.replace(/\/?[^/]+$/, '');
+  const review = await checkAccess(transport, { verb, group, resource, namespace }, signal);
   if (review.kind === 'done' && !review.value) {
     throw new CtlError(
       'ACCESS_DENIED',
-      `you do not have permission to ${request.verb} ${request.resource} in namespace ${namespace}. Ask for the edit role in that namespace.`,
+      `you do not have permission to ${verb} ${resource} in namespace ${namespace}. Ask for the edit role in that namespace.`,
     );
   }
 }

@@ -1,4 +1,5 @@
 /** Implements `kubectl etcd backup`. */
+
 import type { Command } from 'commander';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -6,8 +7,8 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
+import { checkedApi } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import { buildManualBackup, chooseBackup } from '../operations/plan-manual-backup.ts';
@@ -25,11 +26,7 @@ export type BackupArguments = {
 export function runBackup(name: string, options: BackupArguments, command: Command): Promise<number> {
   return withAccess(command, async (access, signal) => {
     await findClusterByName(access, name, signal);
-    await requirePermission(
-      access,
-      { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdbackups' },
-      signal,
-    );
+    await requirePermission(access, 'create', ETCD_BACKUP, signal);
     const created = await createBackup(access, name, options.like, signal);
     const backup = options.wait
       ? await showProgressIfSlow(`Backing up ${name} as ${created}`, () =>
@@ -55,11 +52,7 @@ async function createBackup(
     ', so the backup store is unknown. Name an existing EtcdBackup with --like, or create one (see `kubectl explain etcdbackup.spec`).',
   );
   const object = buildManualBackup(cluster, access.namespace, template, Date.now());
-  const created = await access.api.create(ETCD_BACKUP, { ...object }, signal);
-  if (created.kind !== 'done') {
-    throw await explainFailure(access, { verb: 'create', type: ETCD_BACKUP }, created, signal);
-  }
-  return created.value.metadata.name;
+  return (await checkedApi(access, signal).create(ETCD_BACKUP, { ...object })).metadata.name;
 }
 
 function waitForBackup(access: Access, name: string, signal: AbortSignal): Promise<CachedBackup> {

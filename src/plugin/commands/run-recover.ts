@@ -5,8 +5,8 @@ import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../api/types/etcd-cluster.ts';
 import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { checkedApi } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { explainFailure } from '../explain-failure.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
 import { resolveMemberName } from '../inspect/resolve-member-name.ts';
@@ -32,11 +32,7 @@ export function runRecover(name: string, options: RecoverArguments, command: Com
       process.stderr.write(`${plan.why}\n`);
       return EXIT.failure;
     }
-    await requirePermission(
-      access,
-      { verb: 'patch', group: 'etcd.etcd.io', resource: 'etcdclusters' },
-      signal,
-    );
+    await requirePermission(access, 'patch', ETCD_CLUSTER, signal);
     process.stderr.write(`${name} has lost quorum. ${plan.seen}\n${plan.loss}\n`);
     if (!options.yes) {
       const isCopy = inspected.cluster.status?.quorumLoss?.cause === 'DataCopied';
@@ -81,8 +77,5 @@ async function requestRecovery(
   const { name, namespace = access.namespace, uid = '' } = cluster.metadata;
   const { apiVersion, kind } = cluster;
   const object = { apiVersion, kind, metadata: { name, namespace, uid }, spec: { recovery } };
-  const done = await access.api.apply(ETCD_CLUSTER, object, signal);
-  if (done.kind !== 'done') {
-    throw await explainFailure(access, { verb: 'patch', type: ETCD_CLUSTER }, done, signal);
-  }
+  await checkedApi(access, signal).apply(ETCD_CLUSTER, object);
 }

@@ -11,10 +11,12 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { parseYaml, printResult } from '../../runtime/terminal/print-result.ts';
+import { checkedApi } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { explainFailure } from '../explain-failure.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName, findClusters } from '../inspect/find-clusters.ts';
+import { POD_EXEC } from '../kubectl.ts';
 import type { FromStoreOptions } from '../operations/plan-restore-from-store.ts';
 import { chooseSource } from '../operations/resolve-backup-option.ts';
 import type { RestoreOrigin } from '../operations/restore-plan.ts';
@@ -42,8 +44,6 @@ export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'te
   readonly output: OutputFormat;
 };
 
-const CREATE_REQUEST = { verb: 'create', type: ETCD_RESTORE } as const;
-
 export function runRestore(name: string, options: RestoreArguments, command: Command): Promise<number> {
   if (options.template !== undefined && !options.new) {
     command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
@@ -55,17 +55,10 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
       options,
     );
     if (options.fromFile !== undefined) {
-      await requirePermission(access, { verb: 'create', group: '', resource: 'pods/exec' }, signal);
+      await requirePermission(access, 'create', POD_EXEC, signal);
     }
-    await requirePermission(
-      access,
-      { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' },
-      signal,
-    );
-    const dryRun = await access.api.dryRunCreate(ETCD_RESTORE, { ...manifest }, signal);
-    if (dryRun.kind !== 'done') {
-      throw await explainFailure(access, CREATE_REQUEST, dryRun, signal);
-    }
+    await requirePermission(access, 'create', ETCD_RESTORE, signal);
+    await checkedApi(access, signal).dryRunCreate(ETCD_RESTORE, { ...manifest });
     if (options.dryRun) {
       printPlan({ manifest, effects, secret }, options.output);
       return EXIT.ok;
@@ -104,16 +97,13 @@ async function startRestore(
   kubectl: string,
   signal: AbortSignal,
 ): Promise<number> {
-  const created = await access.api.create(ETCD_RESTORE, { ...manifest }, signal);
-  if (created.kind !== 'done') {
-    throw await explainFailure(access, CREATE_REQUEST, created, signal);
-  }
+  const created = await checkedApi(access, signal).create(ETCD_RESTORE, { ...manifest });
   const restore = manifest.metadata.name;
   process.stderr.write(
     `Created EtcdRestore ${restore}. To cancel it: ${kubectl} delete etcdrestore ${restore}\n`,
   );
   if (options.output !== 'text') {
-    printResult(options.output, created.value, '');
+    printResult(options.output, created, '');
   }
   if (options.fromFile !== undefined) {
     await uploadSnapshot(access, restore, options.fromFile, signal);

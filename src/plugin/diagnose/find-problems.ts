@@ -29,7 +29,7 @@ export function findClusterProblems(observation: Observation, member?: string): 
     // If a Pod is waiting for its PVC, the PVC's Event is more specific.
     ...findStuckPods(observation).filter((each) => claims.every((claim) => claim.member !== each.member)),
     ...findMissingPods(observation),
-    ...findBlockedAgents(observation),
+    ...findAgentReports(observation, needsManualIntervention),
   ];
   if (observation.release !== undefined) {
     return findReleaseProblems(observation, [...memberProblems, ...findWarnings(observation)], member);
@@ -201,10 +201,13 @@ function findHungMembers({ cluster }: Observation): readonly ClusterProblem[] {
   return isLost && hanging.length > 0 ? [{ reason: 'EtcdHangs', message }] : [];
 }
 
-/** Returns the members whose agents need manual intervention, according to the cluster's status. */
-function findBlockedAgents({ cluster, release }: Observation): readonly ClusterProblem[] {
+/** Returns the members whose agents report a matching reason, according to the cluster's status. */
+function findAgentReports(
+  { cluster, release }: Observation,
+  isMatch: (reason: string) => boolean,
+): readonly ClusterProblem[] {
   return (cluster.status?.members ?? []).flatMap(({ name: member, reason = '', message = '' }) =>
-    needsManualIntervention(reason)
+    isMatch(reason)
       ? [{ reason: asExternalReason(reason), member, message: adviserOf(release)(message, reason) }]
       : [],
   );
@@ -241,15 +244,11 @@ function conditions(
 }
 
 /** Returns issues that do not affect availability yet, but need action. */
-function findWarnings({ cluster, backups, release }: Observation): readonly ClusterProblem[] {
-  const { members = [], conditions: all = [] } = cluster.status ?? {};
+function findWarnings(observation: Observation): readonly ClusterProblem[] {
+  const { cluster, backups } = observation;
   return [
-    ...members.flatMap(({ name: member, reason = '', message = '' }) =>
-      isAgentWarningReason(reason)
-        ? [{ reason: asExternalReason(reason), member, message: adviserOf(release)(message, reason) }]
-        : [],
-    ),
-    ...all.flatMap(({ type, status, reason, message }) =>
+    ...findAgentReports(observation, isAgentWarningReason),
+    ...(cluster.status?.conditions ?? []).flatMap(({ type, status, reason, message }) =>
       // A schedule that can be read reports its problem itself.
       (type === 'BackupReady' &&
         status === 'False' &&

@@ -1,9 +1,8 @@
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
+import { checkedApi } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { explainFailure } from '../explain-failure.ts';
 import { CtlError } from '../plugin-error.ts';
 import { listAll } from './list-all.ts';
 import type { InspectedCluster } from './observed-cluster-state.ts';
@@ -21,7 +20,7 @@ export async function findClusters(
   signal: AbortSignal,
 ): Promise<readonly InspectedCluster[]> {
   const [clusters, pods] = await Promise.all([
-    listClusters(access, namespace, signal),
+    checkedApi(access, signal).list(ETCD_CLUSTER, { namespace }),
     listAll(access.api, POD, { namespace, labelSelector: CLUSTER_LABEL }, signal),
   ]);
   return clusters.map((each) => readInspectedCluster(each, pods.kind === 'done' ? pods.value : undefined));
@@ -38,13 +37,10 @@ export async function findClusterByName(
   signal: AbortSignal,
 ): Promise<InspectedCluster> {
   const clusters = await findClusters(access, access.namespace, signal);
-  const found = clusters.find(({ cluster }) => cluster.metadata.name === name);
+  const names = clusters.map(({ cluster }) => cluster.metadata.name);
+  const found = clusters[names.indexOf(name)];
   if (found === undefined) {
-    throw clusterNotFoundError(
-      access,
-      name,
-      clusters.map(({ cluster }) => cluster.metadata.name),
-    );
+    throw clusterNotFoundError(access, name, names);
   }
   return found;
 }
@@ -69,15 +65,3 @@ export function clusterNotFoundError(
 
 /** The number of names that fit on one line. */
 const NAMES_MAX = 8;
-
-async function listClusters(
-  access: Access,
-  namespace: string | undefined,
-  signal: AbortSignal,
-): Promise<readonly LiveObject[]> {
-  const listed = await listAll(access.api, ETCD_CLUSTER, { namespace }, signal);
-  if (listed.kind !== 'done') {
-    throw await explainFailure(access, { verb: 'list', type: ETCD_CLUSTER }, listed, signal);
-  }
-  return listed.value;
-}

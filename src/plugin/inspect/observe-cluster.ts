@@ -8,7 +8,6 @@ import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
-import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { CLAIM, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { claimNameOf, everyPodNameOf } from '../../resources/object-names.ts';
@@ -23,6 +22,7 @@ import { listAll } from './list-all.ts';
 import type { InspectedCluster, Observation, TimelineEntry } from './observed-cluster-state.ts';
 import { readDecisions } from './parse-agent-log-decisions.ts';
 import { probeMembers } from './probe-members.ts';
+import { partsOf } from './read-pods.ts';
 
 /** An agent logs little except changes of its decision. */
 const LOG_LINES = 200;
@@ -62,14 +62,14 @@ export async function observeCluster(
     decisionsOf(access, inspected, unseen, signal),
     release ? {} : probeMembers(access, inspected.pods ?? [], signal),
   ]);
-  const parts = { cluster: name, claims: pvcNamePrefix(name), etcdContainer: ETCD_CONTAINER };
+
   const subjects = subjectsOf(name, [...own.backups, ...own.restores, ...(release?.jobs ?? [])]);
   return {
     ...inspected,
     ...own,
     atMs: Date.now(),
     replicas: set.kind === 'done' ? readStatefulSet(set.value)?.replicas : undefined,
-    claims: claims.flatMap((claim) => readClaim(claim, parts) ?? []),
+    claims: claims.flatMap((claim) => readClaim(claim, partsOf(name)) ?? []),
     recentEvents: [...decisions, ...events.flatMap((event) => timelineEntryOf(event, subjects))].toSorted(
       (a, b) => a.atMs - b.atMs,
     ),
@@ -100,10 +100,6 @@ async function decisionsOf(
     }),
   );
   return logs.flat();
-}
-
-function pvcNamePrefix(name: string): string {
-  return claimNameOf(name, 0).replace(/-0$/, '');
 }
 
 /** Returns the names of all objects whose Events concern this cluster. */

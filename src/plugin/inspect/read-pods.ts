@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
-import { claimNameOf } from '../../resources/object-names.ts';
+import { DATA_VOLUME } from '../../resources/object-names.ts';
 import { readPod } from '../../resources/read/parse-kubernetes-objects.ts';
 import { maybe } from '../../resources/read/why-pod-is-not-running.ts';
 import type { ContainerFailure, InspectedPod } from './observed-cluster-state.ts';
@@ -27,10 +27,9 @@ const historySchema = v.object({
 
 /** Returns the member Pods of `cluster` among `objects`, sorted by ordinal. */
 export function readPods(cluster: string, objects: readonly LiveObject[]): readonly InspectedPod[] {
-  const claims = claimNameOf(cluster, 0).replace(/-0$/, '');
   return objects
     .flatMap((object) => {
-      const pod = readPod(object, { cluster, claims, etcdContainer: ETCD_CONTAINER });
+      const pod = readPod(object, partsOf(cluster));
       return pod === undefined ? [] : { ...pod, ...historyOf(object) };
     })
     .toSorted((a, b) => a.ordinal - b.ordinal);
@@ -66,4 +65,9 @@ function historyOf(
       ),
     ),
   };
+}
+
+/** Returns the names by which the Pods and PVCs of a cluster are recognized. */
+export function partsOf(cluster: string): Parameters<typeof readPod>[1] {
+  return { cluster, claims: `${DATA_VOLUME}-${cluster}`, etcdContainer: ETCD_CONTAINER };
 }

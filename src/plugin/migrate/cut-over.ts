@@ -103,22 +103,18 @@ export async function abortMigration(
 ): Promise<MigrationStatus> {
   const { name, deletionTimestamp } = cluster.metadata;
   const isTooLate = (now: MigrationStatus): boolean => isCommitted(now) && now.reason !== 'SourceDataLost';
+  const api = checkedApi(access, signal);
+  const released = new Set(cluster.spec.migration?.releasedMembers);
   if (deletionTimestamp !== undefined) {
-    await returnServices(checkedApi(access, signal), cluster);
-  }
-  if (!isTooLate(status) || deletionTimestamp !== undefined) {
-    await setAction(
-      checkedApi(access, signal),
-      cluster,
-      'Abort',
-      new Set(cluster.spec.migration?.releasedMembers),
-    );
-  }
-  if (deletionTimestamp !== undefined) {
+    await returnServices(api, cluster);
+    await setAction(api, cluster, 'Abort', released);
     process.stderr.write(
       `The abort is requested. ${name} is deleted after its members have left the source.\n`,
     );
     return status;
+  }
+  if (!isTooLate(status)) {
+    await setAction(api, cluster, 'Abort', released);
   }
   const end = await follow(access, name, (next) => next.state === 'Aborted' || isTooLate(next), signal);
   if (end.state !== 'Aborted') {
@@ -172,11 +168,7 @@ async function follow(
   };
   try {
     for (; ; await pause(POLL_MS, signal)) {
-      const status = await followObject(
-        access,
-        { type: ETCD_CLUSTER, name, read, isDone: () => true },
-        signal,
-      );
+      const status = await followObject(access, { type: ETCD_CLUSTER, name, read }, signal);
       if (status !== undefined && isDone(status)) {
         return status;
       }

@@ -17,10 +17,9 @@ import {
 import { pause } from '../../runtime/abort-signals.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
-import { runCommand } from '../../runtime/run-external-command.ts';
 import { checkedApi } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { kubectlFlags } from '../operations/etcdctl.ts';
+import { runKubectl } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
 
 type ProbedSource = SourceCheckResult & { readonly reachesPods: PlanCheck };
@@ -144,26 +143,17 @@ async function checkReverse(
       message: `The members of the source must resolve the DNS names of Pods, and reach them on port ${PORTS.peer}. ${later}`,
     };
   }
+  const etcdctl = [
+    'etcdctl',
+    `--endpoints=${url}`,
+    '--dial-timeout=1s',
+    '--command-timeout=1s',
+    'endpoint',
+    'status',
+  ];
   for (const pod of sourcePods) {
     const before = await countConnections();
-    const args = [
-      ...kubectlFlags(access),
-      'exec',
-      pod,
-      '-c',
-      container,
-      '--',
-      'etcdctl',
-      `--endpoints=${url}`,
-      '--dial-timeout=1s',
-      '--command-timeout=1s',
-      'endpoint',
-      'status',
-    ];
-    const run = await runCommand(
-      { file: 'kubectl', args, environment: process.env, timeoutMs: EXEC_MS },
-      signal,
-    );
+    const run = await runKubectl(access, ['exec', pod, '-c', container, '--', ...etcdctl], EXEC_MS, signal);
     if ((await countConnections()) === before) {
       const output = run.kind === 'exited' ? (run.output.trim().split('\n')[0] ?? '') : run.kind;
       return run.kind === 'exited' && /deadline exceeded|refused|unreachable|no route/i.test(run.output)

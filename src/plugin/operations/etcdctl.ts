@@ -1,9 +1,11 @@
 /** Runs etcdctl against a cluster. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { runCommand } from '../../runtime/run-external-command.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
+import { kubectlFlags, kubectlMissingError, POD_EXEC, runKubectl } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
 import { requirePermission } from '../require-permission.ts';
 import { etcdctlArguments, requiresAuthentication } from './etcdctl-arguments.ts';
@@ -29,33 +31,20 @@ export async function openEtcdctl(
   signal: AbortSignal,
 ): Promise<Etcdctl> {
   const pod = choosePod(inspected);
-  const resource = requiresAuthentication(inspected) ? 'pods' : 'pods/exec';
-  await requirePermission(access, { verb: 'create', group: '', resource }, signal);
+  await requirePermission(access, 'create', requiresAuthentication(inspected) ? POD : POD_EXEC, signal);
   const all = servingUrls(inspected);
-  const flags = kubectlFlags(access);
-  const argumentsOf = (args: readonly string[], endpoints = all): readonly string[] => [
-    ...flags,
-    ...etcdctlArguments(inspected, pod, endpoints, args),
-  ];
   return {
     run: async (args, input, callSignal) => {
-      const child = spawn('kubectl', argumentsOf(args), {
-        stdio: [input, 'inherit', 'inherit'],
-        signal: callSignal,
-      });
+      const command = [...kubectlFlags(access), ...etcdctlArguments(inspected, pod, all, args)];
+      const child = spawn('kubectl', command, { stdio: [input, 'inherit', 'inherit'], signal: callSignal });
       const [code] = await once(child, 'exit').catch((error: unknown) => {
         throw callSignal.aborted ? error : kubectlMissingError();
       });
       return typeof code === 'number' ? code : 1;
     },
-    capture: async (args, callSignal, endpoints) => {
-      const command = {
-        file: 'kubectl',
-        args: argumentsOf(args, endpoints),
-        environment: process.env,
-        timeoutMs: COMMAND_MS_MAX,
-      };
-      const result = await runCommand(command, callSignal);
+    capture: async (args, callSignal, endpoints = all) => {
+      const command = etcdctlArguments(inspected, pod, endpoints, args);
+      const result = await runKubectl(access, command, COMMAND_MS_MAX, callSignal);
       if (result.kind === 'not-started') {
         throw kubectlMissingError();
       }
@@ -66,15 +55,6 @@ export async function openEtcdctl(
       return result.output;
     },
   };
-}
-
-/** Returns flags that point kubectl to the same server and namespace, even if its default namespace has changed. */
-export function kubectlFlags({ connectOptions, namespace }: Access): readonly string[] {
-  return [
-    ...(connectOptions.kubeconfig === undefined ? [] : [`--kubeconfig=${connectOptions.kubeconfig}`]),
-    ...(connectOptions.context === undefined ? [] : [`--context=${connectOptions.context}`]),
-    `--namespace=${namespace}`,
-  ];
 }
 
 function choosePod({ cluster, pods = [] }: InspectedCluster): InspectedPod {
@@ -95,11 +75,4 @@ function servingUrls({ cluster, pods = [] }: InspectedCluster): readonly string[
   const rows = (cluster.status?.members ?? []).filter(({ clientURL = '' }) => clientURL !== '');
   const ready = rows.filter(({ name }) => pods.some((pod) => pod.name === name && pod.ready));
   return (ready.length > 0 ? ready : rows).map(({ clientURL = '' }) => clientURL);
-}
-
-export function kubectlMissingError(): CtlError {
-  return new CtlError(
-    'KUBECTL_MISSING',
-    'kubectl is required to run commands in Pods, but was not found on the PATH. Install kubectl.',
-  );
 }

@@ -13,7 +13,8 @@ type Followed<T> = {
   readonly type: ResourceType;
   readonly name: string;
   readonly read: (object: LiveObject) => T;
-  readonly isDone: (value: T) => boolean;
+  /** By default, the first response ends the polling. */
+  readonly isDone?: (value: T) => boolean;
   /** Returns whether to keep polling while the object does not exist. By default, a missing object is an error. */
   readonly awaitsCreation?: () => boolean;
 };
@@ -25,7 +26,7 @@ type Followed<T> = {
  */
 export async function followObject<T>(
   access: Access,
-  { type, name, read, isDone, awaitsCreation }: Followed<T>,
+  { type, name, read, isDone = () => true, awaitsCreation }: Followed<T>,
   signal: AbortSignal,
 ): Promise<T> {
   let respondedMs = performance.now();

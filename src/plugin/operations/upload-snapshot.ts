@@ -19,8 +19,8 @@ import { errorText } from '../../runtime/error-text.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { listAll } from '../inspect/list-all.ts';
+import { kubectlFlags, kubectlMissingError } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
-import { kubectlFlags, kubectlMissingError } from './etcdctl.ts';
 import { followObject } from './poll-object-until-done.ts';
 
 /** A restore Job has as many attempts. */
@@ -59,11 +59,7 @@ export async function uploadSnapshot(
   const failures: string[] = [];
   try {
     while (failures.length < ATTEMPTS_MAX) {
-      const restore = await followObject(
-        access,
-        { type: ETCD_RESTORE, name, read: readRestore, isDone: () => true },
-        signal,
-      );
+      const restore = await followObject(access, { type: ETCD_RESTORE, name, read: readRestore }, signal);
       if (isFinished(restore) || restore.status.state === 'Joining') {
         return;
       }
@@ -112,19 +108,8 @@ async function send(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const { size } = await stat(path);
-  const args = [
-    ...kubectlFlags(access),
-    'exec',
-    '-i',
-    pod,
-    '-c',
-    'restore',
-    '--',
-    IMAGE_NODE,
-    ...JOB_NODE_FLAGS,
-    BACKUP_PROGRAM,
-    'receive',
-  ];
+  const program = [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, 'receive'];
+  const args = [...kubectlFlags(access), 'exec', '-i', pod, '-c', 'restore', '--', ...program];
   const child = spawn('kubectl', args, { signal });
   async function* withProgress(): AsyncGenerator<Buffer> {
     let sent = 0;

@@ -6,11 +6,11 @@ import { IMAGE_NODE } from '../../resources/container-paths.ts';
 import { PORTS } from '../../resources/ports.ts';
 import { isPlain } from '../../resources/tls-mode.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
-import { runCommand } from '../../runtime/run-external-command.ts';
 import { TLS_FILES } from '../../runtime/tls-material.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import type { InspectedPod } from '../inspect/observed-cluster-state.ts';
-import { kubectlFlags, kubectlMissingError } from '../operations/etcdctl.ts';
+import { getFromAgent } from '../inspect/probe-members.ts';
+import { kubectlMissingError, runKubectl } from '../kubectl.ts';
 
 /** `isDenied` is set if the user lacks a permission or kubectl, so that the failure says nothing about the agent. */
 export type AgentAnswer =
@@ -49,19 +49,10 @@ export async function readAgentStatus(
   pod: InspectedPod,
   signal: AbortSignal,
 ): Promise<AgentAnswer> {
-  const status = isPlain(pod.tls) ? await readThroughProxy(access, pod, signal) : undefined;
+  const limits = { timeoutMs: STATUS_MS_MAX, bodyBytesMax: BODY_BYTES_MAX };
+  const response = isPlain(pod.tls) ? await getFromAgent(access, pod, '/status', limits, signal) : undefined;
+  const status = response?.kind === 'answered' ? statusIn(response.body) : undefined;
   return status === undefined ? readInContainer(access, pod, signal) : { status };
-}
-
-async function readThroughProxy(
-  { transport, namespace }: Access,
-  { name }: InspectedPod,
-  signal: AbortSignal,
-): Promise<AgentStatus | undefined> {
-  const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${name}:${PORTS.agent}/proxy/status`;
-  const request = { method: 'GET', path, timeoutMs: STATUS_MS_MAX, bodyBytesMax: BODY_BYTES_MAX } as const;
-  const response = await transport.exchange(request, signal);
-  return response.kind === 'unknown' ? undefined : statusIn(response.body);
 }
 
 async function readInContainer(
@@ -70,11 +61,8 @@ async function readInContainer(
   signal: AbortSignal,
 ): Promise<AgentAnswer> {
   const program = [IMAGE_NODE, '--v8-pool-size=1', '--eval', REQUEST_STATUS, podIP];
-  const args = [...kubectlFlags(access), 'exec', name, `--container=${AGENT_CONTAINER}`, '--', ...program];
-  const result = await runCommand(
-    { file: 'kubectl', args, environment: process.env, timeoutMs: EXEC_MS_MAX },
-    signal,
-  );
+  const args = ['exec', name, `--container=${AGENT_CONTAINER}`, '--', ...program];
+  const result = await runKubectl(access, args, EXEC_MS_MAX, signal);
   if (result.kind === 'not-started') {
     return { why: kubectlMissingError().message, isDenied: true };
   }
