@@ -1,6 +1,7 @@
 import { Command } from 'commander';
+import { lazily } from './define-command.ts';
 
-const HELP = `
+const COMPLETE_HELP = `
 kubectl completes \`kubectl etcd\` automatically if kubectl_complete-etcd is on the PATH.
 To enable completion for kubectl-etcd itself, run:
 
@@ -12,9 +13,6 @@ export function completeCommand(): Command {
   return new Command('complete')
     .description('print a shell completion script for commands and cluster names')
     .argument('[shell...]', 'bash, zsh or fish')
-    .addHelpText('after', HELP)
-    .action(async (words: readonly string[]) => {
-      const { runComplete } = await import('./run-complete.ts');
-      process.exitCode = await runComplete(words);
-    });
+    .addHelpText('after', COMPLETE_HELP)
+    .action(lazily(async () => (await import('./run-complete.ts')).runComplete));
 }

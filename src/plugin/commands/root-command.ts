@@ -1,27 +1,22 @@
-import { Command, Option } from 'commander';
-import { adoptCommand } from './adopt-command.ts';
-import { backupCommand } from './backup-command.ts';
-import { backupsCommand } from './backups-command.ts';
-import { defragCommand } from './defrag-command.ts';
-import { doctorCommand } from './doctor-command.ts';
-import { membersCommand } from './members-command.ts';
-import { migrateCommand } from './migrate-command.ts';
-import { moveLeaderCommand } from './move-leader-command.ts';
-import { recoverCommand } from './recover-command.ts';
-import { restoreCommand } from './restore-command.ts';
-import { shellCommand } from './shell-command.ts';
-import { statusCommand } from './status-command.ts';
-import { supportBundleCommand } from './support-bundle-command.ts';
-import { upgradeCommand } from './upgrade-command.ts';
-import { whyCommand } from './why-command.ts';
+import { Command } from 'commander';
+import { backupCommand, backupsCommand, recoverCommand, restoreCommand } from './backup-commands.ts';
+import {
+  doctorCommand,
+  membersCommand,
+  statusCommand,
+  supportBundleCommand,
+  whyCommand,
+} from './diagnostic-commands.ts';
+import { defragCommand, moveLeaderCommand, shellCommand, upgradeCommand } from './maintenance-commands.ts';
+import { adoptCommand, migrateCommand } from './migration-commands.ts';
 
 /** Builds `kubectl etcd`, also available as `quorate ctl`, which operates clusters on Kubernetes. */
 export function ctlCommand(name: string): Command {
   const ctl = new Command(name)
     .description('inspect, troubleshoot and operate etcd clusters on Kubernetes')
-    .addOption(new Option('-n, --namespace <name>', 'namespace (default: the namespace of the context)'))
-    .addOption(new Option('--context <name>', 'kubeconfig context (default: the current context)'))
-    .addOption(new Option('--kubeconfig <file>', 'kubeconfig file (default: $KUBECONFIG or ~/.kube/config)'))
+    .option('-n, --namespace <name>', 'namespace (default: the namespace of the context)')
+    .option('--context <name>', 'kubeconfig context (default: the current context)')
+    .option('--kubeconfig <file>', 'kubeconfig file (default: $KUBECONFIG or ~/.kube/config)')
     .configureHelp({ showGlobalOptions: true });
   for (const command of commands()) {
     ctl.addCommand(command.copyInheritedSettings(ctl));

@@ -1,14 +1,18 @@
 /** Implements `kubectl etcd adopt`. */
 
 import type { Command } from 'commander';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
 import { ADOPT_ANNOTATION } from '../../api/annotations.ts';
 import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../../resources/claim-template.ts';
+import { CLAIM, VOLUME } from '../../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf } from '../../resources/object-names.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { checkedApi } from '../checked-api.ts';
-import { checkRename, renamePvc } from '../operations/rename-pvc.ts';
-import { confirm } from './confirm.ts';
-import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
+import { type CheckedApi, checkedApi } from '../checked-api.ts';
+import { CtlError } from '../plugin-error.ts';
+import { commandPrefixesOf, confirm, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type AdoptArguments = { readonly pvc: readonly string[]; readonly yes: boolean };
 
@@ -42,4 +46,116 @@ export function runAdopt(name: string, { pvc, yes }: AdoptArguments, command: Co
     );
     return EXIT.ok;
   });
+}
+
+type Rename = { readonly namespace: string; readonly from: string; readonly to: string };
+
+const RENAMED_FROM_ANNOTATION = 'etcd.etcd.io/renamed-from';
+const RECLAIM_POLICY_ANNOTATION = 'etcd.etcd.io/reclaim-policy';
+const POLL_MS = 250;
+/** Kubernetes binds volumes at least every 15 s. */
+const WAIT_MS_MAX = 120_000;
+
+/** @throws CtlError if the rename cannot succeed, or if the data is in use */
+async function checkRename(api: CheckedApi, { namespace, from, to }: Rename): Promise<void> {
+  const [old, target] = await Promise.all([from, to].map((name) => api.find(CLAIM, { namespace, name })));
+  if (target !== undefined && target.metadata.annotations?.[RENAMED_FROM_ANNOTATION] !== from) {
+    throw refused(
+      `PVC ${to} already exists. Choose another name for the EtcdCluster, or delete that PVC if you do not need its data.`,
+    );
+  }
+  const volume = volumeNameOf(target ?? old);
+  if (volume === undefined || (await api.find(VOLUME, { name: volume })) === undefined) {
+    throw refused(`PVC ${from} does not exist in namespace ${namespace}, or has no volume.`);
+  }
+  const mounts = (pod: LiveObject): boolean =>
+    (Object(pod['spec'])['volumes'] ?? []).some(
+      (each: unknown) => Object(Object(each)['persistentVolumeClaim'])['claimName'] === from,
+    );
+  const user = (await api.list(POD, { namespace })).find(mounts);
+  if (user !== undefined) {
+    throw refused(
+      `Pod ${user.metadata.name} uses PVC ${from}. Stop the old cluster and delete its Pods first.`,
+    );
+  }
+}
+
+/**
+ * Renames a PVC by binding its volume to a new PVC. The volume is retained before the old PVC is deleted, and the new
+ * PVC records what is needed to continue after an interruption.
+ */
+async function renamePvc(api: CheckedApi, rename: Rename, signal: AbortSignal): Promise<void> {
+  const { namespace, from, to } = rename;
+  const old = await api.find(CLAIM, { namespace, name: from });
+  const target = (await api.find(CLAIM, { namespace, name: to })) ?? (await createTarget(api, rename, old));
+  const volumeName = volumeNameOf(target) ?? '';
+  const changeVolume = async (fields: object): Promise<void> => {
+    const volume = await api.find(VOLUME, { name: volumeName });
+    await api.update(VOLUME, {
+      metadata: { name: volumeName },
+      ...volume,
+      spec: { ...Object(volume?.['spec']), ...fields },
+    });
+  };
+  const until = async (
+    what: string,
+    name: string,
+    isDone: (pvc: LiveObject | undefined) => boolean,
+  ): Promise<void> => {
+    for (
+      const endMs = performance.now() + WAIT_MS_MAX;
+      !isDone(await api.find(CLAIM, { namespace, name }));
+    ) {
+      if (performance.now() > endMs) {
+        throw refused(
+          `PVC ${name} was not ${what} within two minutes. The volume ${volumeName} is retained. Check the PVC with \`kubectl describe\`, and run this command again.`,
+        );
+      }
+      await pause(POLL_MS, signal);
+      signal.throwIfAborted();
+    }
+  };
+  // One update both retains the volume and moves it, so the deletion of the old PVC never releases the volume.
+  const claimRef = { apiVersion: 'v1', kind: CLAIM.kind, namespace, name: to, uid: target.metadata.uid };
+  await changeVolume({ persistentVolumeReclaimPolicy: 'Retain', claimRef });
+  // A change to the PVC makes Kubernetes bind it at once.
+  await api.apply(CLAIM, { metadata: { namespace, name: to, annotations: ARGO_CD_NO_PRUNE_ANNOTATIONS } });
+  await until('bound', to, (pvc) => Object(pvc?.['status'])['phase'] === 'Bound');
+  if (old !== undefined && volumeNameOf(old) === volumeName) {
+    await api.remove(CLAIM, old);
+    await until('deleted', from, (pvc) => pvc?.metadata.uid !== old.metadata.uid);
+  }
+  await changeVolume({
+    persistentVolumeReclaimPolicy: target.metadata.annotations?.[RECLAIM_POLICY_ANNOTATION],
+  });
+}
+
+async function createTarget(
+  api: CheckedApi,
+  { namespace, from, to }: Rename,
+  old: LiveObject | undefined,
+): Promise<LiveObject> {
+  const { volumeName, accessModes, storageClassName = '', volumeMode } = Object(old?.['spec']);
+  const { capacity, persistentVolumeReclaimPolicy } = Object(
+    (await api.find(VOLUME, { name: volumeName }))?.['spec'],
+  );
+  return api.create(CLAIM, {
+    metadata: {
+      namespace,
+      name: to,
+      annotations: {
+        [RENAMED_FROM_ANNOTATION]: from,
+        [RECLAIM_POLICY_ANNOTATION]: persistentVolumeReclaimPolicy,
+      },
+    },
+    spec: { volumeName, accessModes, storageClassName, volumeMode, resources: { requests: capacity } },
+  });
+}
+
+function volumeNameOf(pvc: LiveObject | undefined): string | undefined {
+  return Object(pvc?.['spec'])['volumeName'] || undefined;
+}
+
+function refused(message: string): CtlError {
+  return new CtlError('REQUEST_REFUSED', message);
 }

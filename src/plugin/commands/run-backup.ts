@@ -1,21 +1,25 @@
-/** Implements `kubectl etcd backup`. */
+/** Implements `kubectl etcd backup` and `backups`. */
 
 import type { Command } from 'commander';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
+import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
 import { checkedApi } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { findBackups } from '../inspect/find-backups.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import { buildManualBackup, chooseBackup } from '../operations/plan-manual-backup.ts';
 import { followObject } from '../operations/poll-object-until-done.ts';
+import { catalogText, type ListedStore, storesOf } from '../output/format-backup-list.ts';
 import { bytesText } from '../output/status-table.ts';
+import { CtlError } from '../plugin-error.ts';
 import { requirePermission } from '../require-permission.ts';
-import { withAccess } from './run-with-kubernetes-connection.ts';
+import { type OutputArguments, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type BackupArguments = {
   readonly like?: string;
@@ -34,7 +38,7 @@ export function runBackup(name: string, options: BackupArguments, command: Comma
         )
       : undefined;
     const result = { name: created, ...backup?.status };
-    printResult(options.output, result, textOf(created, backup));
+    printResult(options.output, result, backupText(created, backup));
     return backup === undefined || backup.status.phase === 'Completed' ? EXIT.ok : EXIT.failure;
   });
 }
@@ -61,7 +65,7 @@ function waitForBackup(access: Access, name: string, signal: AbortSignal): Promi
   return followObject(access, { type: ETCD_BACKUP, name, read: readBackup, isDone }, signal);
 }
 
-function textOf(name: string, backup: CachedBackup | undefined): string {
+function backupText(name: string, backup: CachedBackup | undefined): string {
   if (backup === undefined) {
     return `Created EtcdBackup ${name}.\n`;
   }
@@ -69,4 +73,58 @@ function textOf(name: string, backup: CachedBackup | undefined): string {
   return phase === 'Completed'
     ? `Revision ${etcdRevision} is stored in ${storagePath} (${bytesText(backupSize)}), as EtcdBackup ${name}.\n`
     : `EtcdBackup ${name} failed: ${conditions[0]?.message ?? 'no reason was reported'}\n`;
+}
+
+export function runBackups(name: string, { output }: OutputArguments, command: Command): Promise<number> {
+  const print = (stores: readonly ListedStore[]): number => {
+    printResult(output, { stores }, catalogText(stores));
+    return stores.some(({ histories }) => histories.length > 0) ? EXIT.ok : EXIT.failure;
+  };
+  // The name of a cluster has neither a slash nor a dot.
+  if (/[/.]/.test(name)) {
+    return interruptible(async (signal) => print([await listStoreDirectly(name, command, signal)]));
+  }
+  return withAccess(command, async (access, signal) => {
+    const backups = (await findBackups(access, signal)).filter(({ spec }) => spec.clusterName === name);
+    const stores = storesOf(backups);
+    if (stores.length === 0) {
+      const why =
+        backups.length === 0
+          ? `${name} has no EtcdBackup`
+          : `no backup Pod of ${name} has reported the contents of its backup store yet`;
+      throw new CtlError(
+        'BACKUP_PLACE_UNKNOWN',
+        `${why}. To read a backup store directly, specify its URL, or a directory such as ./${name}.`,
+      );
+    }
+    return print(stores);
+  });
+}
+
+async function listStoreDirectly(url: string, command: Command, signal: AbortSignal): Promise<ListedStore> {
+  // The storage libraries are loaded only here, so that they do not slow down other commands.
+  const [{ parseStoreUrl }, { openStore }, { readCatalog }, { summaryOf }] = await Promise.all([
+    import('../../adapters/backup-store/parse-store-url.ts'),
+    import('../../adapters/backup-store/open-store.ts'),
+    import('../../backup-catalog/list-stored-backups.ts'),
+    import('../../backup-catalog/summarize-stored-backups.ts'),
+  ]);
+  const settings = parseStoreUrl(url, process.env);
+  if (settings === undefined) {
+    command.error(
+      `"${url}" is not a backup store. Specify a directory, or a URL that starts with s3://, gs:// or azure://`,
+      { exitCode: EXIT.usage },
+    );
+  }
+  const store = await openStore(settings);
+  try {
+    const time = timestampOf(Date.now());
+    return {
+      location: store.place,
+      time,
+      histories: summaryOf((await readCatalog(store, '', signal)).histories),
+    };
+  } finally {
+    await store.close();
+  }
 }

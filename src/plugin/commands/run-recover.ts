@@ -13,8 +13,7 @@ import { resolveMemberName } from '../inspect/resolve-member-name.ts';
 import { planRecovery, type RecoverySourceOptions } from '../operations/recovery-plan.ts';
 import { followRestore } from '../operations/show-restore-progress.ts';
 import { requirePermission } from '../require-permission.ts';
-import { confirm } from './confirm.ts';
-import { withAccess } from './run-with-kubernetes-connection.ts';
+import { confirm, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type RecoverArguments = {
   readonly survivor?: string;

@@ -26,8 +26,7 @@ import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
 import { storesOf } from '../output/format-backup-list.ts';
 import { CtlError } from '../plugin-error.ts';
 import { requirePermission } from '../require-permission.ts';
-import { confirm } from './confirm.ts';
-import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, confirm, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'template' | 'pointInTime'> & {
   readonly from?: string;

@@ -1,4 +1,4 @@
-/** Implements `kubectl etcd status`. */
+/** Implements `kubectl etcd status` and `members`. */
 
 import type { Command } from 'commander';
 import { pause } from '../../runtime/abort-signals.ts';
@@ -6,17 +6,22 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { LiveScreen } from '../../runtime/terminal/live-screen.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
-import { resultText } from '../../runtime/terminal/print-result.ts';
+import { printResult, resultText } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { clusterNotFoundError } from '../inspect/find-clusters.ts';
+import { clusterNotFoundError, findClusterByName } from '../inspect/find-clusters.ts';
 import { findOperators } from '../inspect/find-operators.ts';
 import { type ClusterReport, clusterReportOf } from '../output/status-output-data.ts';
-import { renderCluster, renderClusters, type StatusRenderContext } from '../output/status-table.ts';
+import {
+  renderCluster,
+  renderClusters,
+  renderMembers,
+  type StatusRenderContext,
+} from '../output/status-table.ts';
 import { findClustersAndReleases } from '../release/find-releases.ts';
-import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, type OutputArguments, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type StatusArguments = {
   readonly allNamespaces: boolean;
@@ -114,4 +119,21 @@ async function watch(render: () => Promise<string>, signal: AbortSignal): Promis
   } finally {
     screen?.close();
   }
+}
+
+export function runMembers(name: string, { output }: OutputArguments, command: Command): Promise<number> {
+  return withAccess(command, async (access, signal) => {
+    const found = await showProgressIfSlow(`Querying ${access.server}`, () =>
+      findClusterByName(access, name, signal),
+    );
+    const atMs = Date.now();
+    const { members } = clusterReportOf(found, atMs);
+    const context = {
+      paint: paintFor(process.stdout, process.env),
+      atMs,
+      program: commandPrefixesOf(command).program,
+    };
+    printResult(output, { members }, renderMembers(members, context));
+    return EXIT.ok;
+  });
 }

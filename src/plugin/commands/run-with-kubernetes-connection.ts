@@ -1,12 +1,17 @@
-/** The setup and error handling that all commands share. */
+/** The setup, the confirmation prompt and the error handling that all commands share. */
+
+import { createInterface } from 'node:readline/promises';
 import type { Command } from 'commander';
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { pathOf } from '../../runtime/cli/usage-errors.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
+import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { type Access, type ConnectOptions, connect } from '../connect-to-kubernetes.ts';
 import { CtlError } from '../plugin-error.ts';
+
+export type OutputArguments = { readonly output: OutputFormat };
 
 /** Connects to the API server, runs `work`, and returns the exit code. An error is printed as one line. */
 export function withAccess(
@@ -42,4 +47,27 @@ export function commandPrefixesOf(command: Command): CommandPrefixes {
   ];
   const program = pathOf(command.parent ?? command);
   return { program: [program, ...flags].join(' '), kubectl: ['kubectl', ...flags].join(' ') };
+}
+
+/**
+ * Asks the user to confirm by typing `word`. The prompt goes to stderr, so that stdout contains only results.
+ *
+ * @throws CtlError CONFIRMATION_MISSING if stdin is not a terminal, or the answer does not match
+ */
+export async function confirm(question: string, word: string, signal: AbortSignal): Promise<void> {
+  if (process.stdin.isTTY !== true) {
+    throw new CtlError(
+      'CONFIRMATION_MISSING',
+      'cannot ask for confirmation, because stdin is not a terminal. Review the plan above, then run the command again with --yes.',
+    );
+  }
+  const lines = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    const answer = await lines.question(`${question} Type ${word} to continue: `, { signal });
+    if (answer.trim() !== word) {
+      throw new CtlError('CONFIRMATION_MISSING', 'not confirmed; nothing was changed.');
+    }
+  } finally {
+    lines.close();
+  }
 }

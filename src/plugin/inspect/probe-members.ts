@@ -1,5 +1,5 @@
 /** Probes the readiness of each member through the API server's Pod proxy. This works without an operator. */
-import type { ApiResponse } from '../../adapters/kube/api-transport.ts';
+import type { ApiRequest, ApiResponse } from '../../adapters/kube/api-transport.ts';
 import { PORTS } from '../../resources/ports.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import type { InspectedPod } from './observed-cluster-state.ts';

@@ -13,7 +13,7 @@ import { pause } from '../../runtime/abort-signals.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import type { CheckedApi } from '../checked-api.ts';
 import { checkedApi } from '../checked-api.ts';
-import { confirm } from '../commands/confirm.ts';
+import { confirm } from '../commands/run-with-kubernetes-connection.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { followObject } from '../operations/poll-object-until-done.ts';
 import { CtlError } from '../plugin-error.ts';

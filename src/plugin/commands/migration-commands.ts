@@ -1,8 +1,11 @@
+/** Defines the commands that take over an existing etcd cluster. */
+
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { outputOption } from '../../runtime/terminal/output-option.ts';
+import { clusterCommand, lazily } from './define-command.ts';
 import type { MigrateArguments } from './run-migrate.ts';
 
-const HELP = `
+const MIGRATE_HELP = `
 Without --plan, --cut-over or --abort, shows the progress of the migration.
 
 --plan checks the source from a temporary Pod, and changes nothing else. It prints the commands that stop the manager of
@@ -53,11 +56,8 @@ export function migrateCommand(): Command {
   return command
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(outputOption())
-    .addHelpText('after', HELP)
-    .action(async (name: string, options: MigrateArguments, self: Command) => {
-      const { runMigrate } = await import('./run-migrate.ts');
-      process.exitCode = await runMigrate(name, options, self);
-    });
+    .addHelpText('after', MIGRATE_HELP)
+    .action(lazily(async () => (await import('./run-migrate.ts')).runMigrate));
 }
 
 function planOptions(): readonly Option[] {
@@ -99,4 +99,23 @@ function workload(text: string): MigrateArguments['from'] {
     throw new InvalidArgumentError('Specify statefulset/NAME or service/NAME.');
   }
   return { kind: /^st/i.test(kind) ? 'StatefulSet' : 'Service', name };
+}
+
+const ADOPT_HELP = `
+An EtcdCluster uses the PVCs data-NAME-0, data-NAME-1 and so on. This command binds the volumes of the specified PVCs
+to PVCs with those names, in the specified order, and deletes the old PVCs. No data is copied or changed. Stop the old
+etcd cluster first. You need the permission to update PersistentVolumes. If the command is interrupted, run it again.
+
+Example:
+  kubectl etcd adopt demo --pvc etcd-data-demo-0 --pvc etcd-data-demo-1 --pvc etcd-data-demo-2`;
+
+export function adoptCommand(): Command {
+  return clusterCommand(
+    'adopt',
+    'rename the PVCs of a stopped etcd cluster, so that an EtcdCluster can adopt their data',
+  )
+    .requiredOption('--pvc <name>', 'a PVC with the data of a member; repeat for each member', collect)
+    .option('--yes', 'do not ask for confirmation', false)
+    .addHelpText('after', ADOPT_HELP)
+    .action(lazily(async () => (await import('./run-adopt.ts')).runAdopt));
 }

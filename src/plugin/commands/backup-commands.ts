@@ -1,10 +1,53 @@
+/** Defines the commands that back up, restore and recover a cluster. */
+
 import { Command, Option } from 'commander';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { wholeNumber } from '../../runtime/cli/option-values.ts';
 import { outputOption } from '../../runtime/terminal/output-option.ts';
-import type { RestoreArguments } from './run-restore.ts';
+import { clusterCommand, lazily } from './define-command.ts';
 
-const HELP = `
+const BACKUP_HELP = `
+The backup is written to the same location as the cluster's scheduled backups. If the cluster has no
+backup schedule, the location of its latest backup is used.
+
+Exit status: 0 the backup was stored and verified, 1 the backup failed, 2 usage error.`;
+
+export function backupCommand(): Command {
+  return clusterCommand('backup', 'back up a cluster now')
+    .option('--like <backup>', 'EtcdBackup whose backup location and settings to use')
+    .option('--no-wait', 'do not wait for the backup to finish')
+    .addOption(outputOption())
+    .addHelpText('after', BACKUP_HELP)
+    .action(lazily(async () => (await import('./run-backup.ts')).runBackup));
+}
+
+const BACKUPS_HELP = `
+For a cluster, shows what the Pods of its EtcdBackups last found in their stores. For a URL or a directory, reads
+the store directly, without Kubernetes. Credentials then come from each cloud's standard environment variables, such
+as AWS_ACCESS_KEY_ID and AWS_ENDPOINT_URL, GOOGLE_APPLICATION_CREDENTIALS, or AZURE_STORAGE_KEY.
+
+Examples:
+  kubectl etcd backups demo
+  kubectl etcd backups s3://etcd-backups/production
+  kubectl etcd backups gs://etcd-backups
+  kubectl etcd backups azure://ACCOUNT/CONTAINER
+  kubectl etcd backups ./backups
+
+Exit status: 0 backups were found, 1 none were found or the store cannot be read, 2 usage error.`;
+
+export function backupsCommand(): Command {
+  return new Command('backups')
+    .description('list the backups of a cluster or in a backup store, and which revisions can be restored')
+    .argument(
+      '<name>',
+      'name of an EtcdCluster, a backup store URL, or a directory path that contains a slash',
+    )
+    .addOption(outputOption())
+    .addHelpText('after', BACKUPS_HELP)
+    .action(lazily(async () => (await import('./run-backup.ts')).runBackups));
+}
+
+const RESTORE_HELP = `
 Shows the plan, asks for confirmation, creates an EtcdRestore, and follows it until the cluster serves the restored data.
 
 Examples:
@@ -52,9 +95,10 @@ const STORE_OPTIONS = [
 ];
 
 export function restoreCommand(): Command {
-  const command = new Command('restore')
-    .description('replace the data of a cluster with a backup, or create a cluster from a backup')
-    .argument('<name>', 'name of the EtcdCluster')
+  const command = clusterCommand(
+    'restore',
+    'replace the data of a cluster with a backup, or create a cluster from a backup',
+  )
     .option('--dry-run', 'only show the plan; with -o yaml, print the EtcdRestore', false)
     .option('--new', 'create the cluster, with the spec of the cluster that was backed up', false)
     .option('--yes', 'do not ask for confirmation', false)
@@ -63,7 +107,7 @@ export function restoreCommand(): Command {
       '--backup <name>',
       'backup to restore: an EtcdBackup, or a path in the backup store; a directory selects its newest backup (default: the backup schedule of the cluster, or else its latest backup)',
     )
-    .addOption(new Option('--time <time>', 'restore to this point in time, such as 2026-03-01T12:00:00Z'))
+    .option('--time <time>', 'restore to this point in time, such as 2026-03-01T12:00:00Z')
     .addOption(
       new Option('--revision <n>', 'restore to this revision')
         .argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER))
@@ -97,17 +141,45 @@ export function restoreCommand(): Command {
   }
   return command
     .addOption(outputOption())
-    .addHelpText('after', HELP)
-    .action(async (name: string, options: RestoreArguments) => {
-      const misplaced = STORE_OPTIONS.find(
-        (each) => command.getOptionValueSource(each.attributeName()) === 'cli',
-      );
-      if (misplaced !== undefined && options.from === undefined) {
-        command.error(`${misplaced.long} applies only to a restore from a bucket; add --from`, {
-          exitCode: EXIT.usage,
-        });
-      }
-      const { runRestore } = await import('./run-restore.ts');
-      process.exitCode = await runRestore(name, options, command);
+    .addHelpText('after', RESTORE_HELP)
+    .hook('preAction', rejectMisplacedOption)
+    .action(lazily(async () => (await import('./run-restore.ts')).runRestore));
+}
+
+function rejectMisplacedOption(command: Command): void {
+  const misplaced = STORE_OPTIONS.find(
+    (each) => command.getOptionValueSource(each.attributeName()) === 'cli',
+  );
+  if (misplaced !== undefined && command.getOptionValue('from') === undefined) {
+    command.error(`${misplaced.long} applies only to a restore from a bucket; add --from`, {
+      exitCode: EXIT.usage,
     });
+  }
+}
+
+const RECOVER_HELP = `
+Use this command only if quorum is permanently lost. If you can bring back the missing nodes and volumes, do that
+instead; no data is lost then. The command shows the surviving members and which data would be lost, asks for
+confirmation, and has the operator form a new cluster from a surviving member or a backup.
+
+Exit status: 0 the new cluster is available, 1 the recovery failed or was not needed, 2 usage error.`;
+
+export function recoverCommand(): Command {
+  return clusterCommand('recover', 'recover from permanent quorum loss, using a surviving member or a backup')
+    .option('--survivor <member>', 'member whose data to use (default: the member with the newest raft log)')
+    .addOption(
+      new Option(
+        '--from-backup [backup]',
+        "recover from this EtcdBackup (default: the cluster's backup schedule)",
+      ).conflicts('survivor'),
+    )
+    .addOption(
+      new Option('--history <id>', 'backup history to restore, if several match; implies --from-backup')
+        .implies({ fromBackup: true })
+        .conflicts('survivor'),
+    )
+    .option('--yes', 'do not ask for confirmation', false)
+    .option('--no-wait', 'do not wait until the cluster is available')
+    .addHelpText('after', RECOVER_HELP)
+    .action(lazily(async () => (await import('./run-recover.ts')).runRecover));
 }
