@@ -1,13 +1,14 @@
-/** API calls for commands that make several changes in a row. Each failure becomes an error that says what to do. */
+/** Calls the Kubernetes API, and turns each failure into an error that says what to do. */
 
-import type { Outcome } from '../adapters/kube/api-call-outcome.ts';
+import { checkAccess } from '../adapters/kube/access-review.ts';
+import { type Failure, failureText, type Outcome } from '../adapters/kube/api-call-outcome.ts';
 import type { KubeObject, LiveObject } from '../adapters/kube/kube-object.ts';
-import type { ObjectName, ObjectScope } from '../adapters/kube/object-client-interface.ts';
+import { listAllPages } from '../adapters/kube/list-all-pages.ts';
+import type { ObjectName, ObjectReader, ObjectScope } from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
+import { waitForServerMinor } from '../adapters/kube/server-version.ts';
 import type { Access } from './connect-to-kubernetes.ts';
-import type { FailedApiRequest } from './explain-failure.ts';
-import { explainFailure } from './explain-failure.ts';
-import { listAll } from './inspect/list-all.ts';
+import { CtlError } from './plugin-error.ts';
 
 export function checkedApi(access: Access, signal: AbortSignal) {
   const resultOf = async <T>(
@@ -47,3 +48,96 @@ export function checkedApi(access: Access, signal: AbortSignal) {
 }
 
 export type CheckedApi = ReturnType<typeof checkedApi>;
+
+/** The oldest Kubernetes minor version that supports quorate's CRDs. */
+const MINOR_MIN = 22;
+
+/** The request that failed, such as "list" on Pods. */
+type FailedApiRequest = { readonly verb: string; readonly type: ResourceType };
+
+/** Converts an API failure into the error that the command prints before it exits. */
+export async function explainFailure(
+  access: Pick<Access, 'transport' | 'namespace' | 'server'>,
+  { verb, type }: FailedApiRequest,
+  failure: Failure,
+  signal: AbortSignal,
+): Promise<CtlError> {
+  const { namespace, server } = access;
+  if (failure.kind === 'unknown') {
+    return new CtlError(
+      'API_SERVER_UNREACHABLE',
+      `no usable response from the API server ${server} (${failure.why}). Check the connection with \`kubectl version\`.`,
+    );
+  }
+  switch (failure.kind === 'refused' ? failure.status : undefined) {
+    case 401:
+      return new CtlError(
+        'ACCESS_DENIED',
+        `the API server ${server} rejected your credentials. Log in again, or choose another --context.`,
+      );
+    case 403:
+      return new CtlError(
+        'ACCESS_DENIED',
+        `you do not have permission to ${verb} ${type.plural} in namespace ${namespace}. Ask for the ${verb === 'list' || verb === 'get' ? 'view' : 'edit'} role in that namespace, or choose another --namespace.`,
+      );
+    case 404:
+      return new CtlError('DEFINITIONS_MISSING', await explainMissingCrd(access, type, signal));
+    default:
+      return new CtlError(
+        'REQUEST_REFUSED',
+        `the API server rejected the request to ${verb} ${type.plural}: ${failureText(failure)}.`,
+      );
+  }
+}
+
+async function explainMissingCrd(
+  { transport, server }: Pick<Access, 'transport' | 'server'>,
+  { kind, apiVersion }: ResourceType,
+  signal: AbortSignal,
+): Promise<string> {
+  const onFailure = (why: string): never => {
+    throw new Error(why);
+  };
+  const retry = { random: Math.random, pause: async () => undefined, onFailure };
+  const minor = await waitForServerMinor(transport, retry, signal).catch(() => undefined);
+  return minor !== undefined && minor < MINOR_MIN
+    ? `the Kubernetes cluster at ${server} runs version 1.${minor}, but ${kind} requires 1.${MINOR_MIN} or later. Upgrade Kubernetes, or choose another --context.`
+    : `the CRD for ${kind} (${apiVersion}) is not installed in the Kubernetes cluster at ${server}. Install the operator, or choose another --context.`;
+}
+
+/**
+ * Checks an RBAC permission before a command changes anything. If the check itself fails, the command continues,
+ * because the API server enforces the permission anyway.
+ *
+ * @throws CtlError ACCESS_DENIED
+ */
+export async function requirePermission(
+  { transport, namespace }: Pick<Access, 'transport' | 'namespace'>,
+  verb: 'create' | 'patch',
+  { apiVersion, plural: resource }: Pick<ResourceType, 'apiVersion' | 'plural'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const group = apiVersion.replace(/\/?[^/]+$/, '');
+  const review = await checkAccess(transport, { verb, group, resource, namespace }, signal);
+  if (review.kind === 'done' && !review.value) {
+    throw new CtlError(
+      'ACCESS_DENIED',
+      `you do not have permission to ${verb} ${resource} in namespace ${namespace}. Ask for the edit role in that namespace.`,
+    );
+  }
+}
+
+const PAGE_OBJECTS = 500;
+/** Events only explain a problem, and this many are enough for a diagnosis. Every other list is complete. */
+const EVENTS_MAX = 10_000;
+
+/** Returns all objects in scope, or the first failure. */
+export function listAll(
+  api: Pick<ObjectReader, 'list'>,
+  type: ResourceType,
+  scope: ObjectScope,
+  signal: AbortSignal,
+): Promise<Outcome<readonly LiveObject[]>> {
+  const enough = type.kind === 'Event' ? { enoughMatches: EVENTS_MAX } : {};
+  return listAllPages(api, type, { ...scope, limit: PAGE_OBJECTS, ...enough }, signal);
+}

@@ -2,8 +2,11 @@
 import type { EtcdClusterStatus } from '../../src/api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
 import type { Condition } from '../../src/api/types/kubernetes.ts';
-import type { Examination } from '../../src/plugin/inspect/doctor-data-types.ts';
-import type { InspectedPod, TimelineEntry } from '../../src/plugin/inspect/observed-cluster-state.ts';
+import type {
+  Examination,
+  InspectedPod,
+  TimelineEntry,
+} from '../../src/plugin/inspect/observed-cluster-state.ts';
 import { PLAIN } from '../../src/resources/tls-mode.ts';
 
 export const NOW_MS = Date.parse('2026-03-01T12:00:00Z');

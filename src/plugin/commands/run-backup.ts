@@ -9,16 +9,14 @@ import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { checkedApi } from '../checked-api.ts';
+import { checkedApi, requirePermission } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { findBackups } from '../inspect/find-backups.ts';
-import { findClusterByName } from '../inspect/find-clusters.ts';
-import { buildManualBackup, chooseBackup } from '../operations/plan-manual-backup.ts';
-import { followObject } from '../operations/poll-object-until-done.ts';
+import { findBackups, findClusterByName } from '../inspect/find-clusters.ts';
+import { buildManualBackup, chooseBackup } from '../operations/choose-backup.ts';
+import { followObject } from '../operations/follow-progress.ts';
 import { catalogText, type ListedStore, storesOf } from '../output/format-backup-list.ts';
 import { bytesText } from '../output/status-table.ts';
 import { CtlError } from '../plugin-error.ts';
-import { requirePermission } from '../require-permission.ts';
 import { type OutputArguments, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type BackupArguments = {

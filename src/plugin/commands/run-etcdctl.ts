@@ -9,7 +9,7 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
-import { resolveMemberName } from '../inspect/resolve-member-name.ts';
+import { resolveMemberName } from '../inspect/resolve-names.ts';
 import { defragment, queryVoterStatuses } from '../operations/defragment.ts';
 import { type Etcdctl, openEtcdctl } from '../operations/etcdctl.ts';
 import { bytesText } from '../output/status-table.ts';

@@ -5,14 +5,13 @@ import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../api/types/etcd-cluster.ts';
 import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
-import { checkedApi } from '../checked-api.ts';
+import { checkedApi, requirePermission } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
-import { resolveMemberName } from '../inspect/resolve-member-name.ts';
+import { resolveMemberName } from '../inspect/resolve-names.ts';
+import { followRestore } from '../operations/follow-progress.ts';
 import { planRecovery, type RecoverySourceOptions } from '../operations/recovery-plan.ts';
-import { followRestore } from '../operations/show-restore-progress.ts';
-import { requirePermission } from '../require-permission.ts';
 import { confirm, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type RecoverArguments = {

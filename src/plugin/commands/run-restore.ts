@@ -11,21 +11,18 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { parseYaml, printResult } from '../../runtime/terminal/print-result.ts';
-import { checkedApi } from '../checked-api.ts';
+import { checkedApi, explainFailure, requirePermission } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { explainFailure } from '../explain-failure.ts';
-import { findBackups } from '../inspect/find-backups.ts';
-import { findClusterByName, findClusters } from '../inspect/find-clusters.ts';
+import { findBackups, findClusterByName, findClusters } from '../inspect/find-clusters.ts';
 import { POD_EXEC } from '../kubectl.ts';
+import { chooseSource } from '../operations/choose-backup.ts';
+import { followRestore } from '../operations/follow-progress.ts';
 import type { FromStoreOptions } from '../operations/plan-restore-from-store.ts';
-import { chooseSource } from '../operations/resolve-backup-option.ts';
 import type { RestoreOrigin } from '../operations/restore-plan.ts';
 import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
-import { followRestore } from '../operations/show-restore-progress.ts';
 import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
 import { storesOf } from '../output/format-backup-list.ts';
 import { CtlError } from '../plugin-error.ts';
-import { requirePermission } from '../require-permission.ts';
 import { commandPrefixesOf, confirm, withAccess } from './run-with-kubernetes-connection.ts';
 
 export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'template' | 'pointInTime'> & {

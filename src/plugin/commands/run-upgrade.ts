@@ -5,8 +5,7 @@ import { type CommandPrefixes, patchCommand } from '../../resources/diagnosis/pa
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
-import { findBackups } from '../inspect/find-backups.ts';
-import { findClusterByName } from '../inspect/find-clusters.ts';
+import { findBackups, findClusterByName } from '../inspect/find-clusters.ts';
 import { planUpgrade, type UpgradePlan } from '../operations/upgrade-plan.ts';
 import { CtlError } from '../plugin-error.ts';
 import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';

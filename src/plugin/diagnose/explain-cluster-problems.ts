@@ -7,15 +7,14 @@ import {
   summarizeSymptom,
 } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
-import type { Observation } from '../inspect/observed-cluster-state.ts';
-import type { ClusterProblem } from './cluster-problem.ts';
-import { isStatusConfirmed } from './compare-status-with-probes.ts';
+import type { ClusterProblem, Observation } from '../inspect/observed-cluster-state.ts';
 import { findClusterProblems, trueCondition } from './find-problems.ts';
 import { type CountedEntry, timelineOf } from './merge-event-timeline.ts';
 import { activityOf } from './recognize-operations-in-progress.ts';
+import { isStatusConfirmed } from './stale-status.ts';
 
 /** A problem with its summary and next command. */
-export type ExplainedProblem = ClusterProblem & {
+type ExplainedProblem = ClusterProblem & {
   /** The row of the diagnosis table that matches the problem. */
   readonly diagnosis: Cause;
   /** The problem in one sentence. */
@@ -81,4 +80,35 @@ function describeCluster(observation: Observation): string {
   }
   const serving = pods.filter(({ ready }) => ready).length;
   return `${name} is healthy: ${serving} of ${cluster.spec.size ?? serving} members are serving.`;
+}
+
+export type ProblemGroup = {
+  /** One sentence that names all affected members. */
+  readonly summary: string;
+  /** The problem whose message and command represent the group. */
+  readonly first: ExplainedProblem;
+  readonly problems: readonly ExplainedProblem[];
+};
+
+/**
+ * Groups the members that have the same problem, so that `why` states each cause once. Returns the groups in the order
+ * of their first problems.
+ */
+export function groupProblems(all: readonly ExplainedProblem[]): readonly ProblemGroup[] {
+  const groups = Map.groupBy(all, (problem) =>
+    problem.member === undefined ? problem : `${problem.diagnosis} ${summarizeSymptom(problem, '')}`,
+  );
+  return [...groups.values()].flatMap((problems) => {
+    const [first] = problems;
+    if (first === undefined) {
+      return [];
+    }
+    const members = [...new Set(problems.flatMap(({ member }) => member ?? []))];
+    const summary = members.length < 2 ? first.cause : summarizeSymptom(first, joinNames(members));
+    return { summary, first, problems };
+  });
+}
+
+function joinNames(names: readonly string[]): string {
+  return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

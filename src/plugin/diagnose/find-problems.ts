@@ -10,13 +10,12 @@ import {
   needsManualIntervention,
 } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import { findCause } from '../../resources/diagnosis/look-up-problem-advice.ts';
-import { hangingMembers } from '../../resources/diagnosis/suggested-command-builders.ts';
-import type { Observation } from '../inspect/observed-cluster-state.ts';
-import { failingBackups, interruptedArchives, waitingRestores } from './backup-and-restore-problems.ts';
-import type { ClusterProblem } from './cluster-problem.ts';
-import { contradictionsOf } from './compare-status-with-probes.ts';
-import { findMissingSecretsAccess, findOperatorProblems } from './operator-problems.ts';
+import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { timestampOf } from '../../runtime/timestamp.ts';
+import type { ClusterProblem, Observation } from '../inspect/observed-cluster-state.ts';
 import { isInTransition } from './recognize-operations-in-progress.ts';
+import { contradictionsOf, stalenessOf } from './stale-status.ts';
 
 /** A new Pod is briefly unschedulable while its volume is provisioned. */
 const PROVISIONING_MS_MAX = 60_000;
@@ -283,4 +282,99 @@ function findUnreadyMember(observation: Observation, member: string): readonly C
           message: row?.message ?? 'The agent has not reported yet.',
         },
       ];
+}
+
+/** Finds the problems that keep the operator from reconciling a cluster. */
+function findOperatorProblems(observation: Observation): readonly ClusterProblem[] {
+  const { operators, atMs } = observation;
+  const stale = stalenessOf(observation, atMs);
+  const down = unavailableOperator(operators);
+  const since = Math.min(down?.sinceMs ?? atMs, stale?.sinceMs ?? atMs);
+  const sinceText = since === atMs ? '' : ` (since ${timestampOf(since)})`;
+  if (down !== undefined) {
+    const message = `No operator is running${sinceText}, so nothing is scaled, upgraded or restored, and the status is stale.`;
+    return [{ reason: 'OperatorSilent', message }];
+  }
+  if (stale === undefined) {
+    return [];
+  }
+  const message = `No operator is reconciling this cluster${sinceText}: ${stale.sign}.`;
+  return [{ reason: 'OperatorSilent', message }];
+}
+
+/** The operator cannot act on the remedy for any other problem until it has this access. */
+function findMissingSecretsAccess({ cluster }: Observation): readonly ClusterProblem[] {
+  const blocked = cluster.status?.conditions?.find(
+    ({ type, reason }) => type === 'Progressing' && reason === 'SecretsForbidden',
+  );
+  return blocked === undefined ? [] : [{ reason: 'SecretsForbidden', message: blocked.message }];
+}
+
+/** A failed one-time backup is reported for this long. */
+const FAILURE_REPORTED_MS = 3_600_000;
+
+/** Returns failing backups. The runs of a schedule are skipped, because the schedule reports their problems. */
+function failingBackups({ backups, atMs }: Observation): readonly ClusterProblem[] {
+  return backups
+    .filter(({ schedule }) => backups.every(({ name }) => name !== schedule))
+    .toSorted((a, b) => Number(b.isSchedule) - Number(a.isSchedule))
+    .flatMap(({ name, status, isSchedule, createdAtMs }) => {
+      const ready = status.conditions?.find((each) => each.type === 'Ready' && each.status === 'False');
+      const isObsolete =
+        status.phase === 'Failed' &&
+        !isSchedule &&
+        (atMs - createdAtMs > FAILURE_REPORTED_MS ||
+          backups.some((each) => succeededAfter(each, createdAtMs)));
+      if (
+        ready === undefined ||
+        isObsolete ||
+        ready.reason === 'Running' ||
+        ready.reason === 'ClusterMissing'
+      ) {
+        return [];
+      }
+      const isRetried = status.phase === 'Running';
+      const message = `EtcdBackup ${name}${isRetried ? ' failed and is being retried' : ''}: ${ready.message}`;
+      return [
+        { reason: problemReasonOf(ready, isSchedule, isRetried), message, object: `etcdbackup ${name}` },
+      ];
+    });
+}
+
+function succeededAfter({ status }: CachedBackup, ms: number): boolean {
+  return Date.parse(status.completionTime ?? '') > ms;
+}
+
+function problemReasonOf(
+  { reason }: Condition,
+  isSchedule: boolean,
+  isRetried: boolean,
+): ClusterProblem['reason'] {
+  if (isSchedule) {
+    return reason === 'ArchiveInterrupted' ? 'ArchiveInterrupted' : 'BackupLate';
+  }
+  return isRetried ? 'BackupRetried' : 'BackupFailed';
+}
+
+/** An interruption that has not exceeded `maxLag` yet appears only in the `Archiving` condition. */
+function interruptedArchives({ backups }: Observation): readonly ClusterProblem[] {
+  return backups.flatMap(({ name, spec, status }) => {
+    const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
+    if (archiving?.reason !== 'Interrupted' || spec.suspend === true) {
+      return [];
+    }
+    const message = `EtcdBackup ${name}: ${archiving.message}`;
+    return [{ reason: 'ArchiveInterrupted', message, object: `etcdbackup ${name}` }];
+  });
+}
+
+function waitingRestores({ restores }: Observation): readonly ClusterProblem[] {
+  return restores.flatMap(({ name, status }) => {
+    const ready = status.conditions?.find(({ type }) => type === 'Ready');
+    if (status.phase !== 'Pending' || ready === undefined) {
+      return [];
+    }
+    const message = `EtcdRestore ${name} is pending: ${ready.message}`;
+    return [{ reason: 'RestoreWaits', message, object: `etcdrestore ${name}` }];
+  });
 }

@@ -2,8 +2,14 @@
  * Detects a status that no operator updates. Age proves nothing, because the status of an idle cluster is also old. The
  * evidence is a later change that the status does not reflect.
  */
+
 import { unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
-import type { InspectedCluster, InspectedOperator } from '../inspect/observed-cluster-state.ts';
+import type {
+  ClusterProblem,
+  InspectedCluster,
+  InspectedOperator,
+  Observation,
+} from '../inspect/observed-cluster-state.ts';
 
 /** An operator reacts within a second, and a new leader takes over within 30 seconds. */
 const RECONCILE_MS_MAX = 60_000;
@@ -64,4 +70,34 @@ function podStaleness({ cluster, pods = [] }: InspectedCluster): readonly Stalen
         ]
       : [];
   });
+}
+
+/** Finds members that are not serving although the status reports them as healthy. The operator may be slow or down. */
+export function contradictionsOf({
+  cluster,
+  pods = [],
+  probes = {},
+}: Observation): readonly ClusterProblem[] {
+  if (cluster.status?.phase !== 'Running') {
+    return [];
+  }
+  const results = Object.values(probes);
+  if (results.length > 0 && !results.includes(true)) {
+    const message = `No member confirms a quorum (${Object.keys(probes).join(', ')} responded), although the cluster phase is Running.`;
+    return [{ reason: 'NoQuorum', message }];
+  }
+  return pods
+    .filter(({ name, ready, problem }) => problem === undefined && (!ready || probes[name] === false))
+    .map(({ name }) => ({
+      reason: 'NotReady',
+      member: name,
+      message: 'The member is not serving clients, although the cluster phase is Running.',
+    }));
+}
+
+/** Returns whether a probe or the operator's Lease confirms that the status is current. */
+export function isStatusConfirmed({ operators = [], probes = {} }: Observation): boolean {
+  return (
+    Object.values(probes).includes(true) || operators.some(({ isRenewingLease }) => isRenewingLease === true)
+  );
 }

@@ -1,13 +1,15 @@
+/** Finds EtcdClusters and their EtcdBackups. */
+
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
-import { checkedApi } from '../checked-api.ts';
+import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
+import { checkedApi, listAll } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { CtlError } from '../plugin-error.ts';
-import { listAll } from './list-all.ts';
 import type { InspectedCluster } from './observed-cluster-state.ts';
 import { readInspectedCluster } from './parse-cluster-and-pods.ts';
-import { nearestName } from './suggest-similar-name.ts';
+import { nearestName } from './resolve-names.ts';
 
 /**
  * Returns the clusters of one namespace, or of all namespaces.
@@ -65,3 +67,14 @@ export function clusterNotFoundError(
 
 /** The number of names that fit on one line. */
 const NAMES_MAX = 8;
+
+/**
+ * Returns the EtcdBackups of the namespace.
+ *
+ * @throws CtlError if they cannot be listed
+ */
+export async function findBackups(access: Access, signal: AbortSignal): Promise<readonly CachedBackup[]> {
+  return (await checkedApi(access, signal).list(ETCD_BACKUP, { namespace: access.namespace })).map(
+    readBackup,
+  );
+}

@@ -1,5 +1,6 @@
 /** Reads one cluster and all related objects once. */
 
+import * as v from 'valibot';
 import { EVENT } from '../../adapters/controller-runtime/events/build-event-object.ts';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
@@ -8,6 +9,7 @@ import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import { AGENT_CONTAINER } from '../../resources/agent-container.ts';
+import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { CLAIM, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { claimNameOf, everyPodNameOf } from '../../resources/object-names.ts';
@@ -15,17 +17,24 @@ import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readClaim, readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
 import { readRestore } from '../../resources/read/parse-restore-resource.ts';
 import { readEvent } from '../../resources/read/read-event.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
+import { listAll } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { findClusterByName } from './find-clusters.ts';
 import { findOperators } from './find-operators.ts';
-import { listAll } from './list-all.ts';
-import type { InspectedCluster, Observation, TimelineEntry } from './observed-cluster-state.ts';
-import { readDecisions } from './parse-agent-log-decisions.ts';
-import { probeMembers } from './probe-members.ts';
-import { partsOf } from './read-pods.ts';
+import type {
+  EtcdLogWarning,
+  Examination,
+  InspectedCluster,
+  InspectedStorageClass,
+  Observation,
+  TimelineEntry,
+} from './observed-cluster-state.ts';
+import { partsOf } from './parse-cluster-and-pods.ts';
+import { probeMembers } from './query-agents.ts';
 
 /** An agent logs little except changes of its decision. */
-const LOG_LINES = 200;
+const AGENT_LOG_LINES = 200;
 
 /** @throws CtlError if `find` finds no cluster with this name */
 export async function observeCluster(
@@ -87,7 +96,7 @@ async function decisionsOf(
 ): Promise<readonly TimelineEntry[]> {
   const logs = await Promise.all(
     pods.map(async ({ name: pod }) => {
-      const query = { namespace, pod, container: AGENT_CONTAINER, lines: LOG_LINES };
+      const query = { namespace, pod, container: AGENT_CONTAINER, lines: AGENT_LOG_LINES };
       const log = await readPodLog(transport, query, signal);
       if (log.kind === 'done') {
         return readDecisions(pod, log.value);
@@ -116,4 +125,125 @@ function timelineEntryOf(event: LiveObject, subjects: ReadonlySet<string>): read
   }
   const { atMs, by, reason, message, isWarning, about } = parsed;
   return [{ atMs, by, reason, message, isWarning, subject: about.name }];
+}
+
+/** pino's numeric level for warnings. */
+const WARNING = 40;
+
+const agentLineSchema = v.object({
+  time: v.string(),
+  level: v.number(),
+  reason: v.optional(v.string()),
+  decision: v.optional(v.string()),
+  msg: v.string(),
+});
+
+/** Returns the decisions and warnings in an agent's log. An agent logs a decision only when the decision changes. */
+export function readDecisions(pod: string, log: string): readonly TimelineEntry[] {
+  return log.split('\n').flatMap((line) => {
+    const parsed = v.safeParse(agentLineSchema, parseJson(line));
+    if (!parsed.success || (parsed.output.decision === undefined && parsed.output.level < WARNING)) {
+      return [];
+    }
+    const { time, level, reason, msg: message } = parsed.output;
+    return {
+      atMs: Date.parse(time),
+      by: 'agent',
+      subject: pod,
+      reason: reason ?? 'Warning',
+      message,
+      isWarning: level >= WARNING,
+    };
+  });
+}
+
+const STORAGE_CLASS: ResourceType = {
+  apiVersion: 'storage.k8s.io/v1',
+  kind: 'StorageClass',
+  plural: 'storageclasses',
+};
+const NETWORK_POLICY: ResourceType = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  plural: 'networkpolicies',
+};
+
+/** A busy etcd logs a few lines per second. */
+const ETCD_LOG_LINES = 500;
+
+/** @throws CtlError in the same cases as `observeCluster` */
+export async function examineCluster(
+  access: Access,
+  name: string,
+  signal: AbortSignal,
+): Promise<Examination> {
+  const { api, namespace, transport } = access;
+  const [observation, classes, policies] = await Promise.all([
+    observeCluster(access, name, signal),
+    listAll(api, STORAGE_CLASS, {}, signal),
+    listAll(api, NETWORK_POLICY, { namespace }, signal),
+  ]);
+  const logs = await Promise.all(
+    (observation.pods ?? []).map(async ({ name: pod }) => {
+      const query = { namespace, pod, container: ETCD_CONTAINER, lines: ETCD_LOG_LINES };
+      const log = await readPodLog(transport, query, signal);
+      return log.kind === 'done' ? readEtcdLogWarnings(pod, log.value) : [];
+    }),
+  );
+  return {
+    ...observation,
+    complaints: logs.flat(),
+    storageClasses: classes.kind === 'done' ? classes.value.map(readClass) : undefined,
+    closingPolicies:
+      policies.kind === 'done' ? policies.value.filter(isDenyAll).map(({ metadata }) => metadata.name) : [],
+  };
+}
+
+const etcdLineSchema = v.object({
+  level: v.picklist(['warn', 'error', 'fatal']),
+  ts: v.string(),
+  msg: v.string(),
+  error: v.optional(v.string(), ''),
+});
+
+/** Returns the warnings and errors in an etcd log. Other fields of a line are dropped, because some contain keys. */
+export function readEtcdLogWarnings(member: string, log: string): readonly EtcdLogWarning[] {
+  return log.split('\n').flatMap((line) => {
+    const parsed = v.safeParse(etcdLineSchema, parseJson(line));
+    return parsed.success
+      ? { member, atMs: Date.parse(parsed.output.ts), message: parsed.output.msg, error: parsed.output.error }
+      : [];
+  });
+}
+
+const DEFAULT_CLASS = 'storageclass.kubernetes.io/is-default-class';
+
+function readClass({ metadata, allowVolumeExpansion }: LiveObject): InspectedStorageClass {
+  return {
+    name: metadata.name,
+    isDefault: metadata.annotations?.[DEFAULT_CLASS] === 'true',
+    canGrow: allowVolumeExpansion === true,
+  };
+}
+
+const policySchema = v.object({
+  spec: v.object({
+    podSelector: v.object({
+      matchLabels: v.optional(v.object({})),
+      matchExpressions: v.optional(v.array(v.unknown())),
+    }),
+    policyTypes: v.optional(v.array(v.string()), ['Ingress']),
+    ingress: v.optional(v.array(v.unknown()), []),
+  }),
+});
+
+/** Returns whether a NetworkPolicy selects all Pods and allows no ingress. */
+function isDenyAll(object: LiveObject): boolean {
+  const parsed = v.safeParse(policySchema, object);
+  if (!parsed.success) {
+    return false;
+  }
+  const { podSelector, policyTypes, ingress } = parsed.output.spec;
+  const isForAll = podSelector.matchLabels === undefined && podSelector.matchExpressions === undefined;
+  return isForAll && policyTypes.includes('Ingress') && ingress.length === 0;
 }

@@ -1,10 +1,14 @@
 /** The state of a cluster at one point in time. Every report of the plugin is a pure function of this state. */
 
-import type { OperatorDeployment } from '../../resources/diagnosis/diagnosis-entry-types.ts';
+import type { ExternalReason } from '../../api/condition-reasons.ts';
+import type {
+  OperatorDeployment,
+  QuorateReason,
+  Symptom,
+} from '../../resources/diagnosis/diagnosis-entry-types.ts';
 import type { ObservedClaim, ObservedPod, TypedCluster } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
-import type { ClusterProblem } from '../diagnose/cluster-problem.ts';
 
 /** One cluster and its Pods. */
 export type InspectedCluster = {
@@ -90,4 +94,34 @@ export type Observation = InspectedCluster & {
   readonly probes?: Readonly<Record<string, boolean>>;
   /** What could not be read, and why. */
   readonly unseen: readonly string[];
+};
+
+/** The data that `doctor` needs in addition to the observation of a cluster. */
+export type Examination = Observation & {
+  /** Recent warnings and errors from etcd's logs. */
+  readonly complaints: readonly EtcdLogWarning[];
+  /** Undefined if the user cannot list StorageClasses. */
+  readonly storageClasses: readonly InspectedStorageClass[] | undefined;
+  /** The names of the namespace's NetworkPolicies that deny all ingress to all Pods. */
+  readonly closingPolicies: readonly string[];
+};
+
+export type EtcdLogWarning = {
+  readonly member: string;
+  readonly atMs: number;
+  readonly message: string;
+  /** The underlying system error; empty if the log line has none. */
+  readonly error: string;
+};
+
+export type InspectedStorageClass = {
+  readonly name: string;
+  readonly isDefault: boolean;
+  readonly canGrow: boolean;
+};
+
+/** A problem of a cluster, before the diagnosis table has added a summary and a command. */
+export type ClusterProblem = Symptom & {
+  /** A reason from one of quorate's lists, or a reason that was read from a status or an Event. */
+  readonly reason: QuorateReason | ExternalReason;
 };

@@ -1,9 +1,14 @@
+/** Parses an EtcdCluster and its Pods. Pure. */
+
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
+import { DATA_VOLUME } from '../../resources/object-names.ts';
 import { readCluster } from '../../resources/read/parse-cluster-resource.ts';
-import type { InspectedCluster } from './observed-cluster-state.ts';
-import { readPods } from './read-pods.ts';
+import { readPod } from '../../resources/read/parse-kubernetes-objects.ts';
+import { maybe } from '../../resources/read/why-pod-is-not-running.ts';
+import type { ContainerFailure, InspectedCluster, InspectedPod } from './observed-cluster-state.ts';
 
 const fieldsSchema = v.array(
   v.object({
@@ -45,4 +50,70 @@ function specChangedAtMs({ metadata }: LiveObject): number | undefined {
 
 function hasSpec(fields: unknown): boolean {
   return typeof fields === 'object' && fields !== null && 'f:spec' in fields;
+}
+
+const text = maybe(v.string());
+const terminatedSchema = maybe(v.object({ reason: text, exitCode: maybe(v.number()), finishedAt: text }));
+const containerSchema = v.object({
+  name: v.string(),
+  restartCount: maybe(v.number()),
+  state: maybe(v.object({ terminated: terminatedSchema })),
+  lastState: maybe(v.object({ terminated: terminatedSchema })),
+});
+const historySchema = v.object({
+  spec: maybe(v.object({ containers: maybe(v.array(v.object({ name: v.string(), image: text }))) })),
+  status: maybe(
+    v.object({
+      conditions: maybe(v.array(v.object({ type: v.string(), status: text, lastTransitionTime: text }))),
+      initContainerStatuses: maybe(v.array(containerSchema)),
+      containerStatuses: maybe(v.array(containerSchema)),
+    }),
+  ),
+});
+
+/** Returns the member Pods of `cluster` among `objects`, sorted by ordinal. */
+export function readPods(cluster: string, objects: readonly LiveObject[]): readonly InspectedPod[] {
+  return objects
+    .flatMap((object) => {
+      const pod = readPod(object, partsOf(cluster));
+      return pod === undefined ? [] : { ...pod, ...historyOf(object) };
+    })
+    .toSorted((a, b) => a.ordinal - b.ordinal);
+}
+
+function historyOf(
+  object: LiveObject,
+): Pick<InspectedPod, 'readySinceMs' | 'isNodeLost' | 'restarts' | 'image' | 'ends'> {
+  const parsed = v.safeParse(historySchema, object);
+  const { spec, status } = parsed.success ? parsed.output : {};
+  const { conditions, initContainerStatuses, containerStatuses } = status ?? {};
+  const containers = [...(initContainerStatuses ?? []), ...(containerStatuses ?? [])];
+  const [ready, running] = ['Ready', 'ContainersReady'].map((each) =>
+    conditions?.find(({ type }) => type === each),
+  );
+  const since = ready?.lastTransitionTime;
+  return {
+    readySinceMs: since == null ? undefined : Date.parse(since),
+    isNodeLost: ready?.status !== 'True' && running?.status === 'True',
+    restarts: containers.reduce((sum, { restartCount }) => sum + (restartCount ?? 0), 0),
+    image: spec?.containers?.find(({ name }) => name === ETCD_CONTAINER)?.image ?? undefined,
+    ends: containers.flatMap(({ name, state, lastState }): readonly ContainerFailure[] =>
+      [lastState?.terminated, state?.terminated].flatMap((end) =>
+        // Init containers exit with code 0, which is not a failure.
+        end?.finishedAt == null || end.exitCode === 0
+          ? []
+          : {
+              container: name,
+              reason: end.reason ?? 'Error',
+              exitCode: end.exitCode ?? 0,
+              atMs: Date.parse(end.finishedAt),
+            },
+      ),
+    ),
+  };
+}
+
+/** Returns the names by which the Pods and PVCs of a cluster are recognized. */
+export function partsOf(cluster: string): Parameters<typeof readPod>[1] {
+  return { cluster, claims: `${DATA_VOLUME}-${cluster}`, etcdContainer: ETCD_CONTAINER };
 }

@@ -15,7 +15,7 @@ import type { CheckedApi } from '../checked-api.ts';
 import { checkedApi } from '../checked-api.ts';
 import { confirm } from '../commands/run-with-kubernetes-connection.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { followObject } from '../operations/poll-object-until-done.ts';
+import { followObject } from '../operations/follow-progress.ts';
 import { CtlError } from '../plugin-error.ts';
 import type { OldNames } from './redirect-old-names.ts';
 import { checkOldNames, redirectPodNames, redirectServices, returnServices } from './redirect-old-names.ts';

@@ -1,5 +1,6 @@
 /** `kubectl etcd migrate --plan`: checks a source, and returns the steps and the manifest for its migration. */
 
+import { checkAccess } from '../../adapters/kube/access-review.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { parseQuantity } from '../../api/quantity.ts';
@@ -7,26 +8,20 @@ import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../api/validation/security-rules.ts';
 import { VOLUME_SIZE_DEFAULT } from '../../api/validation/storage-rules.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
-import type { MigrationTarget } from '../../model/migration/check-source.ts';
-import { checkSource } from '../../model/migration/check-source.ts';
+import { checkSource, type MigrationTarget } from '../../model/migration/check-source.ts';
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
+import { secretsBindingCommand } from '../../resources/diagnosis/suggested-command-builders.ts';
 import { DEPLOYMENT, SERVICE, STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import type { SourceConnection } from '../../resources/source-check-pod.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import type { CheckedApi } from '../checked-api.ts';
-import { checkedApi } from '../checked-api.ts';
+import { type CheckedApi, checkedApi, listAll } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { OPERATOR_SELECTOR } from '../inspect/find-operators.ts';
-import { listAll } from '../inspect/list-all.ts';
+import { findOperators, OPERATOR_SELECTOR } from '../inspect/find-operators.ts';
 import { CtlError } from '../plugin-error.ts';
-import { checkSecretsAccess } from './check-secrets-access.ts';
-import type { ManifestInput } from './migration-manifest.ts';
-import { clusterSpecFor, migrationManifest } from './migration-manifest.ts';
-import type { PlanCheck } from './probe-source.ts';
-import { probeSource } from './probe-source.ts';
-import type { PlanStep, RecognizedSource } from './recognize-source.ts';
-import { recognizeSource } from './recognize-source.ts';
+import { clusterSpecFor, type ManifestInput, migrationManifest } from './migration-manifest.ts';
+import { type PlanCheck, probeSource } from './probe-source.ts';
+import { type PlanStep, type RecognizedSource, recognizeSource } from './recognize-source.ts';
 import { copySecretCommands, tokensOf } from './take-over-secrets.ts';
 
 export type PlanOptions = {
@@ -283,4 +278,48 @@ function checkTimeouts({ etcd = {} }: EtcdClusterSpec, recognized: RecognizedSou
         message: `The new members use ${values}. If the source uses other values, set them in spec.etcd.`,
       }
     : { about, verdict: 'passed', message: `The source and the new members use ${values}.` };
+}
+
+const SECRET_VERBS = ['get', 'create', 'update'];
+
+/**
+ * Checks whether the operator may use Secrets in the namespace of the new cluster. Returns the check, and the step that
+ * grants the access if the operator is known to lack it.
+ */
+async function checkSecretsAccess(
+  { api, transport, namespace }: Pick<Access, 'api' | 'transport' | 'namespace'>,
+  kubectl: string,
+  signal: AbortSignal,
+): Promise<{ readonly check: PlanCheck; readonly steps: readonly PlanStep[] }> {
+  const result = (verdict: PlanCheck['verdict'], message: string, steps: readonly PlanStep[] = []) => ({
+    check: { about: 'Secrets', verdict, message },
+    steps,
+  });
+  const needed = `The operator needs access to the Secrets in namespace ${namespace}`;
+  const [operator, ...others] = (await findOperators(api, signal)) ?? [];
+  const binding = others.length === 0 ? operator?.secretsAccess : undefined;
+  if (binding === undefined) {
+    return result(
+      'unchecked',
+      `${needed}. If it lacks that access, the status of the new cluster says what to do.`,
+    );
+  }
+  const command = secretsBindingCommand(kubectl, binding);
+  const { serviceAccount } = binding;
+  const reviews = await Promise.all(
+    SECRET_VERBS.map((verb) =>
+      checkAccess(transport, { verb, group: '', resource: 'secrets', namespace, serviceAccount }, signal),
+    ),
+  );
+  if (reviews.some((review) => review.kind === 'done' && !review.value)) {
+    return result('warning', `${needed}, and does not have it yet. The steps below grant it.`, [
+      { title: 'Let the operator manage the Secrets in this namespace:', commands: [command] },
+    ]);
+  }
+  return reviews.every(({ kind }) => kind === 'done')
+    ? result('passed', `The operator may manage the Secrets in namespace ${namespace}.`)
+    : result(
+        'unchecked',
+        `${needed}, which could not be checked. If it lacks that access, an administrator must run: ${command}`,
+      );
 }

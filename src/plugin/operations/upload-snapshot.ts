@@ -17,11 +17,11 @@ import { restoreJobNameOf } from '../../resources/restore/restore-job.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
+import { listAll } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
-import { listAll } from '../inspect/list-all.ts';
 import { kubectlFlags, kubectlMissingError } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
-import { followObject } from './poll-object-until-done.ts';
+import { followObject } from './follow-progress.ts';
 
 /** A restore Job has as many attempts. */
 const ATTEMPTS_MAX = 7;

@@ -3,7 +3,7 @@ import { plainTable } from '../../runtime/terminal/plain-table.ts';
 import type { Paint } from '../../runtime/terminal/text-colors.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { Explanation } from '../diagnose/explain-cluster-problems.ts';
-import { groupProblems, type ProblemGroup } from '../diagnose/group-problems.ts';
+import { groupProblems, type ProblemGroup } from '../diagnose/explain-cluster-problems.ts';
 import { type CountedEntry, mergeSubjects } from '../diagnose/merge-event-timeline.ts';
 
 /** The number of timeline rows that fit on a screen. JSON and YAML output has all entries. */

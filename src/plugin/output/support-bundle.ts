@@ -6,7 +6,7 @@
 import type { CommandPrefixes } from '../../resources/diagnosis/patch-command.ts';
 import { runDoctorChecks } from '../diagnose/doctor-checks.ts';
 import { explain } from '../diagnose/explain-cluster-problems.ts';
-import type { Examination } from '../inspect/doctor-data-types.ts';
+import type { Examination } from '../inspect/observed-cluster-state.ts';
 import { clusterReportOf } from './status-output-data.ts';
 
 /** Replaces a redacted value, so that the reader can see that the field was set. */

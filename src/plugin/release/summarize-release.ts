@@ -20,9 +20,13 @@ import { restoreInEffect } from '../../resources/read/active-restore.ts';
 import type { AgentReport, ObservedCluster, ObservedRecord } from '../../resources/read/observed-cluster.ts';
 import { readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { ClusterProblem } from '../diagnose/cluster-problem.ts';
-import type { InspectedCluster, InspectedPod, ReleaseJob } from '../inspect/observed-cluster-state.ts';
-import type { AgentAnswer } from './read-agent-status.ts';
+import type {
+  ClusterProblem,
+  InspectedCluster,
+  InspectedPod,
+  ReleaseJob,
+} from '../inspect/observed-cluster-state.ts';
+import type { AgentAnswer } from '../inspect/query-agents.ts';
 
 /** `answer` is undefined if the agent cannot be queried, because its Pod has no address or its node is lost. */
 type QueriedPod = InspectedPod & { readonly answer: AgentAnswer | undefined };

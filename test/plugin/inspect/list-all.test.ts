@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { POD } from '../../../src/adapters/kube/resource-type.ts';
-import { listAll } from '../../../src/plugin/inspect/list-all.ts';
+import { listAll } from '../../../src/plugin/checked-api.ts';
 import { pagedList } from '../../support/paged-list.ts';
 
 it('lists more than 10,000 objects completely', async (t) => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readEtcdLogWarnings } from '../../../src/plugin/inspect/collect-doctor-data.ts';
-import { readDecisions } from '../../../src/plugin/inspect/parse-agent-log-decisions.ts';
+import { readDecisions, readEtcdLogWarnings } from '../../../src/plugin/inspect/observe-cluster.ts';
 
 const time = '2026-03-01T12:00:00.000Z';
 

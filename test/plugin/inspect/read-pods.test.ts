@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readPods } from '../../../src/plugin/inspect/read-pods.ts';
+import { readPods } from '../../../src/plugin/inspect/parse-cluster-and-pods.ts';
 
 const metadata = { uid: 'u', resourceVersion: '1', namespace: 'prod' };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { nearestName } from '../../../src/plugin/inspect/suggest-similar-name.ts';
+import { nearestName } from '../../../src/plugin/inspect/resolve-names.ts';
 
 test('suggests a name only for a typo, a prefix or a Pod name', () => {
   const names = ['demo', 'events', 'orders-prod'];

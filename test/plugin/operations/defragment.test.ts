@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { defragment } from '../../../src/plugin/operations/defragment.ts';
-import { readEndpointStatus } from '../../../src/plugin/operations/endpoint-status.ts';
+import { defragment, readEndpointStatus } from '../../../src/plugin/operations/defragment.ts';
 import { anExamination } from '../../support/examination-fixture.ts';
 
 /** IDs that exceed the precision of a JavaScript number. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { etcdctlArguments } from '../../../src/plugin/operations/etcdctl-arguments.ts';
+import { etcdctlArguments } from '../../../src/plugin/operations/etcdctl.ts';
 import { aCondition, anExamination, anInspectedPod } from '../../support/examination-fixture.ts';
 
 const TLS = { client: 'tls', peer: 'tls' } as const;

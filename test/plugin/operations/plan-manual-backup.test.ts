@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildManualBackup, findTemplateBackup } from '../../../src/plugin/operations/plan-manual-backup.ts';
+import { buildManualBackup, findTemplateBackup } from '../../../src/plugin/operations/choose-backup.ts';
 import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 
 function aBackup(name: string, spec: object, status: object = {}): CachedBackup {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { connect } from '../../../src/plugin/connect-to-kubernetes.ts';
-import { followRestore } from '../../../src/plugin/operations/show-restore-progress.ts';
+import { followRestore } from '../../../src/plugin/operations/follow-progress.ts';
 import { serveHttp } from '../../support/http-origin.ts';
 import { kubeconfigOf } from '../../support/kubeconfig-fixture.ts';
 

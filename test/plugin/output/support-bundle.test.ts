@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readEtcdLogWarnings } from '../../../src/plugin/inspect/collect-doctor-data.ts';
+import { readEtcdLogWarnings } from '../../../src/plugin/inspect/observe-cluster.ts';
 import { supportBundle } from '../../../src/plugin/output/support-bundle.ts';
 import { readRestore } from '../../../src/resources/read/parse-restore-resource.ts';
 import { anExamination } from '../../support/examination-fixture.ts';

@@ -1,18 +1,68 @@
-/** Shows the progress of an EtcdRestore until clients can use the cluster, or the restore fails. */
+/** Follows a backup, a restore or a migration by polling its object. */
+
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, isFinished, readRestore } from '../../resources/read/parse-restore-resource.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
+import { explainFailure } from '../checked-api.ts';
 import type { Access } from '../connect-to-kubernetes.ts';
 import { CtlError } from '../plugin-error.ts';
-import { followObject } from './poll-object-until-done.ts';
+
+/** Backups and restores update their status a few times a minute. */
+const POLL_MS = 1_000;
+/** An API server restarts within this time. */
+const OUTAGE_MS_MAX = 60_000;
+
+type Followed<T> = {
+  readonly type: ResourceType;
+  readonly name: string;
+  readonly read: (object: LiveObject) => T;
+  /** By default, the first response ends the polling. */
+  readonly isDone?: (value: T) => boolean;
+  /** Returns whether to keep polling while the object does not exist. By default, a missing object is an error. */
+  readonly awaitsCreation?: () => boolean;
+};
+
+/**
+ * Polls an object until `isDone` returns true.
+ *
+ * @throws CtlError if the object does not exist, or the API server does not respond for a minute
+ */
+export async function followObject<T>(
+  access: Access,
+  { type, name, read, isDone = () => true, awaitsCreation }: Followed<T>,
+  signal: AbortSignal,
+): Promise<T> {
+  let respondedMs = performance.now();
+  for (;;) {
+    const found = await access.api.read(type, { namespace: access.namespace, name }, signal);
+    signal.throwIfAborted();
+    if (found.kind === 'done') {
+      const value = read(found.value);
+      if (isDone(value)) {
+        return value;
+      }
+      respondedMs = performance.now();
+    } else if (found.kind === 'not-found' && awaitsCreation?.() === true) {
+      respondedMs = performance.now();
+    } else if (found.kind !== 'unknown' || performance.now() - respondedMs > OUTAGE_MS_MAX) {
+      throw await explainFailure(access, { verb: 'get', type }, found, signal);
+    }
+    await pause(POLL_MS, signal);
+  }
+}
 
 /** An operator reports on a restore within seconds. */
 const START_MS_MAX = 60_000;
 /** Healthy members join within this time. Members on lost nodes may never join, and clients do not need them. */
 const JOINING_MS_MAX = 20_000;
 
-/** Returns the exit code. */
+/**
+ * Shows the progress of an EtcdRestore until clients can use the cluster, or the restore fails. Returns the exit code.
+ */
 export async function followRestore(
   access: Access,
   name: string,
