@@ -10,7 +10,7 @@ import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
 import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
 import { takeCatalogedBackup } from '../../src/jobs/backup/add-backup-to-history.ts';
-import { archiveCluster } from '../../src/jobs/continuous-backup/start-continuous-backup.ts';
+import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
 import { pruneBackups } from '../../src/jobs/retention/prune-backups.ts';

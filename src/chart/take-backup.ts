@@ -107,7 +107,7 @@ export async function takeChartBackup(
     ...(kind === 'safety' ? { precedes: 'Restore' } : {}),
   };
   await using opened = await openJobStore(job);
-  const { stored, etcd } = await backUp(job, { ...opened, onProgress: () => {} }, signal);
+  const { stored, etcd } = await backUp(job, opened, signal);
   logger.info({ stored: stored.name, revision: etcd.revision }, 'backup stored');
   // The backup is stored, so a failure from here on must not make Kubernetes take another one.
   await cleanUp(opened.store, job, new Map(), logger, signal).catch((error: unknown) =>

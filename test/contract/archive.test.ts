@@ -19,7 +19,7 @@ import type { Segment } from '../../src/backup-catalog/segment-names.ts';
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import { parseBackupKey } from '../../src/jobs/backup-format/encryption-keys.ts';
 import type { ArchiveNotification } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
-import { archiveCluster } from '../../src/jobs/continuous-backup/start-continuous-backup.ts';
+import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
 import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
 import { startEtcd } from '../support/etcd-process.ts';

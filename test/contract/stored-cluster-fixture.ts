@@ -10,7 +10,7 @@ import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-watch-chang
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import type { BackupManifest } from '../../src/backup-catalog/manifest.ts';
 import type { BackupKey } from '../../src/jobs/backup-format/encryption-keys.ts';
-import { archiveCluster } from '../../src/jobs/continuous-backup/start-continuous-backup.ts';
+import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { seededBytes } from '../support/test-seed.ts';
 
 export const STORED_CLUSTER = { namespace: 'team', name: 'demo' };

@@ -111,7 +111,7 @@ export async function findEarlierResult(
 }
 
 type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
-  readonly onProgress: (member: string, bytes: number) => void;
+  readonly onProgress?: (member: string, bytes: number) => void;
   /** Set if the name of the EtcdBackup stays with an earlier backup. */
   readonly isUnnamed?: boolean;
 };
@@ -137,7 +137,7 @@ export async function backUp(
         onMember: ({ status }) => {
           member = status.memberId;
         },
-        onProgress: (bytes) => onProgress(member, bytes),
+        onProgress: (bytes) => onProgress?.(member, bytes),
       },
       {
         ...config.cluster,
@@ -164,17 +164,9 @@ export async function cleanUp(
   signal: AbortSignal,
 ): Promise<string | undefined> {
   const folder = backupFolderOf(config);
-  const { maxBackups, maxAgeMs, keep, changesMaxAgeMs } = config.schedule?.retention ?? {};
+  const policy = config.schedule?.retention ?? {};
   const owner = { ...ownerOf(config), schedule: config.schedule === null ? null : config.backup.name };
-  const { removed, refused } = await pruneBackups(
-    store,
-    folder,
-    owner,
-    { maxBackups, maxAgeMs, keep, changesMaxAgeMs },
-    Date.now(),
-    signal,
-    cache,
-  );
+  const { removed, refused } = await pruneBackups(store, folder, owner, policy, Date.now(), signal, cache);
   logger[refused === undefined ? 'info' : 'warn'](
     { removed: removed.length, why: refused },
     'retention applied',

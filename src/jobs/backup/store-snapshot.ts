@@ -26,7 +26,7 @@ export type StoreSnapshotDeps = {
   readonly key: BackupKey | undefined;
   readonly compression: BackupManifest['compression'];
   /** Called with the number of snapshot bytes that have been read so far. */
-  readonly onProgress: (bytes: number) => void;
+  readonly onProgress?: (bytes: number) => void;
 };
 
 /**
@@ -49,7 +49,7 @@ export async function storeSnapshot(
   const observed = observeStream(snapshot, (chunk) => {
     scanner.push(chunk);
     count += chunk.length;
-    onProgress(count);
+    onProgress?.(count);
   });
   const checked = verifySnapshotStream(observed, plain.resolve);
   const packed = compression === 'zstd' ? compressStream(checked) : checked;

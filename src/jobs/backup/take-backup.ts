@@ -26,7 +26,7 @@ export type TakeBackupDeps = FindMemberDeps &
     /** The wall clock. */
     readonly nowMs: () => number;
     /** Called with the chosen member before the snapshot starts. */
-    readonly onMember: (source: SnapshotMember) => void;
+    readonly onMember?: (source: SnapshotMember) => void;
   };
 
 /** What is known about the cluster before any member is contacted. */
@@ -81,7 +81,7 @@ async function backUpMember(
   source: SnapshotMember,
   signal: AbortSignal,
 ): Promise<BackupManifest> {
-  deps.onMember(source);
+  deps.onMember?.(source);
   const { clientUrl, clusterId, status } = source;
   const timeline = (await deps.timelineOf?.(source)) ?? 1;
   const snapshot = await deps.snapshots.snapshot(clientUrl, signal);

@@ -5,49 +5,54 @@
 
 import { StoreError } from '../../adapters/backup-store/store-error.ts';
 import { CompactedError } from '../../adapters/etcd/watch-changes-api.ts';
-import type { NamedCluster } from '../../backup-catalog/backup-names.ts';
-import { folderOf, historyIdOf } from '../../backup-catalog/backup-names.ts';
+import { folderOf, historyIdOf, snapshotNameOf } from '../../backup-catalog/backup-names.ts';
 import type { History } from '../../backup-catalog/backup-revision-history.ts';
 import { newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import { segmentNameOf } from '../../backup-catalog/segment-names.ts';
+import { QUOTA_BYTES_DEFAULT } from '../../model/disk-space-budget.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { BackoffRule } from '../../runtime/backoff.ts';
 import { backoffDelayMs } from '../../runtime/backoff.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { systemClock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
+import type { SnapshotMember } from '../backup/query-snapshot-candidates.ts';
+import { findMember } from '../backup/query-snapshot-candidates.ts';
+import type { BackedUpCluster, TakeBackupDeps } from '../backup/take-backup.ts';
+import { takeBackup } from '../backup/take-backup.ts';
+import { pruneBackups, releaseInterimSnapshots } from '../retention/prune-backups.ts';
 import { ArchiveUpkeep, type UpkeepDeps } from './archive-upkeep.ts';
-import type { ComparedMember, ContinuityDeps } from './detect-cluster-divergence.ts';
+import type { ComparedMember } from './detect-cluster-divergence.ts';
 import { continuityOf, readContinuedHistory } from './detect-cluster-divergence.ts';
 import type { OpenSegment } from './pending-changes-buffer.ts';
 import { writeSegment } from './store-change-segment.ts';
 import type { FollowDeps } from './watch-etcd-changes.ts';
 import { followChanges, RevisionMissingError } from './watch-etcd-changes.ts';
 
-export type RecordDeps = Omit<FollowDeps, 'store' | 'onConfirmed' | 'clock'> &
-  ContinuityDeps &
-  Pick<UpkeepDeps, 'volumeBytesMin' | 'areInterimSnapshotsPaused'> & {
-    /** Deletes and pauses the interim snapshots of a full store. Returns whether a retry can succeed. */
-    readonly makeSpace: (signal: AbortSignal) => Promise<boolean>;
-    readonly clock: Clock;
-    readonly random: () => number;
-    /** Returns the member to watch. */
-    readonly findMember: (signal: AbortSignal) => Promise<FollowedMember>;
-    /** Stores a snapshot in this timeline of the member's cluster ID. */
-    readonly takeSnapshot: (
-      member: FollowedMember,
-      timeline: number,
-      kind: 'base' | 'interim',
-      signal: AbortSignal,
-    ) => Promise<BackupManifest>;
-    /** Thins out the interim snapshots and updates the indexes. Returns why that failed, if it did. */
-    readonly prune: (member: FollowedMember, signal: AbortSignal) => Promise<string | undefined>;
+type ArchiveDeps = Pick<
+  TakeBackupDeps,
+  'members' | 'maintenance' | 'snapshots' | 'store' | 'key' | 'compression'
+> &
+  Pick<FollowDeps, 'changes' | 'maxLagMs' | 'recordsHashes'> &
+  Pick<UpkeepDeps, 'volumeBytesMin'> & {
+    /** The quota of the cluster. */
+    readonly quotaBytes?: number | undefined;
+    /** Returns the client URLs at which members might currently be reachable. */
+    readonly clientUrls: (signal: AbortSignal) => Promise<readonly string[]>;
     readonly onNotification: (news: ArchiveNotification) => void;
   };
 
-type FollowedMember = ComparedMember;
+type Time = { readonly clock: Clock; readonly random: () => number; readonly wallMs: () => number };
+
+type Archive = ArchiveDeps &
+  Time & {
+    readonly cluster: Omit<BackedUpCluster, 'clientUrls'>;
+    /** When interim snapshots resume after the store was full. */
+    readonly interim: { pausedUntilMs: number };
+  };
 
 type Start = Extract<ArchiveNotification, { readonly kind: 'follows' }>;
 
@@ -55,7 +60,7 @@ export type ArchiveNotification =
   /** The archive continues `history` after the revision `from`. */
   | {
       readonly kind: 'follows';
-      readonly member: FollowedMember;
+      readonly member: ComparedMember;
       readonly history: History;
       readonly from: bigint;
     }
@@ -78,18 +83,23 @@ const RETRY: BackoffRule = { baseMs: 500, capMs: 15_000 };
 /** Kubernetes gives a Pod 30 seconds to stop. Changes that were already received are stored within that time. */
 const LAST_WRITE_MS = 20_000;
 
-/** Archives changes until `signal` fires. @throws StoreError if the error is permanent */
-export async function recordChanges(
-  deps: RecordDeps,
-  cluster: NamedCluster,
+/** A store that was full gets no interim snapshots for this long. */
+const FULL_STORE_PAUSE_MS = 24 * 3_600_000;
+
+/** Archives the cluster until `signal` fires. @throws StoreError if the error is permanent */
+export async function archiveCluster(
+  given: ArchiveDeps,
+  cluster: Archive['cluster'],
   signal: AbortSignal,
+  time: Time = { clock: systemClock, random: Math.random, wallMs: Date.now },
 ): Promise<void> {
+  const deps = { ...given, ...time, cluster, interim: { pausedUntilMs: -Infinity } };
   const { clock, random, onNotification } = deps;
   let failures = 0;
   let isCompacted = false;
   while (!signal.aborted) {
     try {
-      const start = await findStart(deps, cluster, isCompacted, signal);
+      const start = await findStart(deps, isCompacted, signal);
       isCompacted = false;
       onNotification(start);
       const onConfirmed = (wallMs: number): void => {
@@ -113,15 +123,17 @@ export async function recordChanges(
 }
 
 function followWithUpkeep(
-  deps: RecordDeps & Pick<FollowDeps, 'onConfirmed'>,
+  deps: Archive & Pick<FollowDeps, 'onConfirmed'>,
   { member, history, from }: Start,
   signal: AbortSignal,
 ): Promise<void> {
-  const { onNotification } = deps;
+  const { cluster, onNotification } = deps;
   const onFailure = (why: string): void => onNotification({ kind: 'upkeep-failed', why });
   return withAbortScope(signal, async (scope, stop) => {
     const tidy = async (): Promise<History | undefined> => {
-      const refused = await deps.prune(member, scope);
+      const owner = { uid: cluster.uid, clusterId: member.clusterId, schedule: cluster.schedule ?? '' };
+      // Without a policy, this only thins out the interim snapshots and updates the indexes.
+      const { refused } = await pruneBackups(deps.store, folderOf(cluster), owner, {}, deps.wallMs(), scope);
       if (refused !== undefined) {
         onFailure(refused);
       }
@@ -130,13 +142,20 @@ function followWithUpkeep(
       onNotification({ kind: 'listed', histories, atMs });
       return histories.find(({ id }) => id === history.id);
     };
-    const takeSnapshot = () =>
-      deps.takeSnapshot(member, history.timeline, 'interim', scope).catch(async (error: unknown) => {
+    const takeInterim = () =>
+      takeSnapshot(deps, member, history.timeline, 'interim', scope).catch(async (error: unknown) => {
         await madeSpace(deps, error, scope);
         throw error;
       });
     const upkeep = new ArchiveUpkeep(
-      { ...deps, keyId: deps.key?.id ?? null, tidy, takeSnapshot, onFailure },
+      {
+        ...deps,
+        keyId: deps.key?.id ?? null,
+        tidy,
+        takeSnapshot: takeInterim,
+        onFailure,
+        areInterimSnapshotsPaused: () => isPaused(deps),
+      },
       history,
     );
     const store = async (segment: OpenSegment): Promise<void> =>
@@ -151,14 +170,9 @@ function followWithUpkeep(
   });
 }
 
-async function findStart(
-  deps: RecordDeps,
-  cluster: NamedCluster,
-  isCompacted: boolean,
-  signal: AbortSignal,
-): Promise<Start> {
-  const { store, onNotification } = deps;
-  const member = await deps.findMember(signal);
+async function findStart(deps: Archive, isCompacted: boolean, signal: AbortSignal): Promise<Start> {
+  const { store, cluster, onNotification } = deps;
+  const member = await findMember(deps, await deps.clientUrls(signal), signal);
   const readHistory = () => readContinuedHistory(deps, folderOf(cluster), member, signal);
   const {
     history: continued,
@@ -169,7 +183,7 @@ async function findStart(
     return { kind: 'follows', member, history: continued, from: resumeAfter };
   }
   onNotification({ kind: 'needs-snapshot', why: snapshotReasonOf(continued, timeline) });
-  const manifest = await deps.takeSnapshot(member, timeline, 'base', signal);
+  const manifest = await takeSnapshot(deps, member, timeline, 'base', signal);
   const history = await readHistory();
   if (history?.id !== historyIdOf(manifest.cluster)) {
     throw new Error(
@@ -184,6 +198,56 @@ async function findStart(
   return { kind: 'follows', member, history, from };
 }
 
+/** Stores a snapshot in this timeline of the member's cluster ID. */
+async function takeSnapshot(
+  deps: Archive,
+  { clusterId }: ComparedMember,
+  timeline: number,
+  kind: 'base' | 'interim',
+  signal: AbortSignal,
+): Promise<BackupManifest> {
+  const timelineOf = async (source: SnapshotMember): Promise<number> =>
+    source.clusterId === clusterId ? timeline : 1;
+  const options = { ...deps, timelineOf, nameOf: snapshotNameOf, nowMs: deps.wallMs };
+  const origin = { ...deps.cluster, isContinuous: true, clientUrls: await deps.clientUrls(signal) };
+  if (kind === 'base') {
+    return takeBackup(options, origin, signal);
+  }
+  // Without a schedule in its name, an interim snapshot never displaces a backup under the retention policy.
+  const takenBy = { name: origin.schedule ?? '' };
+  const interim = { ...origin, schedule: null, purpose: 'Interim', takenBy } as const;
+  return withAbortScope(signal, (guarded, stop) => {
+    const onMember = (source: SnapshotMember): void => void guardQuota(deps, source, guarded).catch(stop);
+    return takeBackup({ ...options, onMember }, interim, guarded)
+      .catch((error: unknown) => Promise.reject(guarded.aborted ? guarded.reason : error))
+      .finally(stop);
+  });
+}
+
+const QUOTA_POLL_MS = 500;
+const QUOTA_SHARE_MAX = 0.85;
+
+/**
+ * Rejects if the member's database grows toward its quota. etcd cannot reuse pages while a snapshot reads them, and
+ * interim snapshots are taken exactly when much is written.
+ */
+async function guardQuota(
+  { maintenance, clock, quotaBytes = QUOTA_BYTES_DEFAULT }: Archive,
+  { clientUrl, member, status }: SnapshotMember,
+  signal: AbortSignal,
+): Promise<void> {
+  const bytesMax = Math.max(status.dbSizeBytes, quotaBytes * QUOTA_SHARE_MAX);
+  while (!signal.aborted) {
+    await clock.pause(QUOTA_POLL_MS, signal);
+    const answer = await maintenance.status(clientUrl, signal);
+    if (answer.kind === 'answered' && answer.value.dbSizeBytes > bytesMax) {
+      throw new Error(
+        `an interim snapshot was abandoned, because the database of ${member.name} grew toward its quota while the snapshot was read; raise the quota, or restores will replay more changes`,
+      );
+    }
+  }
+}
+
 function snapshotReasonOf(continued: History | undefined, timeline: number): string {
   if (continued !== undefined) {
     return 'the continuous backup cannot resume where it stopped: the encryption key has changed, or etcd has compacted the last stored revision';
@@ -196,8 +260,18 @@ function snapshotReasonOf(continued: History | undefined, timeline: number): str
 /** Other Pods also add and remove objects, so these errors can be transient. */
 const RACE_CODES: readonly string[] = ['STORE_OBJECT_EXISTS', 'STORE_OBJECT_MISSING'];
 
-async function madeSpace(deps: RecordDeps, error: unknown, signal: AbortSignal): Promise<boolean> {
-  return errorCode(error) === 'STORE_FULL' && (await deps.makeSpace(signal));
+/** If `error` says that the store is full, deletes and pauses its interim snapshots. Returns whether a retry can succeed. */
+async function madeSpace(deps: Archive, error: unknown, signal: AbortSignal): Promise<boolean> {
+  if (errorCode(error) !== 'STORE_FULL') {
+    return false;
+  }
+  const wasPaused = isPaused(deps);
+  deps.interim.pausedUntilMs = deps.clock.nowMs() + FULL_STORE_PAUSE_MS;
+  return (await releaseInterimSnapshots(deps.store, folderOf(deps.cluster), signal)) || !wasPaused;
+}
+
+function isPaused({ clock, interim }: Archive): boolean {
+  return clock.nowMs() < interim.pausedUntilMs;
 }
 
 function isPermanentStoreError(error: unknown): boolean {
@@ -209,7 +283,7 @@ function isPermanentStoreError(error: unknown): boolean {
  * restore.
  */
 async function storeSegment(
-  deps: RecordDeps,
+  deps: Archive,
   { folder, id, clusterId }: History,
   open: OpenSegment,
   signal: AbortSignal,

@@ -32,10 +32,10 @@ import type { Secrets } from '../job-runtime/read-mounted-secrets.ts';
 import { readSecrets } from '../job-runtime/read-mounted-secrets.ts';
 import { catalogStatusOf } from '../job-runtime/report-stored-backups.ts';
 import type { ArchiveNotification } from './continuous-backup-loop.ts';
+import { archiveCluster } from './continuous-backup-loop.ts';
 import type { ArchiveState } from './continuous-backup-state.ts';
 import { applyArchiveNotification, NO_ARCHIVE } from './continuous-backup-state.ts';
 import { archiveMetricsOf, archiveStatusOf } from './report-continuous-backup-status.ts';
-import { archiveCluster } from './start-continuous-backup.ts';
 
 /** The first report comes early, because the operator waits for it. */
 const FIRST_REPORT_MS = 3_000;

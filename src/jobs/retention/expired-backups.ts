@@ -2,13 +2,13 @@
 
 /** The retention settings of the spec, with durations in milliseconds. An undefined setting deletes nothing. */
 export type RetentionPolicy = {
-  readonly maxBackups: number | undefined;
-  readonly maxAgeMs: number | undefined;
+  readonly maxBackups?: number | undefined;
+  readonly maxAgeMs?: number | undefined;
   /**
    * For how many of the most recent hours, days, weeks and months the last backup is kept. All other backups expire.
    * A value without any count is treated as not set.
    */
-  readonly keep: PeriodCounts | undefined;
+  readonly keep?: PeriodCounts | undefined;
 };
 
 type PeriodCounts = { readonly [period in Period]?: number | undefined };

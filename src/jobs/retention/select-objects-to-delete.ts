@@ -76,7 +76,7 @@ export function changesFloorOf(
 }
 
 /** Recent points are the most likely to be restored, so they get the shortest replays. */
-const INTERIM_POLICY = { maxBackups: undefined, maxAgeMs: undefined, keep: { hourly: 4 } };
+const INTERIM_POLICY = { keep: { hourly: 4 } };
 const NEWEST_INTERIM_KEPT = 2;
 
 function isInterimOf({ schedule }: RetentionOwner, { manifest }: UsableSnapshot): boolean {

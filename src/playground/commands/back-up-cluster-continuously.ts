@@ -1,7 +1,7 @@
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { openBackupApis } from '../../adapters/etcd/etcd3-connect-for-backups.ts';
 import type { ArchiveNotification } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
-import { archiveCluster } from '../../jobs/continuous-backup/start-continuous-backup.ts';
+import { archiveCluster } from '../../jobs/continuous-backup/continuous-backup-loop.ts';
 import { fetchSnapshot } from '../local/control-client.ts';
 import { statusReportOf } from './status-report.ts';
 

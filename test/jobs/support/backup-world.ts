@@ -14,12 +14,12 @@ import { takeCatalogedBackup } from '../../../src/jobs/backup/add-backup-to-hist
 import type { BackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
 import { parseBackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
 import type { ArchiveNotification } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
+import { archiveCluster } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import {
   applyArchiveNotification,
   NO_ARCHIVE,
 } from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { readChanges } from '../../../src/jobs/continuous-backup/read-stored-changes.ts';
-import { archiveCluster } from '../../../src/jobs/continuous-backup/start-continuous-backup.ts';
 import type { RestoreSourcePlan } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 import { planSource } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
