@@ -75,3 +75,8 @@ export function locateSnapshot(name: string): { readonly folder: string; readonl
 export function directoryOf(name: string): string {
   return name.slice(0, name.lastIndexOf('/') + 1);
 }
+
+/** Returns the name of the manifest of a backup, whose name can have any of its extensions or none. */
+export function manifestNameFor(name: string): string {
+  return `${name.replace(BACKUP_EXTENSIONS, '')}${MANIFEST_EXTENSION}`;
+}

@@ -1,6 +1,7 @@
 /** Bounds the revisions that clients can have seen, if nothing but the store has survived. */
+
 import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
-import { errorCode } from '../runtime/error-text.ts';
+import { ignoring } from './catalog-errors.ts';
 import { listHistories } from './list-histories.ts';
 
 /** 10,000 revisions per second, which is more than a cluster sustains on average. */
@@ -21,13 +22,8 @@ export async function estimateHighestRevision(
 ): Promise<number> {
   let highest = 0;
   for (const folder of new Set(folders)) {
-    const listings = await listHistories(store, folder, signal).catch((error: unknown) => {
-      // A backup can be restored by its name with credentials that cannot list this directory.
-      if (errorCode(error) !== 'STORE_FORBIDDEN') {
-        throw error;
-      }
-      return [];
-    });
+    // A backup can be restored by its name with credentials that cannot list this directory.
+    const listings = (await listHistories(store, folder, signal).catch(ignoring('STORE_FORBIDDEN'))) ?? [];
     for (const { revision, takenAtMs } of listings.flatMap(({ snapshots }) => [...snapshots.values()])) {
       const ageMs = Math.min(AGE_MS_MAX, Math.max(0, nowMs - takenAtMs));
       highest = Math.max(highest, revision + ageMs * REVISIONS_PER_MS);

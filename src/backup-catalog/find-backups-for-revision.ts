@@ -2,15 +2,10 @@
 
 import type { History, StoredSnapshot, UsableSnapshot } from './backup-revision-history.ts';
 import { isUsable, keyIdOf, mayDecrypt } from './backup-revision-history.ts';
+import { BackupKeyError, PointMissingError } from './catalog-errors.ts';
 import { chainOf } from './find-segments-between-revisions.ts';
 import { describePoint, rangesOf } from './restorable-ranges.ts';
 import type { Segment } from './segment-names.ts';
-import { PointMissingError } from './select-history-to-restore.ts';
-
-/** None of the provided keys can decrypt a required backup. */
-export class BackupKeyError extends Error {
-  readonly code = 'BACKUP_KEY_WRONG';
-}
 
 export type Route = { readonly snapshot: UsableSnapshot; readonly segments: readonly Segment[] };
 

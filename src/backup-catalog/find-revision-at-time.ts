@@ -5,11 +5,11 @@
 
 import type { History } from './backup-revision-history.ts';
 import { mayDecrypt } from './backup-revision-history.ts';
+import { PointMissingError } from './catalog-errors.ts';
 import type { Point } from './restorable-ranges.ts';
-import { describePoint, outagesOf, pointOfSegment, pointOfSnapshot } from './restorable-ranges.ts';
+import { describePoint, highestOf, outagesOf, pointOfSegment, pointOfSnapshot } from './restorable-ranges.ts';
 import type { Segment } from './segment-names.ts';
 import { SKEW_MS_MAX } from './segment-runs.ts';
-import { PointMissingError } from './select-history-to-restore.ts';
 
 /** The revision is `floor`, unless `segment` has later changes from before that time. */
 type TimeLocation = { readonly floor: bigint; readonly segment: Segment | undefined };
@@ -67,13 +67,6 @@ export function locateTime(history: History, timeMs: number, { keyIds, confirmed
     throw unknownStateError(outageText(history, floor, ahead[0]));
   }
   return { floor: floor.revision, segment: readable ?? next[0] };
-}
-
-function highestOf(points: readonly Point[]): Point | undefined {
-  return points.reduce<Point | undefined>(
-    (best, each) => (best === undefined || each.revision >= best.revision ? each : best),
-    undefined,
-  );
 }
 
 function outageText(history: History, floor: Point, next: Segment | undefined): string {

@@ -6,12 +6,13 @@ import { errorCode } from '../runtime/error-text.ts';
 import { historyIdOf, MANIFEST_EXTENSION } from './backup-names.ts';
 import type { History, HistoryIndex, StoredSnapshot } from './backup-revision-history.ts';
 import { isUsable, newestRevisionOf } from './backup-revision-history.ts';
+import { BackupDamagedError } from './catalog-errors.ts';
 import { readIndex } from './history-index.ts';
 import type { ListedSnapshot, Listing } from './list-histories.ts';
 import { listHistories } from './list-histories.ts';
 import type { BackupManifest } from './manifest.ts';
 import { takenAtMsOf } from './manifest.ts';
-import { BackupDamagedError, manifestNameOf, readManifest } from './read-backup-manifest.ts';
+import { manifestNameOf, readManifest } from './read-backup-manifest.ts';
 import { type SegmentDirectory, segmentPrefixOf } from './segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX, RunFolder } from './segment-runs.ts';
 

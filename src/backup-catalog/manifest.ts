@@ -4,67 +4,15 @@
  * not a backup. The last field, `sha256`, is the hash of all other fields as compact JSON. No other check would detect
  * a changed cluster name or revision.
  */
+
 import { createHash } from 'node:crypto';
 import * as v from 'valibot';
 import { etcdIdSchema } from '../model/etcd-id-schema.ts';
 import { parseEtcdVersion } from '../model/etcd-version.ts';
-import type { EtcdId } from '../model/member.ts';
-import type { StreamDigest } from '../runtime/byte-stream.ts';
+import { parseJson } from '../runtime/parse-json.ts';
 
 /** The format that this release writes, and the newest format that it can read. */
 export const BACKUP_FORMAT = 1;
-
-export type BackupManifest = {
-  readonly format: typeof BACKUP_FORMAT;
-  /**
-   * In RFC 3339 format, according to the clock of the process that took the backup. The snapshot has no later change.
-   * Manifests of layouts 1 and 2 round the time down to a second.
-   */
-  readonly takenAt: string;
-  readonly cluster: {
-    readonly name: string;
-    /** Null for a local cluster. */
-    readonly namespace: string | null;
-    readonly uid: string | null;
-    readonly id: EtcdId;
-    readonly generation: number;
-    /** Counts the rollbacks of this cluster ID, starting at 1. Absent means 1. */
-    readonly timeline?: number;
-    /** The history that the data of this cluster ID was restored from. */
-    readonly parent?: string;
-  };
-  /** The name of the scheduled EtcdBackup that took this backup, or null for an on-demand backup. */
-  readonly schedule: string | null;
-  /** Set if the schedule also archives changes. */
-  readonly continuous?: true;
-  /** Why a backup without a schedule was taken. Manifests of layouts 1 and 2 do not record it. */
-  readonly purpose?: BackupPurpose;
-  /** The EtcdBackup that took a backup without a schedule. */
-  readonly takenBy?: { readonly name: string; readonly uid?: string };
-  readonly etcd: {
-    readonly version: string;
-    readonly memberId: EtcdId;
-    /** The last revision in the snapshot. In layouts 1 and 2, the snapshot can contain a few more. */
-    readonly revision: number;
-    /**
-     * etcd's hash of all keys at a revision that the snapshot contains. The hash is comparable only at the same
-     * `compactRevision`. Null if etcd did not return a hash.
-     */
-    readonly hash: {
-      readonly value: number;
-      readonly revision: number;
-      readonly compactRevision: number;
-      /** A second member that was asked for the same hash. */
-      readonly witness?: { readonly memberId: EtcdId; readonly agrees: boolean };
-    } | null;
-  };
-  /** The snapshot as etcd sent it, including the trailing 32-byte hash. */
-  readonly snapshot: StreamDigest;
-  /** The stored object, after compression and encryption. */
-  readonly stored: StreamDigest & { readonly name: string };
-  readonly compression: 'none' | 'zstd';
-  readonly encryption: BackupCipher | null;
-};
 
 /**
  * A `Safety` backup holds the data that a restore was about to replace. An `Interim` snapshot only shortens the replay
@@ -74,13 +22,6 @@ const PURPOSES = ['OnDemand', 'Safety', 'Interim'] as const;
 
 export type BackupPurpose = (typeof PURPOSES)[number];
 
-export type BackupCipher = {
-  /** Tink's streaming encryption with segments of 64 KiB; see `encryption.ts`. */
-  readonly algorithm: 'AES256-GCM-HKDF-64KB';
-  /** Identifies the key without revealing it. */
-  readonly keyId: string;
-};
-
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** Allows negative values, because etcd reports -1 if nothing was compacted. */
 const integer = v.pipe(v.number(), v.safeInteger());
@@ -89,19 +30,30 @@ const sizeAndHash = { bytes: count, sha256 };
 
 export const manifestSchema = v.object({
   format: v.literal(BACKUP_FORMAT),
+  /**
+   * In RFC 3339 format, according to the clock of the process that took the backup. The snapshot has no later change.
+   * Manifests of layouts 1 and 2 round the time down to a second.
+   */
   takenAt: v.pipe(v.string(), v.isoTimestamp()),
   cluster: v.object({
     name: v.string(),
+    /** Null for a local cluster. */
     namespace: v.nullable(v.string()),
     uid: v.nullable(v.string()),
     id: etcdIdSchema,
     generation: v.pipe(count, v.minValue(1)),
+    /** Counts the rollbacks of this cluster ID, starting at 1. Absent means 1. */
     timeline: v.exactOptional(v.pipe(count, v.minValue(1))),
+    /** The history that the data of this cluster ID was restored from. */
     parent: v.exactOptional(v.string()),
   }),
+  /** The name of the scheduled EtcdBackup that took this backup, or null for an on-demand backup. */
   schedule: v.nullable(v.string()),
+  /** Set if the schedule also archives changes. */
   continuous: v.exactOptional(v.literal(true)),
+  /** Why a backup without a schedule was taken. Manifests of layouts 1 and 2 do not record it. */
   purpose: v.exactOptional(v.picklist(PURPOSES)),
+  /** The EtcdBackup that took a backup without a schedule. */
   takenBy: v.exactOptional(v.object({ name: v.string(), uid: v.exactOptional(v.string()) })),
   etcd: v.object({
     version: v.pipe(
@@ -109,21 +61,32 @@ export const manifestSchema = v.object({
       v.check((text) => parseEtcdVersion(text) !== undefined, 'not an etcd version'),
     ),
     memberId: etcdIdSchema,
+    /** The last revision in the snapshot. In layouts 1 and 2, the snapshot can contain a few more. */
     revision: v.pipe(count, v.minValue(1)),
+    /**
+     * etcd's hash of all keys at a revision that the snapshot contains. The hash is comparable only at the same
+     * `compactRevision`. Null if etcd did not return a hash.
+     */
     hash: v.nullable(
       v.object({
         value: count,
         revision: count,
         compactRevision: integer,
+        /** A second member that was asked for the same hash. */
         witness: v.exactOptional(v.object({ memberId: etcdIdSchema, agrees: v.boolean() })),
       }),
     ),
   }),
+  /** The snapshot as etcd sent it, including the trailing 32-byte hash. */
   snapshot: v.object(sizeAndHash),
+  /** The stored object, after compression and encryption. */
   stored: v.object({ ...sizeAndHash, name: v.string() }),
   compression: v.picklist(['none', 'zstd']),
+  /** Tink's streaming encryption with segments of 64 KiB; see `encryption.ts`. The ID does not reveal the key. */
   encryption: v.nullable(v.object({ algorithm: v.literal('AES256-GCM-HKDF-64KB'), keyId: v.string() })),
 });
+
+export type BackupManifest = Readonly<v.InferOutput<typeof manifestSchema>>;
 
 /** A file with at least this many of the fields above is a manifest, even if it is damaged or of a newer format. */
 const OWN_FIELDS_MIN = 5;
@@ -139,10 +102,8 @@ type UnusableManifest = {
 
 /** Parses a manifest, or returns the reason why it cannot be used. */
 export function parseManifest(text: string): BackupManifest | UnusableManifest {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
+  const json = parseJson(text);
+  if (json === undefined) {
     return { why: 'no-manifest', invalid: 'it is not valid JSON' };
   }
   // Other tools also put JSON files with a checksum or a format next to their snapshots.

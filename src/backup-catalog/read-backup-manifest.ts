@@ -1,19 +1,9 @@
 import { text as textOf } from 'node:stream/consumers';
 import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
 import { BACKUP_EXTENSIONS, directoryOf, locateSnapshot, MANIFEST_EXTENSION } from './backup-names.ts';
-import { BackupTooNewError } from './backup-too-new.ts';
+import { BackupDamagedError, BackupTooNewError, NoBackupError } from './catalog-errors.ts';
 import type { BackupManifest } from './manifest.ts';
 import { parseManifest } from './manifest.ts';
-
-/** The store holds no backup that fits the request. */
-export class NoBackupError extends Error {
-  readonly code = 'BACKUP_MISSING';
-}
-
-/** The data that the store returns does not match the manifest. */
-export class BackupDamagedError extends Error {
-  readonly code = 'BACKUP_DAMAGED';
-}
 
 /** Reads the manifest called `name`. @throws NoBackupError, BackupDamagedError, BackupTooNewError, StoreError */
 export async function readManifest(

@@ -109,3 +109,11 @@ export function pointOfSegment({ last, lastSeenAtMs }: Segment): Point {
 export function describePoint({ revision, timeMs }: Point): string {
   return `revision ${revision} (${new Date(timeMs).toISOString()})`;
 }
+
+/** Returns the last of the points with the highest revision. */
+export function highestOf(points: readonly Point[]): Point | undefined {
+  return points.reduce<Point | undefined>(
+    (best, each) => (best === undefined || each.revision >= best.revision ? each : best),
+    undefined,
+  );
+}

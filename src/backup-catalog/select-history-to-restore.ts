@@ -9,18 +9,8 @@ import {
   purposeOf,
   startMsOf,
 } from './backup-revision-history.ts';
-import { NoBackupError } from './read-backup-manifest.ts';
+import { HistoryAmbiguousError, NoBackupError, PointMissingError } from './catalog-errors.ts';
 import { SKEW_MS_MAX } from './segment-runs.ts';
-
-/** Several histories match the request. The message lists them. */
-export class HistoryAmbiguousError extends Error {
-  readonly code = 'HISTORY_AMBIGUOUS';
-}
-
-/** The requested state was not stored. The message describes what is stored. */
-export class PointMissingError extends Error {
-  readonly code = 'POINT_MISSING';
-}
 
 /** The state to restore. */
 export type RestoreTarget =
@@ -28,7 +18,7 @@ export type RestoreTarget =
   | { readonly kind: 'revision'; readonly revision: bigint }
   | { readonly kind: 'time'; readonly timeMs: number };
 
-type Selection = {
+export type HistoryRequest = {
   /** Where the histories were read, for messages. */
   readonly place: string;
   readonly target: RestoreTarget;
@@ -36,14 +26,16 @@ type Selection = {
   readonly history?: string | undefined;
   /** If set, the histories of other clusters are ignored. */
   readonly clusterUid?: string | undefined;
-  /** The history that the archive last reported, and when it last saw that history's cluster. */
-  readonly archived?: { readonly history: string; readonly timeMs?: number } | undefined;
+  /** The history and the revision that the archive last reported, and when it last saw that history's cluster. */
+  readonly archived?:
+    | { readonly history: string; readonly revision: number; readonly timeMs?: number }
+    | undefined;
 };
 
 const LISTED_MAX = 8;
 
 /** @throws NoBackupError, PointMissingError, HistoryAmbiguousError */
-export function selectHistory(all: readonly History[], selection: Selection): History {
+export function selectHistory(all: readonly History[], selection: HistoryRequest): History {
   const { place, target } = selection;
   const histories = candidateHistories(all, selection);
   if (histories.length === 0) {
@@ -85,7 +77,7 @@ export function selectHistory(all: readonly History[], selection: Selection): Hi
 
 function candidateHistories(
   all: readonly History[],
-  { place, history, clusterUid }: Selection,
+  { place, history, clusterUid }: HistoryRequest,
 ): readonly History[] {
   const stored = all.filter(({ snapshots }) => snapshots.length > 0);
   if (history === undefined) {

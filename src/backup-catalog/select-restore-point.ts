@@ -2,31 +2,24 @@
  * Decides which history, snapshot and revision a request means. Restores, restore tests and the listing all ask this
  * module, and status messages and the plugin repeat the answer in the listing.
  */
+
 import type { RestoreSelection } from '../model/restore-progress-record.ts';
 import { lineagesOf } from './backup-history-lineage.ts';
 import type { History, StoredSnapshot } from './backup-revision-history.ts';
 import { isUsable, keyIdOf, mayDecrypt, purposeOf } from './backup-revision-history.ts';
+import { PointMissingError } from './catalog-errors.ts';
 import type { Route } from './find-backups-for-revision.ts';
 import { routesTo } from './find-backups-for-revision.ts';
 import type { Point } from './restorable-ranges.ts';
-import { describePoint, pointOfSegment, pointOfSnapshot } from './restorable-ranges.ts';
-import type { RestoreTarget } from './select-history-to-restore.ts';
-import { describeTarget, PointMissingError, selectHistory } from './select-history-to-restore.ts';
+import { describePoint, highestOf, pointOfSegment, pointOfSnapshot } from './restorable-ranges.ts';
+import type { HistoryRequest } from './select-history-to-restore.ts';
+import { describeTarget, selectHistory } from './select-history-to-restore.ts';
 
-export type PointRequest = {
-  /** Where the histories were read, for messages. */
-  readonly place: string;
-  readonly target: RestoreTarget;
+export type PointRequest = HistoryRequest & {
   /** The IDs of the available encryption keys. */
   readonly keyIds: readonly string[];
-  readonly history?: string | undefined;
-  readonly clusterUid?: string | undefined;
   /** If set, what other EtcdBackups have encrypted with other keys does not block the restore. */
   readonly schedule?: string | undefined;
-  /** The last report of the archive. */
-  readonly archived?:
-    | { readonly history: string; readonly revision: number; readonly timeMs?: number }
-    | undefined;
 };
 
 export type RestorePoint = {
@@ -135,9 +128,7 @@ function newestPointOf(
   const segments = history.segments.filter(
     ({ keyId }) => schedule === undefined || mayDecrypt(ownKeys, keyId),
   );
-  const point = [...segments.map(pointOfSegment), ...snapshots.map(pointOfSnapshot)].reduce<
-    Point | undefined
-  >((best, each) => (best === undefined || each.revision >= best.revision ? each : best), undefined);
+  const point = highestOf([...segments.map(pointOfSegment), ...snapshots.map(pointOfSnapshot)]);
   const skipped = past.findLast(({ revision }) => revision > (point?.revision ?? 0n));
   const remark =
     skipped &&

@@ -2,10 +2,11 @@
  * A takeover mark says that a restore has replaced a cluster. The name of a mark has everything that a reader needs, so
  * no text from the store reaches a status. A revocation cancels all marks up to its time.
  */
+
 import type { BackupStore } from '../adapters/backup-store/backup-store.ts';
 import type { Takeover } from '../api/types/backup-catalog.ts';
 import { streamOf } from '../runtime/byte-stream.ts';
-import { errorCode } from '../runtime/error-text.ts';
+import { ignoring } from './catalog-errors.ts';
 
 const NAME = /\/takeover\/(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-(?:(\d{1,16})|revoked)\.json$/;
 
@@ -52,9 +53,5 @@ export async function writeTakeover(
 ): Promise<void> {
   const name = `${takeoverDirectoryOf(folder, clusterID)}${time.replaceAll(/[-:]/g, '')}-${revision}.json`;
   const bytes = streamOf([Buffer.from(`${JSON.stringify({ format: 1, author })}\n`)]);
-  await store.write(name, bytes, signal).catch((error: unknown) => {
-    if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
-      throw error;
-    }
-  });
+  await store.write(name, bytes, signal).catch(ignoring('STORE_OBJECT_EXISTS'));
 }

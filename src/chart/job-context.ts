@@ -2,17 +2,14 @@
 
 import type { Outcome } from '../adapters/kube/api-call-outcome.ts';
 import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import { createHttpObjectApi } from '../adapters/kube/http-object-client.ts';
-import { createHttpTransport } from '../adapters/kube/http-transport.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
 import { dataIn } from '../adapters/kube/kube-object.ts';
 import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
-import { podCredentials } from '../adapters/kube/pod-credentials.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { pairOf } from '../cluster/tls-secrets.ts';
 import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
-import { API_ACCESS_PATH } from '../resources/container-paths.ts';
-import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
+import { openJobApi } from '../jobs/job-runtime/create-job-status-writer.ts';
+import { SECRET, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { pause } from '../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -37,8 +34,8 @@ export type ChartContext = {
 
 export function openChartContext(environment: Environment, logger: Logger): ChartContext & AsyncDisposable {
   const config = parseChartConfig(environment[CHART_CONFIG_VARIABLE]);
-  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const api = createHttpObjectApi({ transport, fieldManager: FIELD_MANAGER });
+  const connection = openJobApi(environment);
+  const api = connection.apiOf(FIELD_MANAGER);
   let identity: TlsMaterial | undefined;
   const http = createHttpClient({ identity: () => identity });
   return {
@@ -54,7 +51,7 @@ export function openChartContext(environment: Environment, logger: Logger): Char
       return identity;
     },
     [Symbol.asyncDispose]: async () => {
-      await Promise.all([transport.close(), http.close()]);
+      await Promise.all([connection[Symbol.asyncDispose](), http.close()]);
     },
   };
 }
@@ -105,4 +102,14 @@ export async function repeatUntilDone(logger: Logger, step: Step, signal: AbortS
     }
     signal.throwIfAborted();
   }
+}
+
+/** Deletes the StatefulSet of the release, and leaves its Pods running. */
+export async function orphanPods(
+  { api, config: { name, namespace } }: ChartContext,
+  uid: string | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const outcome = await api.remove(STATEFUL_SET, { namespace, name }, { uid, propagation: 'Orphan' }, signal);
+  mustSucceed(`delete StatefulSet ${name}`, outcome);
 }

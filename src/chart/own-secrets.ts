@@ -28,8 +28,8 @@ export async function store(
   { api }: ChartContext,
   before: LiveObject | undefined,
   secret: KubeObject,
-  mode: WriteMode,
   signal: AbortSignal,
+  mode: WriteMode = 'update',
 ): Promise<void> {
   const what = `write Secret ${secret.metadata.name}`;
   if (before === undefined) {

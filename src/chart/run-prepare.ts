@@ -14,7 +14,7 @@ import { checkEtcdImage } from './check-etcd-image.ts';
 import { describeDataLoss, wasDeletedOnRequest } from './check-storage.ts';
 import { ChartError } from './config.ts';
 import type { ChartContext, Step } from './job-context.ts';
-import { FIELD_MANAGER, mustSucceed, openChartContext, repeatUntilDone } from './job-context.ts';
+import { FIELD_MANAGER, openChartContext, orphanPods, repeatUntilDone } from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
 import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
@@ -129,18 +129,14 @@ async function accept(
  * upgrade after a switch. The Pods keep running. Returns whether the StatefulSet was deleted.
  */
 async function deleteSetWithOtherClaims(
-  { api, config: { name, namespace, claimDigest } }: ChartContext,
+  context: ChartContext,
   { annotation, statefulSet }: ObservedRelease,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (annotation === undefined || annotation.claimDigest === claimDigest) {
+  if (annotation === undefined || annotation.claimDigest === context.config.claimDigest) {
     return false;
   }
-  const options = { uid: statefulSet?.uid, propagation: 'Orphan' } as const;
-  mustSucceed(
-    `delete StatefulSet ${name}`,
-    await api.remove(STATEFUL_SET, { namespace, name }, options, signal),
-  );
+  await orphanPods(context, statefulSet?.uid, signal);
   return true;
 }
 

@@ -19,7 +19,6 @@ import { formatEtcdVersion, parseEtcdVersion } from '../model/etcd-version.ts';
 import type { EtcdId } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
-import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
@@ -29,7 +28,7 @@ import { checkOldAuthentication, checkOldStatefulSet, checkOldVersions } from '.
 import type { ChartConfig } from './config.ts';
 import { ChartError, memberHostIn } from './config.ts';
 import type { ChartContext } from './job-context.ts';
-import { mustSucceed } from './job-context.ts';
+import { mustSucceed, orphanPods } from './job-context.ts';
 import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import { MAX_LEARNERS } from './plan-first-record.ts';
@@ -53,8 +52,7 @@ export async function switchFromOldChart(
   liveSet: LiveObject,
   signal: AbortSignal,
 ): Promise<Objection | undefined> {
-  const { api, config } = context;
-  const { name, namespace } = config;
+  const { config } = context;
   const unfit = checkOldStatefulSet(config, liveSet) ?? (await findSigningKeyProblem(context, signal));
   if (unfit !== undefined) {
     return { kind: 'refuse', message: unfit };
@@ -81,12 +79,8 @@ export async function switchFromOldChart(
     return undefined;
   }
   // The StatefulSet is deleted last, so that an interrupted run is recognized and repeated.
-  const options = { uid: liveSet.metadata.uid, propagation: 'Orphan' } as const;
-  mustSucceed(
-    `delete StatefulSet ${name}`,
-    await api.remove(STATEFUL_SET, { namespace, name }, options, signal),
-  );
-  return { kind: 'wait', message: `Waiting for the old StatefulSet ${name} to release its Pods.` };
+  await orphanPods(context, liveSet.metadata.uid, signal);
+  return { kind: 'wait', message: `Waiting for the old StatefulSet ${config.name} to release its Pods.` };
 }
 
 function refusalOf(message: string | undefined): Objection | undefined {

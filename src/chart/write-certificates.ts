@@ -71,7 +71,7 @@ export async function writeCertificates(
         ? stored
         : await lazyIssuer.leaf(ca, { ...request, lifeMs: LIFE_MS }, context.nowMs());
     const trust = isClientSide ? `${ca.certificate}${providedCa}` : ca.certificate;
-    await store(context, before, leafSecret(keptMetadataOf(config, secret), pair, trust), mode, signal);
+    await store(context, before, leafSecret(keptMetadataOf(config, secret), pair, trust), signal, mode);
   }
   return why;
 }
@@ -103,7 +103,6 @@ async function ensureCa(context: ChartContext, isInUse: boolean, signal: AbortSi
     context,
     before,
     leafSecret(keptMetadataOf(context.config, caSecret), ca, ca.certificate),
-    'update',
     signal,
   );
   return ca;

@@ -75,8 +75,8 @@ export async function writeSecrets(
     context,
     before,
     connectionSecret(metadata, connection, config.connectionKeys),
-    isNew ? 'update' : mode,
     signal,
+    isNew ? 'update' : mode,
   );
   return missing ?? keyProblem;
 }
@@ -132,7 +132,7 @@ async function ensurePasswordSecret(
   const secret = opaqueSecret(keptMetadataOf(config, name), { [key]: fromValues ? first : newPassword() });
   const [kept, added] = [Object(before?.['data']), Object(secret['data'])];
   const data = first === undefined ? { ...added, ...kept } : { ...kept, ...added };
-  await store(context, before, { ...secret, data }, 'update', signal);
+  await store(context, before, { ...secret, data }, signal);
 }
 
 /** The chart of commit d8f18d8e left the earlier password in its own Secret when the values named another Secret. */
@@ -156,7 +156,6 @@ async function replaceRetiredPassword(
       context,
       own,
       withEntries(own, Object.fromEntries(keys.map((key) => [key, published]))),
-      'update',
       signal,
     );
   }

@@ -20,13 +20,7 @@ export async function writeSigningKey(
     // The Bitnami chart has a Secret with this name. The new annotations stop Helm from deleting it during the switch.
     const metadata = keptMetadataOf(context.config, name);
     const secret = opaqueSecret(metadata, key in kept ? {} : { [key]: newSigningKey(signMethod) });
-    await store(
-      context,
-      before,
-      { ...secret, data: { ...kept, ...Object(secret['data']) } },
-      'update',
-      signal,
-    );
+    await store(context, before, { ...secret, data: { ...kept, ...Object(secret['data']) } }, signal);
   }
   return findSigningKeyProblem(context, signal);
 }

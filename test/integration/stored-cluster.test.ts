@@ -76,7 +76,6 @@ async function aBackedUpCluster(t: TestContext) {
       type: ETCD_BACKUP,
       object: { name: 'nightly', namespace: 'team', uid: backup.uid },
       logger,
-      nowMs: () => 0,
     });
   const config = {
     backup,

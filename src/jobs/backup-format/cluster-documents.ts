@@ -2,14 +2,14 @@
  * Stores the spec and the Secrets of an EtcdCluster next to its backups. Each is a series of numbered documents, to
  * which a writer adds only if the content has changed. Writers with different keys share a series.
  */
+
 import { buffer } from 'node:stream/consumers';
 import * as v from 'valibot';
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
-import { BackupTooNewError } from '../../backup-catalog/backup-too-new.ts';
-import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
+import { BackupDamagedError, BackupTooNewError, ignoring } from '../../backup-catalog/catalog-errors.ts';
 import { observeStream, streamOf } from '../../runtime/byte-stream.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { DecryptionError, decryptStream, encryptStream } from './encryption.ts';
+import type { KeyedStore } from './encryption-keys.ts';
 import { type BackupKey, keyIdsOf, keysOf } from './encryption-keys.ts';
 
 const FORMAT = 1;
@@ -35,9 +35,7 @@ const SCHEMAS = {
 type Kind = keyof typeof SCHEMAS;
 export type Content<K extends Kind> = v.InferOutput<(typeof SCHEMAS)[K]>;
 
-export type DocumentPlace = {
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
+export type DocumentPlace = KeyedStore & {
   /** The directory with the backups of all clusters of this name. */
   readonly folder: string;
   readonly clusterUid: string;
@@ -73,12 +71,8 @@ export async function storeDocument<K extends Kind>(
   const written = key
     ? store.write(`${stem}-${key.id}.json.enc`, encryptStream(streamOf([bytes]), key.bytes), signal)
     : store.write(`${stem}.json`, streamOf([bytes]), signal);
-  await written.catch((error: unknown) => {
-    // The archive and a backup Job have noticed the same change.
-    if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
-      throw error;
-    }
-  });
+  // The archive and a backup Job can notice the same change.
+  await written.catch(ignoring('STORE_OBJECT_EXISTS'));
   for (const { name } of own.slice(0, 1 - DOCUMENTS_KEPT).slice(-DOCUMENTS_KEPT)) {
     // An object lock can protect old documents.
     await store.remove(name, signal).catch(() => undefined);

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import type { BackupCipher } from '../../backup-catalog/manifest.ts';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { KEY_BYTES } from './encryption.ts';
 
 type SingleKey = {
@@ -10,6 +11,9 @@ type SingleKey = {
 
 /** The key that encrypts new backups, and earlier keys that only decrypt. */
 export type BackupKey = SingleKey & { readonly earlier: readonly SingleKey[] };
+
+/** A store, and the key of its objects. Without a key, objects are stored unencrypted. */
+export type KeyedStore = { readonly store: BackupStore; readonly key: BackupKey | undefined };
 
 const ID_CHARS = 16;
 
@@ -39,6 +43,6 @@ export function keyIdsOf(key: BackupKey | undefined): readonly string[] {
   return keysOf(key).map(({ id }) => id);
 }
 
-export function cipherOf({ id }: BackupKey): BackupCipher {
+export function cipherOf({ id }: BackupKey): BackupManifest['encryption'] {
   return { algorithm: 'AES256-GCM-HKDF-64KB', keyId: id };
 }

@@ -1,5 +1,6 @@
 import type { MaintenanceApi, MemberApi, MemberList } from '../../adapters/etcd/member-api.ts';
 import { type EtcdId, isStarted, votersOf } from '../../model/member.ts';
+import type { Candidate } from './choose-snapshot-member.ts';
 import { type ChosenMember, chooseMember } from './choose-snapshot-member.ts';
 
 export type FindMemberDeps = {
@@ -22,21 +23,12 @@ export type SnapshotMember = ChosenMember & {
 
 /** Finds the member to back up, using the first of `clientUrls` that responds. @throws NoMemberError */
 export async function findMember(
-  { members, maintenance }: FindMemberDeps,
+  deps: FindMemberDeps,
   clientUrls: readonly string[],
   signal: AbortSignal,
   excluded: readonly EtcdId[] = [],
 ): Promise<SnapshotMember> {
-  const { clusterId, members: listed } = await listConfirmedMembers(members, clientUrls, signal);
-  const voters = votersOf(listed)
-    .filter(isStarted)
-    .filter(({ id }) => !excluded.includes(id));
-  const candidates = await Promise.all(
-    voters.map(async (member) => {
-      const answer = await maintenance.status(urlOf(member), signal);
-      return { member, status: answer.kind === 'answered' ? answer.value : undefined };
-    }),
-  );
+  const { clusterId, candidates } = await queryVoters(deps, clientUrls, signal, excluded);
   const chosen = chooseMember(candidates);
   if ('problem' in chosen) {
     throw new NoMemberError(`no member is available for a backup: ${chosen.problem}`);
@@ -45,6 +37,23 @@ export async function findMember(
   const witness =
     'problem' in second ? undefined : { memberId: second.member.id, clientUrl: urlOf(second.member) };
   return { ...chosen, clusterId, clientUrl: urlOf(chosen.member), witness };
+}
+
+/** Returns the voters that have started, each with its status. @throws NoMemberError */
+export async function queryVoters(
+  { members, maintenance }: FindMemberDeps,
+  clientUrls: readonly string[],
+  signal: AbortSignal,
+  excluded: readonly EtcdId[] = [],
+): Promise<{ readonly clusterId: EtcdId; readonly candidates: readonly Candidate[] }> {
+  const { clusterId, members: listed } = await listConfirmedMembers(members, clientUrls, signal);
+  const queries = votersOf(listed)
+    .filter((member) => isStarted(member) && !excluded.includes(member.id))
+    .map(async (member) => {
+      const answer = await maintenance.status(urlOf(member), signal);
+      return { member, status: answer.kind === 'answered' ? answer.value : undefined };
+    });
+  return { clusterId, candidates: await Promise.all(queries) };
 }
 
 /** Returns a member list that a quorum has confirmed. A partitioned member could otherwise return an outdated list. */
@@ -71,6 +80,6 @@ export async function listConfirmedMembers(
   }
 }
 
-function urlOf(member: { readonly clientUrls: readonly string[] }): string {
+export function urlOf(member: { readonly clientUrls: readonly string[] }): string {
   return member.clientUrls[0] ?? '';
 }

@@ -15,14 +15,14 @@ import {
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import { keyIdsOf } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { beginRun } from '../job-runtime/backup-object-for-run.ts';
 import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
 import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
 import type { OpenedStore } from '../job-runtime/open-job-store.ts';
 import { openJobStore } from '../job-runtime/open-job-store.ts';
-import { backupFolderOf, catalogStatusOf, listStore, ownerOf } from '../job-runtime/report-stored-backups.ts';
+import { backupFolderOf, ownerOf, reportCatalog } from '../job-runtime/report-stored-backups.ts';
 import { pruneBackups } from '../retention/prune-backups.ts';
 import { LEFTOVER_AGE_MS } from '../retention/select-objects-to-delete.ts';
 import { takeCatalogedBackup } from './add-backup-to-history.ts';
@@ -76,12 +76,7 @@ export async function runBackupJob(
   // The backup is stored, so a failure from here on must not make Kubernetes take another one.
   try {
     const retentionError = await cleanUp(opened.store, config, cache, logger, signal);
-    const catalog = catalogStatusOf(config, {
-      ...(await listStore(opened.store, config, signal, cache)),
-      keyIds: keyIdsOf(opened.key),
-      retentionError,
-    });
-    await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
+    await reportCatalog({ status, config }, opened, signal, { cache, retentionError });
   } catch (error) {
     logger.warn({ why: errorText(error) }, 'failed to report the list of stored backups in status.catalog');
   }
@@ -110,7 +105,7 @@ export async function findEarlierResult(
   return first?.takenBy?.uid === backup.uid ? undefined : first;
 }
 
-type BackUpDeps = Pick<OpenedStore, 'store' | 'key'> & {
+type BackUpDeps = KeyedStore & {
   readonly onProgress?: (member: string, bytes: number) => void;
   /** Set if the name of the EtcdBackup stays with an earlier backup. */
   readonly isUnnamed?: boolean;
@@ -124,35 +119,31 @@ export async function backUp(
 ): Promise<BackupManifest> {
   const { store, key, onProgress } = deps;
   const { backup, schedule } = config;
-  const cluster = await openCluster(config);
+  using cluster = await openCluster(config);
   let member = '';
-  try {
-    return await takeCatalogedBackup(
-      {
-        ...cluster,
-        store,
-        key,
-        nowMs: Date.now,
-        compression: config.compression ? 'zstd' : 'none',
-        onMember: ({ status }) => {
-          member = status.memberId;
-        },
-        onProgress: (bytes) => onProgress?.(member, bytes),
+  return await takeCatalogedBackup(
+    {
+      ...cluster,
+      store,
+      key,
+      nowMs: Date.now,
+      compression: config.compression ? 'zstd' : 'none',
+      onMember: ({ status }) => {
+        member = status.memberId;
       },
-      {
-        ...config.cluster,
-        namespace: backup.namespace,
-        clientUrls: cluster.clientUrls,
-        schedule: schedule === null ? null : backup.name,
-        isContinuous: schedule?.maxLagMs !== undefined,
-        purpose: config.precedes === 'Restore' ? 'Safety' : 'OnDemand',
-        ...(deps.isUnnamed ? {} : { takenBy: { name: backup.name, uid: backup.uid } }),
-      },
-      signal,
-    );
-  } finally {
-    cluster.close();
-  }
+      onProgress: (bytes) => onProgress?.(member, bytes),
+    },
+    {
+      ...config.cluster,
+      namespace: backup.namespace,
+      clientUrls: cluster.clientUrls,
+      schedule: schedule === null ? null : backup.name,
+      isContinuous: schedule?.maxLagMs !== undefined,
+      purpose: config.precedes === 'Restore' ? 'Safety' : 'OnDemand',
+      ...(deps.isUnnamed ? {} : { takenBy: { name: backup.name, uid: backup.uid } }),
+    },
+    signal,
+  );
 }
 
 /** Applies the retention policy and deletes interrupted uploads. Returns why expired backups remain, if any do. */

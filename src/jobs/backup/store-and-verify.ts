@@ -1,5 +1,6 @@
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { StoreError, type StoreErrorCode } from '../../adapters/backup-store/store-error.ts';
+import { ignoring } from '../../backup-catalog/catalog-errors.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 import { measureStream } from '../backup-format/stream-size-and-checksum.ts';
 
@@ -29,7 +30,12 @@ export async function storeAndVerify(
     await store.write(name, sending, signal);
   } catch (error) {
     const mayBeStored = error instanceof StoreError && LOST_RESPONSE_CODES.includes(error.code);
-    if (sent === undefined || !mayBeStored || !(await isStored(store, name, sent, signal))) {
+    // An object from another writer is left unchanged.
+    const found =
+      sent &&
+      mayBeStored &&
+      (await measureObject(store, name, signal).catch(ignoring('STORE_OBJECT_MISSING')));
+    if (sent === undefined || !found || !areSame(found, sent)) {
       throw error;
     }
     return sent;
@@ -42,25 +48,6 @@ export async function storeAndVerify(
     );
   }
   return sent;
-}
-
-/**
- * Returns whether the object exists with the content that was sent. An object from another writer is left unchanged.
- */
-async function isStored(
-  store: BackupStore,
-  name: string,
-  sent: StreamDigest,
-  signal: AbortSignal,
-): Promise<boolean> {
-  try {
-    return areSame(await measureObject(store, name, signal), sent);
-  } catch (error) {
-    if (error instanceof StoreError && error.code === 'STORE_OBJECT_MISSING') {
-      return false;
-    }
-    throw error;
-  }
 }
 
 /**

@@ -3,14 +3,14 @@
  * which makes it a backup.
  */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { SnapshotRevisionScanner } from '../../adapters/etcd/snapshot-revision.ts';
 import { BACKUP_FORMAT, type BackupManifest, formatManifest } from '../../backup-catalog/manifest.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 import { observeStream, streamOf } from '../../runtime/byte-stream.ts';
 import { compressStream } from '../backup-format/compression.ts';
 import { encryptStream } from '../backup-format/encryption.ts';
-import { type BackupKey, cipherOf } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
+import { cipherOf } from '../backup-format/encryption-keys.ts';
 import { verifySnapshotStream } from '../backup-format/verify-snapshot.ts';
 import { storeAndVerify } from './store-and-verify.ts';
 
@@ -20,10 +20,7 @@ export type SnapshotOrigin = Pick<
   'takenAt' | 'cluster' | 'schedule' | 'continuous' | 'purpose' | 'takenBy' | 'etcd'
 >;
 
-export type StoreSnapshotDeps = {
-  readonly store: BackupStore;
-  /** If undefined, the snapshot is stored unencrypted. */
-  readonly key: BackupKey | undefined;
+export type StoreSnapshotDeps = KeyedStore & {
   readonly compression: BackupManifest['compression'];
   /** Called with the number of snapshot bytes that have been read so far. */
   readonly onProgress?: (bytes: number) => void;

@@ -3,7 +3,6 @@
  * rolled back to a disk snapshot: the cluster ID stays the same, but revision numbers are reused.
  */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { ChangesApi, WatchedChange } from '../../adapters/etcd/watch-changes-api.ts';
 import { CompactedError } from '../../adapters/etcd/watch-changes-api.ts';
@@ -23,14 +22,12 @@ import type { EtcdId } from '../../model/member.ts';
 import { signalWithTimeout, withAbortScope } from '../../runtime/abort-signals.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { encodeEvents } from '../backup-format/change-segment-codec.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import type { Change } from '../backup-format/revision-change-types.ts';
 import { readChanges } from './read-stored-changes.ts';
 
-export type ContinuityDeps = {
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
+export type ContinuityDeps = KeyedStore & {
   readonly changes: ChangesApi;
   readonly maintenance: Pick<MaintenanceApi, 'hashKv'>;
   /** If set, a comparison that fails counts as unknown. A snapshot is better in the wrong history than not taken. */

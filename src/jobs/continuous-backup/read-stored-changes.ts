@@ -1,6 +1,6 @@
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { mayDecrypt } from '../../backup-catalog/backup-revision-history.ts';
-import { BackupKeyError } from '../../backup-catalog/find-backups-for-revision.ts';
+import { BackupKeyError } from '../../backup-catalog/catalog-errors.ts';
 import { chainOf } from '../../backup-catalog/find-segments-between-revisions.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import { expandRun, RUN_SEGMENTS_MAX } from '../../backup-catalog/segment-runs.ts';
@@ -10,19 +10,17 @@ import { errorText } from '../../runtime/error-text.ts';
 import { ChangesUnreadableError, decodeChanges } from '../backup-format/change-segment-codec.ts';
 import { decompressStream, isDecompressionError } from '../backup-format/compression.ts';
 import { DecryptionError, decryptStream } from '../backup-format/encryption.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { keysOf } from '../backup-format/encryption-keys.ts';
 import type { Change } from '../backup-format/revision-change-types.ts';
 import { readAhead } from './read-ahead.ts';
-
-type ReadChangesDeps = { readonly store: BackupStore; readonly key: BackupKey | undefined };
 
 /**
  * Yields every revision after `from`, once and in order, from a chain of segments and runs.
  * @throws ChangesUnreadableError, BackupKeyError, DecryptionError, StoreError
  */
 export async function* readChanges(
-  deps: ReadChangesDeps,
+  deps: KeyedStore,
   clusterId: EtcdId,
   segments: readonly Segment[],
   from: bigint,
@@ -77,7 +75,7 @@ async function* objectsOf(
 }
 
 async function* readSegment(
-  { store, key }: ReadChangesDeps,
+  { store, key }: KeyedStore,
   clusterId: EtcdId,
   segment: Segment,
   content: readonly Uint8Array[] | undefined,

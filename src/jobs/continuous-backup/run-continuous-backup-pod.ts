@@ -109,34 +109,30 @@ async function archiveUntilSecretsChange(
       return syncing;
     },
   };
-  const cluster = await openCluster(config);
+  using cluster = await openCluster(config);
   using _watch = setInterval(() => {
     if (haveSecretsChanged(config, secrets)) {
       changed.abort();
     }
   }, ARCHIVE_REPORT_MS);
-  try {
-    await archiveCluster(
-      {
-        ...cluster,
-        store: opened.store,
-        key: opened.key,
-        maxLagMs: config.schedule?.maxLagMs ?? 0,
-        compression: config.compression ? 'zstd' : 'none',
-        quotaBytes: config.cluster.quotaBytes,
-        recordsHashes: config.schedule?.isTested === true,
-        clientUrls: async () => {
-          await cluster.reloadCertificates();
-          return cluster.clientUrls;
-        },
-        onNotification: (notification) => onNotification(notification, opened),
+  await archiveCluster(
+    {
+      ...cluster,
+      store: opened.store,
+      key: opened.key,
+      maxLagMs: config.schedule?.maxLagMs ?? 0,
+      compression: config.compression ? 'zstd' : 'none',
+      quotaBytes: config.cluster.quotaBytes,
+      recordsHashes: config.schedule?.isTested === true,
+      clientUrls: async () => {
+        await cluster.reloadCertificates();
+        return cluster.clientUrls;
       },
-      { ...config.cluster, namespace: config.backup.namespace, schedule: config.backup.name },
-      scope,
-    );
-  } finally {
-    cluster.close();
-  }
+      onNotification: (notification) => onNotification(notification, opened),
+    },
+    { ...config.cluster, namespace: config.backup.namespace, schedule: config.backup.name },
+    scope,
+  );
 }
 
 function haveSecretsChanged(config: BackupJobConfig, secrets: Secrets): boolean {

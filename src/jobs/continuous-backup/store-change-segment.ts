@@ -1,4 +1,3 @@
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import type { EtcdId } from '../../model/member.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
@@ -7,14 +6,14 @@ import { storeAndVerify } from '../backup/store-and-verify.ts';
 import { encodeHeader } from '../backup-format/change-segment-codec.ts';
 import { compressStream } from '../backup-format/compression.ts';
 import { encryptStream } from '../backup-format/encryption.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { readChanges } from './read-stored-changes.ts';
 
 /**
  * Stores encoded changes, and reads them back to verify them. Segments are always compressed, which adds a checksum.
  */
 export async function writeSegment(
-  deps: { readonly store: BackupStore; readonly key: BackupKey | undefined },
+  deps: KeyedStore,
   segment: Segment,
   clusterId: EtcdId,
   changes: Iterable<Uint8Array>,

@@ -2,14 +2,11 @@
  * The entry point of the defragmentation Job, which defragments one voter at a time and skips voters that would gain
  * little.
  */
+
 import { isSendingSnapshot } from '../../adapters/etcd/count-snapshots-in-progress.ts';
-import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
-import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
 import type { PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
-import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
-import { type EtcdId, isStarted, type Member, votersOf } from '../../model/member.ts';
+import type { EtcdId, Member } from '../../model/member.ts';
 import { type DefragCandidate, type DefragStep, planDefrag } from '../../model/plan-defrag.ts';
-import { API_ACCESS_PATH } from '../../resources/container-paths.ts';
 import {
   DEFRAG_CONFIG_VARIABLE,
   type DefragJobConfig,
@@ -19,8 +16,10 @@ import { PORTS } from '../../resources/ports.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { listConfirmedMembers } from '../backup/query-snapshot-candidates.ts';
+import { queryVoters, urlOf } from '../backup/query-snapshot-candidates.ts';
 import { type ClusterAccess, openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
+import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+import { openJobApi } from '../job-runtime/create-job-status-writer.ts';
 import { replacePod } from './replace-pod.ts';
 
 /** A member recovers within this time from a leadership transfer or a defragmentation. */
@@ -34,22 +33,18 @@ class DefragDelayedError extends Error {
 
 /** Runs the Job. @throws DefragDelayedError if some member is unavailable for 30 minutes */
 export async function runDefrag(
-  environment: Readonly<Record<string, string | undefined>>,
+  environment: Environment,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
   const config = parseDefragJobConfig(environment[DEFRAG_CONFIG_VARIABLE] ?? '');
   const { cluster, namespace, members } = config;
-  const access = await openCluster({ cluster: { name: cluster }, backup: { namespace }, members });
+  using access = await openCluster({ cluster: { name: cluster }, backup: { namespace }, members });
   const http = createHttpClient();
-  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const api = createHttpObjectApi({ transport, fieldManager: 'quorate-defrag' });
-  try {
-    await new DefragRun({ config, access, http, api, logger }).run(signal);
-  } finally {
-    access.close();
-    await Promise.all([http.close(), transport.close()]);
-  }
+  await using connection = openJobApi(environment);
+  await new DefragRun({ config, access, http, api: connection.apiOf('quorate-defrag'), logger })
+    .run(signal)
+    .finally(() => http.close());
 }
 
 type DefragRunDeps = {
@@ -75,7 +70,7 @@ class DefragRun {
     const { config, logger } = this.#deps;
     const progress = { defragmented: this.#defragmented, restarted: this.#restarted, led: this.#led };
     while (!signal.aborted) {
-      const step = planDefrag(await queryVoters(this.#deps, signal), progress, config);
+      const step = planDefrag(await queryCandidates(this.#deps, signal), progress, config);
       if (step.kind === 'done') {
         const members = new Set([...this.#defragmented, ...this.#restarted]).size;
         logger.info({ members }, 'nothing more to defragment');
@@ -151,27 +146,17 @@ class DefragRun {
   }
 }
 
-async function queryVoters(
-  { access: { members, maintenance, clientUrls }, http, config }: DefragRunDeps,
+async function queryCandidates(
+  { access, http, config }: DefragRunDeps,
   signal: AbortSignal,
 ): Promise<readonly DefragCandidate[]> {
-  const { members: listed } = await listConfirmedMembers(members, clientUrls, signal);
+  const { candidates } = await queryVoters(access, access.clientUrls, signal);
   return Promise.all(
-    votersOf(listed)
-      .filter(isStarted)
-      .map(async (member) => {
-        const status = await maintenance.status(urlOf(member), signal);
-        return {
-          member,
-          status: status.kind === 'answered' ? status.value : undefined,
-          isSendingSnapshot: await isSendingSnapshot(http, metricsUrlOf(member, config), signal),
-        };
-      }),
+    candidates.map(async (each) => ({
+      ...each,
+      isSendingSnapshot: await isSendingSnapshot(http, metricsUrlOf(each.member, config), signal),
+    })),
   );
-}
-
-function urlOf({ clientUrls }: Member): string {
-  return clientUrls[0] ?? '';
 }
 
 /** Returns the metrics URL, which always uses plain HTTP. */

@@ -16,8 +16,7 @@ import {
   readSourceCredentials,
   routeClients,
 } from '../../adapters/etcd/etcd3-source-clients.ts';
-import type { MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
-import type { ChangesApi } from '../../adapters/etcd/watch-changes-api.ts';
+import type { MemberApi } from '../../adapters/etcd/member-api.ts';
 import { type ClusterNames, clientUrlOf, ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import type { SourceMember } from '../../model/migration/migration-record.ts';
 import { isOwnUrl, withSourceMembers } from '../../model/migration/source-members.ts';
@@ -26,18 +25,14 @@ import { SOURCE_PATH, TLS_PATH } from '../../resources/container-paths.ts';
 import { PORTS } from '../../resources/ports.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { TLS_FILES } from '../../runtime/tls-material.ts';
-import type { TakeBackupDeps } from '../backup/take-backup.ts';
 
-export type ClusterAccess = Pick<TakeBackupDeps, 'snapshots'> & {
-  readonly members: MemberApi;
-  readonly maintenance: MaintenanceApi;
-  /** The client URLs of all possible members, whether or not they exist. */
-  readonly clientUrls: readonly string[];
-  readonly changes: ChangesApi;
-  /** Reloads the certificates if they were replaced. New connections use the new certificates. */
-  readonly reloadCertificates: () => Promise<void>;
-  readonly close: () => void;
-};
+export type ClusterAccess = Omit<ReturnType<typeof backupApisOf>, 'close'> &
+  Disposable & {
+    /** The client URLs of all possible members, whether or not they exist. */
+    readonly clientUrls: readonly string[];
+    /** Reloads the certificates if they were replaced. New connections use the new certificates. */
+    readonly reloadCertificates: () => Promise<void>;
+  };
 
 /** Identifies a cluster, and describes how to reach its members. */
 export type ClusterAddress = {
@@ -51,12 +46,12 @@ export async function openCluster(config: ClusterAddress): Promise<ClusterAccess
   const { dialsTls, source } = config.members;
   const resolver = await openResolver(names);
   const find: DialUrlResolver = (url, signal) => resolveUrlHost(resolver, url, signal);
-  let material = names.clientScheme === 'https' ? await readTlsMaterial() : undefined;
+  let material = names.clientScheme === 'https' ? await readAgentIdentity('client') : undefined;
   const own = createEtcd3Clients(dialsTls ? dialingTls(find) : find, () => material, SNAPSHOT_WINDOW);
   const toSource =
     source &&
     createSourceClients(await readSourceCredentials(SOURCE_PATH), find, () => material, SNAPSHOT_WINDOW);
-  const apis = backupApisOf(
+  const { close, ...apis } = backupApisOf(
     toSource === undefined ? own : routeClients((url) => !isOwnUrl(names, url), own, toSource),
   );
   const ownUrls = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => clientUrlOf(names, ordinal));
@@ -65,9 +60,10 @@ export async function openCluster(config: ClusterAddress): Promise<ClusterAccess
     ...(source === undefined ? {} : { members: withSourceUrls(apis.members, names, source) }),
     clientUrls: [...(source ?? []).map(({ clientUrl }) => clientUrl), ...ownUrls],
     reloadCertificates: async () => {
-      const current = material === undefined ? undefined : await readTlsMaterial();
+      const current = material === undefined ? undefined : await readAgentIdentity('client');
       material = isDeepStrictEqual(current, material) ? material : current;
     },
+    [Symbol.dispose]: close,
   };
 }
 
@@ -113,16 +109,15 @@ function namesOf({ cluster, backup, members }: ClusterAddress): ClusterNames {
 }
 
 /**
- * Loads the agents' client certificate, which has full access to etcd, and the CA that signed etcd's server
- * certificates.
+ * Loads the agents' certificate, which has full access to etcd, and with which the restore Job serves data to the agents.
+ * The CA of the side `client` has signed etcd's server certificates.
  */
-async function readTlsMaterial(): Promise<TlsMaterial> {
-  const [certificate = '', key = '', ca = ''] = await Promise.all(
-    [
-      join(TLS_PATH, 'agent', TLS_FILES.certificate),
-      join(TLS_PATH, 'agent', TLS_FILES.key),
-      join(TLS_PATH, 'client', TLS_FILES.ca),
-    ].map((path) => readFile(path, 'utf8')),
-  );
+export async function readAgentIdentity(trusted: 'client' | 'agent'): Promise<TlsMaterial> {
+  const read = (side: string, file: string): Promise<string> => readFile(join(TLS_PATH, side, file), 'utf8');
+  const [certificate, key, ca] = await Promise.all([
+    read('agent', TLS_FILES.certificate),
+    read('agent', TLS_FILES.key),
+    read(trusted, TLS_FILES.ca),
+  ]);
   return { certificate, key, ca };
 }

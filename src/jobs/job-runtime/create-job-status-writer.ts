@@ -20,19 +20,23 @@ export type JobStatus = AsyncDisposable & {
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-export function openJobStatus(environment: Environment, logger: Logger): JobStatus {
+/** Connects to the API server as the Pod's ServiceAccount. `apiOf` returns a client that writes as this field manager. */
+export function openJobApi(
+  environment: Environment,
+): AsyncDisposable & { readonly apiOf: (fieldManager: string) => ReturnType<typeof createHttpObjectApi> } {
   const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const apiOf = (fieldManager: string) => createHttpObjectApi({ transport, fieldManager });
   return {
+    apiOf: (fieldManager) => createHttpObjectApi({ transport, fieldManager }),
+    [Symbol.asyncDispose]: () => transport.close(),
+  };
+}
+
+export function openJobStatus(environment: Environment, logger: Logger): JobStatus {
+  const { apiOf, ...connection } = openJobApi(environment);
+  return {
+    ...connection,
     api: apiOf(STATUS_OWNERS.backup),
     writerOf: ({ name, namespace, uid }, owner) =>
-      new StatusWriter({
-        api: apiOf(owner),
-        type: ETCD_BACKUP,
-        object: { name, namespace, uid },
-        logger,
-        nowMs: () => performance.now(),
-      }),
-    [Symbol.asyncDispose]: () => transport.close(),
+      new StatusWriter({ api: apiOf(owner), type: ETCD_BACKUP, object: { name, namespace, uid }, logger }),
   };
 }

@@ -1,17 +1,13 @@
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { openStore } from '../../adapters/backup-store/open-store.ts';
 import { rateLimitedStore } from '../../adapters/backup-store/rate-limited-store.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { encryptionKeyOf, readSecrets } from './read-mounted-secrets.ts';
 import { storeSettingsOf } from './store-settings.ts';
 
 type JobStoreConfig = Pick<BackupJobConfig, 'store' | 'secrets' | 'isEncrypted' | 'bytesPerSecond'>;
 
-export type OpenedStore = AsyncDisposable & {
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
-};
+export type OpenedStore = KeyedStore & AsyncDisposable;
 
 /** Opens the store of a Job, using the Secrets that are mounted in its Pod. */
 export async function openJobStore(

@@ -1,6 +1,5 @@
 /** Reports what the store holds in the status of an EtcdBackup, because `kubectl etcd` cannot reach the store itself. */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
 import type { ClusterIdentity } from '../../backup-catalog/backup-history-lineage.ts';
 import { ownLineageOf, predecessorOf } from '../../backup-catalog/backup-history-lineage.ts';
@@ -11,7 +10,11 @@ import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts'
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { summaryOf } from '../../backup-catalog/summarize-stored-backups.ts';
 import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
+import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
+import { keyIdsOf } from '../backup-format/encryption-keys.ts';
+import type { JobStatus } from './create-job-status-writer.ts';
 
 /** These limits keep the status below 50 KB. */
 const HISTORIES_MAX = 8;
@@ -57,14 +60,17 @@ export function backupFolderOf({ backup, cluster }: BackupJobConfig): string {
   return folderOf({ namespace: backup.namespace, name: cluster.name });
 }
 
-/** Lists the histories in the store's directory for the Job's cluster. */
-export async function listStore(
-  store: BackupStore,
-  config: BackupJobConfig,
+/** Lists the histories in the store's directory for the Job's cluster, and writes them to the status. */
+export async function reportCatalog(
+  { status, config }: { readonly status: JobStatus; readonly config: BackupJobConfig },
+  { store, key }: KeyedStore,
   signal: AbortSignal,
-  cache?: ManifestCache,
-): Promise<Listing> {
+  { cache, retentionError }: { readonly cache?: ManifestCache } & Pick<Listing, 'retentionError'> = {},
+): Promise<BackupCatalog> {
   const atMs = Date.now();
   const { histories } = await readCatalog(store, backupFolderOf(config), signal, cache);
-  return { location: store.place, histories, atMs };
+  const listing = { location: store.place, histories, atMs, keyIds: keyIdsOf(key), retentionError };
+  const catalog = catalogStatusOf(config, listing);
+  await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
+  return catalog;
 }

@@ -15,7 +15,6 @@ type StatusWriterDeps = {
   readonly type: ResourceType;
   readonly object: { readonly name: string; readonly namespace: string; readonly uid: string };
   readonly logger: Logger;
-  readonly nowMs: () => number;
 };
 
 /** Writes the status of the object that a Job belongs to. */
@@ -30,7 +29,7 @@ export class StatusWriter<Status> {
 
   /** Writes a progress update that a later update replaces. The write is rate-limited and is not retried. */
   writeProgress(status: () => Status, signal: AbortSignal): void {
-    const nowMs = this.#deps.nowMs();
+    const nowMs = performance.now();
     if (nowMs - this.#lastMs >= PROGRESS_EVERY_MS) {
       this.#lastMs = nowMs;
       this.#inFlight = this.#write(status(), signal);

@@ -2,25 +2,22 @@
 
 import { mkdir, mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { hashDatabase, restoreSnapshot, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
 import type { HashKv } from '../../adapters/etcd/member-api.ts';
 import { databaseOf, readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
 import { SnapshotRevisionScanner } from '../../adapters/etcd/snapshot-revision.ts';
-import { BackupTooNewError } from '../../backup-catalog/backup-too-new.ts';
+import { BackupTooNewError } from '../../backup-catalog/catalog-errors.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { observeStream } from '../../runtime/byte-stream.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { readSnapshot } from './read-snapshot.ts';
 import { mismatchError, QUOTA_SHARE_MAX, type Replay, replayChanges } from './replay-changes.ts';
 import type { PrivateEtcd } from './temporary-etcd.ts';
 import { WorkingCopy } from './working-copy.ts';
 import { writeDownload } from './write-download.ts';
 
-export type BuildDataDeps = {
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
+export type BuildDataDeps = KeyedStore & {
   /** The path of etcdutl, in the etcd version that will run on the data. */
   readonly etcdutl: string;
   readonly etcd: PrivateEtcd;

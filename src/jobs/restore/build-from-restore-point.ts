@@ -1,16 +1,17 @@
 /** Builds the data directory for the backup or point in time that a restore selects. */
 
 import {
-  BACKUP_EXTENSIONS,
   historyIdOf,
   locateSnapshot,
   MANIFEST_EXTENSION,
+  manifestNameFor,
   readSnapshotName,
 } from '../../backup-catalog/backup-names.ts';
 import { isUsable } from '../../backup-catalog/backup-revision-history.ts';
+import { NoBackupError } from '../../backup-catalog/catalog-errors.ts';
 import { estimateHighestRevision } from '../../backup-catalog/estimate-highest-revision.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
-import { NoBackupError, readManifest } from '../../backup-catalog/read-backup-manifest.ts';
+import { readManifest } from '../../backup-catalog/read-backup-manifest.ts';
 import { isSameSelection, type RestoreSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
@@ -143,8 +144,8 @@ async function buildNamed(
     pick.history === undefined &&
     readSnapshotName(pick.name) === undefined &&
     !pick.name.endsWith(MANIFEST_EXTENSION);
-  const manifestName = `${pick.name.replace(BACKUP_EXTENSIONS, '')}${MANIFEST_EXTENSION}`;
-  const manifest = await readManifest(store, manifestName, signal).catch((error: unknown) => {
+
+  const manifest = await readManifest(store, manifestNameFor(pick.name), signal).catch((error: unknown) => {
     if (!mayBeForeign || !['STORE_OBJECT_MISSING', 'BACKUP_MISSING'].includes(errorCode(error) ?? '')) {
       throw error;
     }

@@ -6,8 +6,7 @@ import {
   readDatabaseFacts,
   readDatabaseProgress,
 } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
-import { BackupTooNewError } from '../../backup-catalog/backup-too-new.ts';
-import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
+import { BackupDamagedError, BackupTooNewError } from '../../backup-catalog/catalog-errors.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';

@@ -4,14 +4,14 @@
  * surviving member is lost.
  */
 
-import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
 import { systemClock } from '../../runtime/clock.ts';
-import type { HttpClient } from '../../runtime/http-client.ts';
+import { inWorkFolder } from './build-data-directory.ts';
 import { type PrivateEtcd, withPrivateEtcd } from './temporary-etcd.ts';
 
 type BuildFromSurvivorDeps = {
@@ -32,19 +32,14 @@ type SurvivorOptions = Omit<SnapshotRestore, 'file' | 'skipsHashCheck' | 'absent
  * stopped member. The caller must reserve `workFolder` for this call, on the same file system as the data. It
  * temporarily holds two copies of the data.
  */
-export async function buildFromSurvivor(
+export function buildFromSurvivor(
   { etcdutl, etcd }: BuildFromSurvivorDeps,
   copyData: (folder: string) => Promise<void>,
   options: SurvivorOptions,
   workFolder: string,
   signal: AbortSignal,
 ): Promise<bigint> {
-  // Remove the files of a killed process. Its child processes might still write there, so this run uses a new
-  // subdirectory.
-  await rm(workFolder, { recursive: true, force: true });
-  await mkdir(workFolder, { recursive: true });
-  const folder = await mkdtemp(join(workFolder, 'run-'));
-  try {
+  return inWorkFolder(workFolder, async (folder) => {
     const copy = join(folder, 'survivor');
     await copyData(copy);
     const wal = await readWal(copy, signal);
@@ -65,19 +60,17 @@ export async function buildFromSurvivor(
     );
     await rename(restored, options.dataDirectory);
     return revision;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Runs etcd until it has applied its entire WAL to its database. */
 async function applyWal(etcd: PrivateEtcd, dataDirectory: string, signal: AbortSignal): Promise<void> {
-  const use = (
-    http: HttpClient,
-    { metricsUrl }: { readonly metricsUrl: string },
-    scope: AbortSignal,
-  ): Promise<string | undefined> => waitUntilEtcdServes(http, systemClock, metricsUrl, scope);
-  const why = await withPrivateEtcd(etcd, dataDirectory, use, signal);
+  const why = await withPrivateEtcd(
+    etcd,
+    dataDirectory,
+    (http, { metricsUrl }, scope) => waitUntilEtcdServes(http, systemClock, metricsUrl, scope),
+    signal,
+  );
   if (why !== undefined) {
     throw new SurvivorUnusableError(`failed to start etcd on the data of the surviving member: ${why}`);
   }

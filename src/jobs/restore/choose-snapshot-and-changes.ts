@@ -1,17 +1,16 @@
 /** Reads from the store what the selection of a restore point needs. */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import type { History } from '../../backup-catalog/backup-revision-history.ts';
+import { PointMissingError } from '../../backup-catalog/catalog-errors.ts';
 import { locateTime, runsAt } from '../../backup-catalog/find-revision-at-time.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { expandRun } from '../../backup-catalog/segment-runs.ts';
 import type { RestoreTarget } from '../../backup-catalog/select-history-to-restore.ts';
-import { PointMissingError } from '../../backup-catalog/select-history-to-restore.ts';
 import type { RestorePoint } from '../../backup-catalog/select-restore-point.ts';
 import { findPinnedPoint, selectRestorePoint } from '../../backup-catalog/select-restore-point.ts';
 import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import { readChanges } from '../continuous-backup/read-stored-changes.ts';
 
@@ -20,9 +19,7 @@ export type RestoreSourcePlan = RestorePoint & {
   readonly isExact: boolean;
 };
 
-type SourceDeps = {
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
+type SourceDeps = KeyedStore & {
   /** What an earlier attempt of this restore selected. */
   readonly pinned?: RestoreSelection | undefined;
 };

@@ -12,7 +12,7 @@ export async function describeDataLoss(
   revision: bigint,
   signal: AbortSignal,
 ): Promise<string> {
-  const cluster = await openCluster(address);
+  using cluster = await openCluster(address);
   try {
     const { clientUrl, clusterId } = await findMember(cluster, cluster.clientUrls, signal);
     const current = await cluster.maintenance.revision(clientUrl, signal);
@@ -25,7 +25,5 @@ export async function describeDataLoss(
   } catch (error) {
     signal.throwIfAborted();
     return `Could not determine how many revisions the restore would discard: ${error instanceof Error ? error.message : error}.`;
-  } finally {
-    cluster.close();
   }
 }

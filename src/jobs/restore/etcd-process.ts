@@ -9,7 +9,7 @@ class EtcdExitedError extends Error {
   readonly code = 'DATA_UNUSABLE';
 }
 
-type EtcdProcess = {
+export type EtcdProcess = {
   /** Rejects if the process exits before `stop` is called. Never resolves. */
   readonly failed: Promise<never>;
   /** Stops the process, and resolves when it has exited. */

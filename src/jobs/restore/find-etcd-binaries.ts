@@ -5,7 +5,7 @@ import { GATE_PATH } from '../../resources/container-paths.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 
 /** Paths of `etcd` and `etcdutl`. */
-type EtcdBinaryPaths = { readonly etcd: string; readonly etcdutl: string };
+export type EtcdBinaryPaths = { readonly etcd: string; readonly etcdutl: string };
 
 /** The container that provides the binaries is not running, or its files are not accessible. */
 class EtcdProgramsMissingError extends Error {
@@ -17,14 +17,11 @@ const WAIT_MS_MAX = 5 * 60_000;
 const POLL_MS = 200;
 
 /** Waits for the etcd container, and returns the paths of its binaries. @throws EtcdProgramsMissingError */
-export async function findEtcdContainerBinaries(
-  signal: AbortSignal,
-  processes = '/proc',
-): Promise<EtcdBinaryPaths> {
+export async function findEtcdContainerBinaries(signal: AbortSignal): Promise<EtcdBinaryPaths> {
   for (let waitedMs = 0; waitedMs < WAIT_MS_MAX && !signal.aborted; waitedMs += POLL_MS) {
-    for (const pid of (await readdir(processes)).filter((name) => /^\d+$/.test(name))) {
-      if (await isEtcdContainerProcess(join(processes, pid))) {
-        return binariesOf(join(processes, pid));
+    for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
+      if (await isEtcdContainerProcess(`/proc/${pid}`)) {
+        return binariesOf(`/proc/${pid}`);
       }
     }
     await pause(POLL_MS, signal);

@@ -1,20 +1,22 @@
 /** Finds out, without downloading the data, what a restore into a new cluster would get. The plugin uses this too. */
 
-import { BACKUP_EXTENSIONS, locateSnapshot, MANIFEST_EXTENSION } from '../../backup-catalog/backup-names.ts';
+import { locateSnapshot, manifestNameFor } from '../../backup-catalog/backup-names.ts';
 import type { History } from '../../backup-catalog/backup-revision-history.ts';
+import { HistoryAmbiguousError, ignoring } from '../../backup-catalog/catalog-errors.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { readManifest } from '../../backup-catalog/read-backup-manifest.ts';
 import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
-import { HistoryAmbiguousError, selectHistory } from '../../backup-catalog/select-history-to-restore.ts';
+import { selectHistory } from '../../backup-catalog/select-history-to-restore.ts';
 import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { type DocumentPlace, readDocument } from '../backup-format/cluster-documents.ts';
+import { readDocument } from '../backup-format/cluster-documents.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import { planSource } from './choose-snapshot-and-changes.ts';
 import { resolveBackupPath } from './resolve-backup-path.ts';
 
-type InspectDeps = Pick<DocumentPlace, 'store' | 'key'> & {
+type InspectDeps = KeyedStore & {
   /** Whether to use the newest complete state if later objects are missing, as in a replicated bucket that lags. */
   readonly toleratesGaps: boolean;
 };
@@ -56,20 +58,11 @@ async function findNamed(
   name: string,
   signal: AbortSignal,
 ): Promise<Found | undefined> {
-  try {
-    const manifest = await readManifest(
-      store,
-      `${name.replace(BACKUP_EXTENSIONS, '')}${MANIFEST_EXTENSION}`,
-      signal,
-    );
-    return { manifest, newestMs: Date.parse(manifest.takenAt), remarks: [] };
-  } catch (error) {
-    // The restore itself tells the snapshot of another tool from a wrong path.
-    if (['STORE_OBJECT_MISSING', 'BACKUP_MISSING'].includes(errorCode(error) ?? '')) {
-      return undefined;
-    }
-    throw error;
-  }
+  // The restore itself tells the snapshot of another tool from a wrong path.
+  const manifest = await readManifest(store, manifestNameFor(name), signal).catch(
+    ignoring('STORE_OBJECT_MISSING', 'BACKUP_MISSING'),
+  );
+  return manifest && { manifest, newestMs: Date.parse(manifest.takenAt), remarks: [] };
 }
 
 async function findNewest(

@@ -21,6 +21,7 @@ import type { BuiltData } from './build-from-restore-point.ts';
 import { buildSelectedData, describeComparison } from './build-from-restore-point.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
+import type { EtcdBinaryPaths } from './find-etcd-binaries.ts';
 import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from './spawn-temporary-etcd.ts';
 import { tooLargeError } from './unpack-snapshot.ts';
@@ -73,11 +74,10 @@ export async function prepareCopy(
   return { manifest, revision, startRevision, clusterId, dataDirectory, selection, remarks };
 }
 
-type Binaries = Awaited<ReturnType<typeof findEtcdContainerBinaries>>;
 type SurvivorPick = Extract<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
 
 async function build(
-  binaries: Binaries,
+  binaries: EtcdBinaryPaths,
   config: RestoreJobConfig,
   data: BuildDataOptions,
   { identity, onSelected }: { readonly identity: TlsMaterial | undefined; readonly onSelected: OnSelected },
@@ -114,7 +114,7 @@ async function build(
 }
 
 async function prepareFromBackup(
-  { etcd, etcdutl }: Binaries,
+  { etcd, etcdutl }: EtcdBinaryPaths,
   config: RestoreJobConfig & { readonly pick: BackupPick },
   data: BuildDataOptions,
   onSelected: OnSelected,
@@ -142,7 +142,7 @@ export function openRestoreStore({ store, ...config }: RestoreJobConfig): Promis
 }
 
 function prepareFromSurvivor(
-  { etcd, etcdutl }: Binaries,
+  { etcd, etcdutl }: EtcdBinaryPaths,
   { url, maxLearners }: SurvivorPick,
   { version, ...data }: BuildDataOptions,
   identity: TlsMaterial | undefined,

@@ -1,9 +1,8 @@
 /** Downloads, decrypts and decompresses a stored snapshot, and verifies every byte against the manifest. */
 
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
-import { BackupKeyError } from '../../backup-catalog/find-backups-for-revision.ts';
+import { BackupDamagedError, BackupKeyError } from '../../backup-catalog/catalog-errors.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
-import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
 import type { ByteStream, StreamDigest } from '../../runtime/byte-stream.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { decompressStream, isDecompressionError } from '../backup-format/compression.ts';

@@ -2,7 +2,7 @@
 
 import type { HashKv } from '../../adapters/etcd/member-api.ts';
 import { readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
-import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
+import { BackupDamagedError } from '../../backup-catalog/catalog-errors.ts';
 import { compactionRequestOf } from '../backup-format/changes-to-raft-entries.ts';
 import type { Change } from '../backup-format/revision-change-types.ts';
 import { LeaseLedger } from './lease-ledger.ts';

@@ -5,8 +5,8 @@
 
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { BACKUP_EXTENSIONS } from '../../backup-catalog/backup-names.ts';
+import { NoBackupError } from '../../backup-catalog/catalog-errors.ts';
 import { isBackupObject } from '../../backup-catalog/list-histories.ts';
-import { NoBackupError } from '../../backup-catalog/read-backup-manifest.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 
 /** Returns `pick` with a path relative to the store. A directory selects the newest backup in that directory. */

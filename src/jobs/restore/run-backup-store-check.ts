@@ -1,14 +1,9 @@
-import {
-  BACKUP_CONFIG_VARIABLE,
-  parseBackupJobConfig,
-  STATUS_OWNERS,
-} from '../../resources/backup/backup-job-config.ts';
+import { BACKUP_CONFIG_VARIABLE, parseBackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { keyIdsOf } from '../backup-format/encryption-keys.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
 import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
 import { openJobStore } from '../job-runtime/open-job-store.ts';
-import { catalogStatusOf, listStore } from '../job-runtime/report-stored-backups.ts';
+import { reportCatalog } from '../job-runtime/report-stored-backups.ts';
 
 /** Checks a new or changed schedule by reading its Secrets and listing its store. Writes nothing to the store. */
 export async function runStoreCheck(
@@ -19,10 +14,6 @@ export async function runStoreCheck(
   const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
   await using status = openJobStatus(environment, logger);
   await using opened = await openJobStore(config);
-  const catalog = catalogStatusOf(config, {
-    ...(await listStore(opened.store, config, signal)),
-    keyIds: keyIdsOf(opened.key),
-  });
-  await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
+  const catalog = await reportCatalog({ status, config }, opened, signal);
   logger.info({ histories: catalog.histories.length }, 'store checked');
 }

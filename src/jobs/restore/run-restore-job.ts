@@ -4,14 +4,10 @@
  */
 
 import { once } from 'node:events';
-import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
-import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
-import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoredData, RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import { historyIdOf } from '../../backup-catalog/backup-names.ts';
-import { API_ACCESS_PATH, TLS_PATH } from '../../resources/container-paths.ts';
 import {
   POD_ADDRESS_VARIABLE,
   POD_UID_VARIABLE,
@@ -24,8 +20,9 @@ import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { readAgentIdentity } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { Environment } from '../job-runtime/create-job-status-writer.ts';
-import { readAgentTlsIdentity } from '../job-runtime/read-agent-tls-identity.ts';
+import { openJobApi } from '../job-runtime/create-job-status-writer.ts';
 import { StatusWriter } from '../job-runtime/status-writer.ts';
 import { describeDataLoss } from './describe-data-loss.ts';
 import { type PreparedCopy, prepareCopy } from './prepare-data-to-serve.ts';
@@ -56,12 +53,11 @@ export async function runRestoreJob(
 ): Promise<void> {
   const config = parseRestoreJobConfig(environment[RESTORE_CONFIG_VARIABLE] ?? '');
   const { generation: _unused, ...object } = config.restore;
-  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
-  const nowMs = (): number => performance.now();
+  await using connection = openJobApi(environment);
   // With their own field managers, the selection and the stored spec outlive the reports of this Pod.
   const report = (status: EtcdRestoreStatus, fieldManager = 'quorate-restore') => {
-    const api = createHttpObjectApi({ transport, fieldManager });
-    const writer = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger, nowMs });
+    const api = connection.apiOf(fieldManager);
+    const writer = new StatusWriter<EtcdRestoreStatus>({ api, type: ETCD_RESTORE, object, logger });
     return writer.writeResult(status, signal);
   };
   try {
@@ -75,8 +71,7 @@ export async function runRestoreJob(
     }
     const before = await report({ job: config.pick.kind === 'upload' ? AWAITING_UPLOAD : DOWNLOADING });
     const pinned = config.pinned ?? before?.selection;
-    const identity =
-      config.isSecure && !config.stage ? await readAgentTlsIdentity(`${TLS_PATH}/agent`) : undefined;
+    const identity = config.isSecure && !config.stage ? await readAgentIdentity('agent') : undefined;
     // Each Pod produces a different cluster ID, so the ID shows which Pod's data the seed downloaded.
     const copy = await prepareCopy(
       { ...config, ...(pinned && { pinned }) },
@@ -109,8 +104,6 @@ export async function runRestoreJob(
       await report({ job: errorReportOf(error, config) });
       throw error;
     }
-  } finally {
-    await transport.close();
   }
   throw new Error(
     'the restore Job received a termination signal and stopped serving the restored data to the cluster',

@@ -1,4 +1,5 @@
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
+import type { EtcdProcess } from './etcd-process.ts';
 
 /**
  * An isolated etcd in the target version of the data, which only this process connects to. Its data lists two voters,
@@ -13,12 +14,7 @@ export type PrivateEtcd = {
 /** The base URLs of the metrics and the peer listener, which use plain HTTP on a loopback address. */
 type PrivateEtcdUrls = { readonly metricsUrl: string; readonly peerUrl: string };
 
-type RunningPrivateEtcd = PrivateEtcdUrls & {
-  /** Rejects if the process exits before `stop` is called. Never resolves. */
-  readonly failed: Promise<never>;
-  /** Stops the process, and resolves when it has exited. */
-  stop(): Promise<void>;
-};
+type RunningPrivateEtcd = PrivateEtcdUrls & EtcdProcess;
 
 /** Starts etcd, runs `use`, and stops etcd. Rejects as soon as etcd exits unexpectedly. */
 export async function withPrivateEtcd<T>(

@@ -6,7 +6,7 @@ import { pipeline as connect } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import yauzl, { type Entry } from 'yauzl';
-import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
+import { BackupDamagedError } from '../../backup-catalog/catalog-errors.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { errorText } from '../../runtime/error-text.ts';
 

@@ -10,6 +10,7 @@ import type {
   StoredSnapshot,
   UsableSnapshot,
 } from '../../backup-catalog/backup-revision-history.ts';
+import { ignoring } from '../../backup-catalog/catalog-errors.ts';
 import { nextIndexOf, writeIndex } from '../../backup-catalog/history-index.ts';
 import type { Catalog, ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
@@ -147,12 +148,8 @@ class Pruner {
       await this.#removeSegments(`${history.folder}${history.id}/${kind}/`, floor);
     }
     if (!isIndexed) {
-      await update().catch((error: unknown) => {
-        // Another Pod has just written the next index.
-        if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
-          throw error;
-        }
-      });
+      // Another Pod may have just written the next index.
+      await update().catch(ignoring('STORE_OBJECT_EXISTS'));
     }
   }
 

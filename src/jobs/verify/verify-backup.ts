@@ -1,17 +1,17 @@
 /** Restores a backup into a temporary etcd, and checks that this etcd serves the data that the cluster had. */
 
 import { join } from 'node:path';
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { waitUntilApplied } from '../../adapters/etcd/wait-until-applied.ts';
 import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
+import type { KeyedStore } from '../backup-format/encryption-keys.ts';
 import type { BuiltData } from '../restore/build-from-restore-point.ts';
 import { buildSelectedData } from '../restore/build-from-restore-point.ts';
 import { findFreePort, HOST, startEtcd } from '../restore/etcd-process.ts';
+import type { EtcdBinaryPaths } from '../restore/find-etcd-binaries.ts';
 import { createPrivateEtcd } from '../restore/spawn-temporary-etcd.ts';
 
 /** The restored etcd does not serve requests, or its keys differ from the keys that the cluster had. */
@@ -19,10 +19,8 @@ class RestoreTestFailedError extends Error {
   readonly code = 'DRILL_FAILED';
 }
 
-type VerifyBackupDeps = {
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
-  readonly programs: { readonly etcd: string; readonly etcdutl: string };
+type VerifyBackupDeps = KeyedStore & {
+  readonly programs: EtcdBinaryPaths;
   /** The quota of the cluster. */
   readonly quotaBytes?: number | undefined;
   readonly clock: Pick<Clock, 'nowMs' | 'pause'>;
