@@ -9,10 +9,10 @@ import { openBackupApis } from '../../src/adapters/etcd/etcd3-connect-for-backup
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
 import { summaryOf } from '../../src/backup-catalog/summarize-stored-backups.ts';
-import { takeCatalogedBackup } from '../../src/jobs/backup/add-backup-to-history.ts';
+import { takeCatalogedBackup } from '../../src/jobs/backup/take-backup.ts';
 import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { pruneBackups } from '../../src/jobs/retention/prune-backups.ts';
 import type { EtcdVersion } from '../../src/model/etcd-version.ts';
 import { parseKibibytes } from '../harness/process-usage.ts';

@@ -13,7 +13,8 @@ import { listHistories } from './list-histories.ts';
 import type { BackupManifest } from './manifest.ts';
 import { takenAtMsOf } from './manifest.ts';
 import { manifestNameOf, readManifest } from './read-backup-manifest.ts';
-import { type SegmentDirectory, segmentPrefixOf } from './segment-names.ts';
+import type { SegmentDirectory } from './segment-names.ts';
+import { segmentPrefixOf } from './segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX, RunFolder } from './segment-runs.ts';
 
 export type Catalog = {

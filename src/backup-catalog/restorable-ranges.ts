@@ -1,15 +1,19 @@
 /** Derives what can be restored from a history, and what cannot. */
 
 import type { NamedBackup } from './backup-names.ts';
-import type { History, UsableSnapshot } from './backup-revision-history.ts';
-import { isUsable, keyIdOf, mayDecrypt } from './backup-revision-history.ts';
-import { chainOf } from './find-segments-between-revisions.ts';
+import {
+  type History,
+  isUsable,
+  keyIdOf,
+  mayDecrypt,
+  type UsableSnapshot,
+} from './backup-revision-history.ts';
 import type { Segment } from './segment-names.ts';
 
 export type Point = { readonly revision: bigint; readonly timeMs: number };
 
 /** Consecutive revisions that one key can restore. */
-export type Range = {
+type Range = {
   readonly first: Point;
   readonly last: Point;
   readonly keyId: string | null;
@@ -18,7 +22,7 @@ export type Range = {
 };
 
 /** An interval, without its bounds, in which the archive did not work. */
-export type Gap = {
+type Gap = {
   readonly after: Point;
   readonly before: Point;
   /** `TimesUnknown` means that the changes were stored later, so they can be restored by revision but not by time. */
@@ -116,4 +120,42 @@ export function highestOf(points: readonly Point[]): Point | undefined {
     (best, each) => (best === undefined || each.revision >= best.revision ? each : best),
     undefined,
   );
+}
+
+type Span = { readonly first: bigint; readonly last: bigint };
+
+type Chain<S extends Span> = {
+  /** In revision order. Segments can overlap, because a revision has the same content in every segment. */
+  readonly segments: readonly S[];
+  /** The last revision that the segments reach without a gap. */
+  readonly reached: bigint;
+};
+
+/** Returns the fewest segments that lead from revision `from` to revision `to`, or as far as the segments reach. */
+export function chainOf<S extends Span>(segments: readonly S[], from: bigint, to?: bigint): Chain<S> {
+  const chain: S[] = [];
+  let reached = from;
+  let best: S | undefined;
+  const take = (): boolean => {
+    if (best === undefined || best.last <= reached || (to !== undefined && reached >= to)) {
+      return false;
+    }
+    chain.push(best);
+    reached = best.last;
+    return true;
+  };
+  for (const segment of segments.toSorted(byFirst)) {
+    if (segment.first > reached + 1n && !(take() && segment.first <= reached + 1n)) {
+      break;
+    }
+    if (segment.last > (best?.last ?? reached)) {
+      best = segment;
+    }
+  }
+  take();
+  return { segments: chain, reached: to !== undefined && reached > to ? to : reached };
+}
+
+function byFirst(a: Span, b: Span): number {
+  return a.first < b.first ? -1 : Number(a.first > b.first);
 }

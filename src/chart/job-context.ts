@@ -1,21 +1,25 @@
 /** What each Job of the chart needs: its settings, and clients for Kubernetes and the members. */
 
-import type { Outcome } from '../adapters/kube/api-call-outcome.ts';
-import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../adapters/kube/kube-object.ts';
-import { dataIn } from '../adapters/kube/kube-object.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { failureText, type Outcome, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
+import { dataIn, type KubeObject, type LiveObject } from '../adapters/kube/kube-object.ts';
 import type { ObjectReader, ObjectWriter, RecordClient } from '../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { pairOf } from '../cluster/tls-secrets.ts';
-import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
-import { openJobApi } from '../jobs/job-runtime/create-job-status-writer.ts';
+import { type Environment, openJobApi } from '../jobs/job-runtime/status-writer.ts';
 import { SECRET, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import { CLUSTER_LABEL } from '../resources/labels.ts';
 import { pause } from '../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../runtime/http-client.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { TLS_FILES, type TlsMaterial } from '../runtime/tls-material.ts';
-import type { ChartConfig } from './config.ts';
-import { CHART_CONFIG_VARIABLE, chartNamesOf, parseChartConfig } from './config.ts';
+import {
+  CHART_CONFIG_VARIABLE,
+  type ChartConfig,
+  ChartError,
+  chartNamesOf,
+  parseChartConfig,
+} from './config.ts';
 
 export const FIELD_MANAGER = 'quorate-chart';
 
@@ -112,4 +116,42 @@ export async function orphanPods(
 ): Promise<void> {
   const outcome = await api.remove(STATEFUL_SET, { namespace, name }, { uid, propagation: 'Orphan' }, signal);
   mustSucceed(`delete StatefulSet ${name}`, outcome);
+}
+
+/** With `create`, a Secret that exists is left as it is. */
+export type WriteMode = 'create' | 'update';
+
+/** Reads a Secret that belongs to the release, but is not among its rendered objects. */
+export async function readOwnSecret(
+  context: ChartContext,
+  name: string,
+  signal: AbortSignal,
+): Promise<LiveObject | undefined> {
+  const secret = await readObject(context, SECRET, name, signal);
+  if (secret !== undefined && secret.metadata.labels?.[CLUSTER_LABEL] !== context.config.name) {
+    throw new ChartError(
+      `The chart needs the name of the Secret ${name}, which belongs to another owner. Rename that Secret, or set fullnameOverride.`,
+    );
+  }
+  return secret;
+}
+
+export async function storeSecret(
+  { api }: ChartContext,
+  before: LiveObject | undefined,
+  secret: KubeObject,
+  signal: AbortSignal,
+  mode: WriteMode = 'update',
+): Promise<void> {
+  const what = `write Secret ${secret.metadata.name}`;
+  if (before === undefined) {
+    mustSucceed(what, await api.create(SECRET, secret, signal));
+    return;
+  }
+  const labels = { ...before.metadata.labels, ...secret.metadata.labels };
+  const annotations = { ...before.metadata.annotations, ...secret.metadata.annotations };
+  const after = { ...before, metadata: { ...before.metadata, labels, annotations }, data: secret['data'] };
+  if (mode === 'update' && !isDeepStrictEqual({ data: {}, ...before }, after)) {
+    mustSucceed(what, await api.update(SECRET, after, signal));
+  }
 }

@@ -1,7 +1,7 @@
 /** The entry point of the CronJob that defragments a release. No Pod is replaced, so the Job needs no RBAC permissions. */
 
 import { runDefrag } from '../jobs/defrag/run-defrag.ts';
-import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
+import type { Environment } from '../jobs/job-runtime/status-writer.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
 import { DEFRAG_CONFIG_VARIABLE, type DefragJobConfig } from '../resources/maintenance/defrag-job-config.ts';
 import { FREE_RATIO_DEFAULT } from '../resources/maintenance/defrag-settings.ts';

@@ -4,24 +4,38 @@
  */
 
 import { createPeerHttp } from '../adapters/etcd/peer-http.ts';
-import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
+import { failureText, valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../adapters/kube/kube-object.ts';
-import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
-import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import { listAllPages } from '../adapters/kube/list-all-pages.ts';
+import type { Environment } from '../jobs/job-runtime/status-writer.ts';
+import { applyStateChange } from '../model/restore/config-map-state.ts';
+import { JOB, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import { CLUSTER_LABEL } from '../resources/labels.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { checkChange, isUnformed, type Objection, TO_SKIP_CHECKS } from './check-change.ts';
+import {
+  checkChange,
+  describeDataLoss,
+  isUnformed,
+  type Objection,
+  TO_SKIP_CHECKS,
+  wasDeletedOnRequest,
+} from './check-change.ts';
 import { checkEtcdImage } from './check-etcd-image.ts';
-import { describeDataLoss, wasDeletedOnRequest } from './check-storage.ts';
 import { ChartError } from './config.ts';
-import type { ChartContext, Step } from './job-context.ts';
-import { FIELD_MANAGER, openChartContext, orphanPods, repeatUntilDone } from './job-context.ts';
+import {
+  type ChartContext,
+  FIELD_MANAGER,
+  openChartContext,
+  orphanPods,
+  repeatUntilDone,
+  type Step,
+} from './job-context.ts';
 import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
-import { retireEarlierRevisions } from './retire-earlier-revisions.ts';
+import { cancelUnstarted, withdrawRestores } from './restore-requests.ts';
 import { INHERITED_FIELDS, switchFromOldChart } from './switch-from-bitnami.ts';
 import { findCertificateToRefuse } from './write-certificates.ts';
-import { writeSecrets } from './write-secrets.ts';
-import { findSigningKeyProblem } from './write-signing-key.ts';
+import { findSigningKeyProblem, writeSecrets } from './write-secrets.ts';
 
 /** Shorter than Helm's default timeout of five minutes, so that Helm shows the reason. */
 const WAIT_MS_MAX = 2 * 60_000;
@@ -249,4 +263,77 @@ async function updateSet(
   signal: AbortSignal,
 ): Promise<LiveObject | undefined> {
   return valueOrRetry(`StatefulSet ${set.metadata.name}`, await api.update(STATEFUL_SET, set, signal));
+}
+
+const JOBS_PER_PAGE = 100;
+
+/**
+ * Makes sure that no earlier revision can start a restore, or hold a volume or a quota that the new revision needs.
+ * Returns false if the release must be observed again.
+ */
+async function retireEarlierRevisions(
+  context: ChartContext,
+  observed: ObservedRelease,
+  isRollback: boolean,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { api, config, logger } = context;
+  const { annotation, data, nowMs } = observed;
+  const jobs = await listSetupJobs(context, signal);
+  const live = annotation?.restore ?? null;
+  let restores = withdrawRestores(config.restore, live, observed.restores, nowMs);
+  // The target may be a failed revision, whose values were never current.
+  if (isRollback && config.restore?.name !== live?.name) {
+    restores = cancelUnstarted(restores, config.restore, 'A rollback does not start a restore.', nowMs);
+  }
+  // Otherwise any later sync could replace the data, however old the request is.
+  const hasGivenUp = jobs.some((job) => job.metadata.name === annotation?.setupJob && isFinished(job));
+  if (hasGivenUp && observed.record.kind === 'present') {
+    restores = cancelUnstarted(restores, live, 'Its Job ended before it could start.', nowMs);
+  }
+  if (restores !== observed.restores) {
+    const { name, message } = restores.history.at(-1) ?? {};
+    logger.info(`Cancelling the restore ${name}. ${message}`);
+    await writeRecordData(context, observed, applyStateChange(data, { restores }), signal);
+    return false;
+  }
+  // Helm may fail after this hook, or may have timed out already. Only the current Job can then finish its restore.
+  const isCurrentNeeded = annotation?.setupJob === config.setupJob || restores.active !== undefined;
+  for (const job of jobs) {
+    const { name, uid } = job.metadata;
+    // A finished Job is deleted even if this revision has the same one, so that each sync runs the setup again.
+    if (name !== annotation?.setupJob || !isCurrentNeeded || isFinished(job)) {
+      const options = { uid, propagation: 'Background' } as const;
+      valueOrRetry(
+        `Job ${name}`,
+        await api.remove(JOB, { namespace: config.namespace, name }, options, signal),
+      );
+    }
+  }
+  return true;
+}
+
+async function listSetupJobs(
+  { api, config }: ChartContext,
+  signal: AbortSignal,
+): Promise<readonly LiveObject[]> {
+  const pattern = new RegExp(`^${config.name}-setup-[0-9a-f]{6}$`);
+  const query = {
+    namespace: config.namespace,
+    labelSelector: `${CLUSTER_LABEL}=${config.name}`,
+    limit: JOBS_PER_PAGE,
+    isMatch: ({ metadata }: LiveObject) => pattern.test(metadata.name),
+  };
+  const listed = await listAllPages(api, JOB, query, signal);
+  if (listed.kind !== 'done') {
+    throw new Error(`failed to list the Jobs: ${failureText(listed)}`);
+  }
+  return listed.value;
+}
+
+function isFinished(job: LiveObject): boolean {
+  const { conditions = [] }: { conditions?: readonly { type: string; status: string }[] } = Object(
+    job['status'],
+  );
+  return conditions.some(({ status, type }) => status === 'True' && type !== 'Suspended');
 }

@@ -5,29 +5,49 @@
  */
 
 import { randomUUID } from 'node:crypto';
+import type { AuthApi } from '../adapters/etcd/auth-api.ts';
 import { createEtcd3AuthApi } from '../adapters/etcd/etcd3-auth-api.ts';
 import { createSourceClients } from '../adapters/etcd/etcd3-source-clients.ts';
+import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
+import type { LiveObject } from '../adapters/kube/kube-object.ts';
+import { POD } from '../adapters/kube/resource-type.ts';
+import { AuthCache } from '../cluster/auth/auth-cache.ts';
+import { syncAuth } from '../cluster/auth/sync-auth.ts';
+import { clusterIdOf } from '../cluster/members/cluster-formation-state.ts';
 import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
-import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
+import { isMember, leaderIdOf } from '../cluster/members/member-health.ts';
+import type { Environment } from '../jobs/job-runtime/status-writer.ts';
 import { formatFormationRecord } from '../model/cluster-formation-record.ts';
-import { readChartAnnotation } from '../resources/chart-annotation.ts';
-import { STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import { portsOf, readChartAnnotation } from '../resources/chart-annotation.ts';
+import { SECRET, STATEFUL_SET } from '../resources/kubernetes-resource-kinds.ts';
+import {
+  AUTH_SYNCED_ANNOTATION,
+  authSyncedValue,
+  publishedPasswordOf,
+  withPublishedPassword,
+} from '../resources/published-password.ts';
+import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
+import { isPlain } from '../resources/tls-mode.ts';
 import { errorText } from '../runtime/error-text.ts';
+import { urlHostOf } from '../runtime/ip-address.ts';
 import type { Logger } from '../runtime/logger.ts';
-import { awaitAuthentication, disableAuthentication, type OpenAuthApi } from './await-authentication.ts';
 import { checkCompatibility } from './check-change.ts';
-import { ChartError } from './config.ts';
-import type { ChartContext, Progress, Step } from './job-context.ts';
-import { openChartContext, readObject, repeatUntilDone } from './job-context.ts';
-import type { ObservedRelease } from './observe-release.ts';
-import { AgentReports, observeRelease, writeRecordData } from './observe-release.ts';
+import { ChartError, chartNamesOf } from './config.ts';
+import {
+  type ChartContext,
+  mustSucceed,
+  openChartContext,
+  type Progress,
+  readObject,
+  repeatUntilDone,
+  type Step,
+} from './job-context.ts';
+import { AgentReports, type ObservedRelease, observeRelease, writeRecordData } from './observe-release.ts';
 import { planFirstRecord } from './plan-first-record.ts';
 import { recordedStateEntry, servedStateOf } from './recorded-state.ts';
-import { replaceStuckPods } from './replace-stuck-pods.ts';
-import { RestoreDataServer } from './restore-data-server.ts';
-import { RestoreDriver, type RestoreEffects } from './restore-driver.ts';
+import { RestoreDataServer, RestoreDriver, type RestoreEffects } from './restore-driver.ts';
 import { takeChartBackup } from './take-backup.ts';
-import { writeSecrets } from './write-secrets.ts';
+import { readDesiredPassword, writeSecrets } from './write-secrets.ts';
 
 /** The key of the formation ConfigMap that each Job writes first, so that a delayed write of an earlier Job conflicts. */
 const JOB_KEY = 'chartJob';
@@ -212,4 +232,109 @@ function whyNotHealthy(observed: ObservedRelease): string | undefined {
   return outdated.length > 0
     ? `Waiting for Kubernetes to replace ${outdated.map(({ name }) => name).join(', ')}.`
     : undefined;
+}
+
+/** Opens plain-text connections that authenticate as root. */
+type OpenAuthApi = (password: string) => AuthApi & Disposable;
+
+/**
+ * Returns a sentence until the leader's agent has given etcd the desired password, and has published it. That agent also
+ * maintains authentication between upgrades.
+ */
+async function awaitAuthentication(
+  context: ChartContext,
+  agents: AgentReports,
+  observed: ObservedCluster,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { config } = context;
+  const connection = await readConnection(context, signal);
+  const { password, why } = await readDesiredPassword(context, signal);
+  const synced = authSyncedValue(clusterIdOf(observed) ?? '', config);
+  const isSynced = connection?.metadata.annotations?.[AUTH_SYNCED_ANNOTATION] === synced;
+  if (why !== undefined || (isSynced && publishedPasswordOf(connection, config) === password)) {
+    return why;
+  }
+  const leader = observed.pods.find((pod) => isMember(observed, pod, leaderIdOf(observed)));
+  if (leader === undefined) {
+    return 'Waiting for a leader to set up authentication.';
+  }
+  await agents.recheck(leader, signal);
+  return `Waiting for the leader to set up authentication. Run \`kubectl --namespace ${config.namespace} logs ${leader.name} -c agent\` for details.`;
+}
+
+/**
+ * Disables authentication in a release without TLS, and returns a sentence until that is done. The new Pods have no
+ * certificate, so their agents cannot do this.
+ */
+async function disableAuthentication(
+  context: ChartContext,
+  open: OpenAuthApi,
+  observed: ObservedCluster,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const connection = await readConnection(context, signal);
+  // A password is published before authentication is enabled.
+  const password = publishedPasswordOf(connection, context.config);
+  if (connection === undefined || password === undefined) {
+    return undefined;
+  }
+  const { client } = portsOf(context.config);
+  const clientUrls = observed.pods
+    .toSorted((a, b) => Number(b.ready) - Number(a.ready))
+    .flatMap(({ podIP }) => (podIP === undefined ? [] : `http://${urlHostOf(podIP)}:${client}`));
+  using api = open(password);
+  const outcome = await syncAuth(
+    {
+      api,
+      clientUrls,
+      auth: undefined,
+      mayEnable: false,
+      onChange: () => {},
+      passwords: { byUser: new Map(), problems: [] },
+      cache: new AuthCache(clusterIdOf(observed) ?? ''),
+    },
+    signal,
+  );
+  if (outcome.kind !== 'off') {
+    return `Disabling authentication${outcome.kind === 'unanswered' ? ` (${outcome.why})` : ''}.`;
+  }
+  // An agent that still has a certificate may enable authentication again, if it read the earlier values just before.
+  if (observed.pods.some(({ tls }) => !isPlain(tls))) {
+    return 'Authentication is disabled. Waiting for Kubernetes to replace the Pods.';
+  }
+  const unpublished = withPublishedPassword(connection, context.config, undefined);
+  mustSucceed(
+    'remove the password from the connection Secret',
+    await context.api.update(SECRET, unpublished, signal),
+  );
+  return undefined;
+}
+
+function readConnection(context: ChartContext, signal: AbortSignal): Promise<LiveObject | undefined> {
+  return readObject(context, SECRET, chartNamesOf(context.config.name).connectionSecret, signal);
+}
+
+/**
+ * Continues a rollout that Kubernetes cannot continue, because the Pod that it replaced first needs the others. Deletes
+ * the Pods of earlier templates if no member serves, the new template has started, and either an earlier Pod cannot
+ * start or the cluster does not exist yet. Returns a sentence while no member serves and such Pods exist.
+ */
+export async function replaceStuckPods(
+  { api, config: { namespace } }: ChartContext,
+  { pods, statefulSet, record }: ObservedCluster,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const outdated = pods.filter(({ revision }) => revision !== statefulSet?.updateRevision);
+  if (outdated.length === 0 || pods.some(({ ready }) => ready)) {
+    return undefined;
+  }
+  const hasStarted = pods.some((pod) => pod.etcdRuns && !outdated.includes(pod));
+  if (hasStarted && (record.kind === 'absent' || outdated.some(({ problem }) => problem !== undefined))) {
+    // While one of them remains, Kubernetes may re-create another from the earlier template.
+    for (const { name, uid } of outdated.filter(({ deleting }) => !deleting)) {
+      valueOrRetry(`Pod ${name}`, await api.remove(POD, { namespace, name }, { uid }, signal));
+    }
+  }
+  return `Waiting for Kubernetes to replace ${outdated.map(({ name }) => name).join(', ')}.`;
 }

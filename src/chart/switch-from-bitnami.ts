@@ -33,8 +33,7 @@ import type { ObservedRelease } from './observe-release.ts';
 import { writeRecordData } from './observe-release.ts';
 import { MAX_LEARNERS } from './plan-first-record.ts';
 import { oldestVersionRun, recordedStateEntry } from './recorded-state.ts';
-import { readDesiredPassword, writeSecrets } from './write-secrets.ts';
-import { findSigningKeyProblem } from './write-signing-key.ts';
+import { findSigningKeyProblem, readDesiredPassword, writeSecrets } from './write-secrets.ts';
 
 /** The `claimDigest` of a revision that has the immutable fields of the old StatefulSet. The next upgrade replaces them. */
 export const INHERITED_FIELDS = 'inherited';

@@ -3,8 +3,8 @@
 import { timeSpanMs } from '../api/parse-duration.ts';
 import type { BackupStore } from '../api/types/backup-store.ts';
 import { backUp, cleanUp } from '../jobs/backup/run-backup-job.ts';
-import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
 import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
+import type { Environment } from '../jobs/job-runtime/status-writer.ts';
 import { parentOf } from '../model/restore-progress-record.ts';
 import { membersOf } from '../resources/backup/backup-job.ts';
 import type { BackupJobConfig, StoreConfig } from '../resources/backup/backup-job-config.ts';

@@ -17,8 +17,7 @@ import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 import { isPlain } from '../resources/tls-mode.ts';
 import { TLS_FILES } from '../runtime/tls-material.ts';
 import { type ChartConfig, ChartError, chartNamesOf, keptMetadataOf, memberHostIn } from './config.ts';
-import { type ChartContext, readObject } from './job-context.ts';
-import { readOwn, store, type WriteMode } from './own-secrets.ts';
+import { type ChartContext, readObject, readOwnSecret, storeSecret, type WriteMode } from './job-context.ts';
 
 /** The chart has no controller that could rotate its CA or renew certificates. */
 const LIFE_MS = 10 * 365 * 86_400_000;
@@ -64,14 +63,14 @@ export async function writeCertificates(
     if (isClientSide && why !== undefined) {
       continue;
     }
-    const before = await readOwn(context, secret, signal);
+    const before = await readOwnSecret(context, secret, signal);
     const stored = pairOf(before);
     const pair =
       stored !== undefined && isUsable(stored, ca, request)
         ? stored
         : await lazyIssuer.leaf(ca, { ...request, lifeMs: LIFE_MS }, context.nowMs());
     const trust = isClientSide ? `${ca.certificate}${providedCa}` : ca.certificate;
-    await store(context, before, leafSecret(keptMetadataOf(config, secret), pair, trust), signal, mode);
+    await storeSecret(context, before, leafSecret(keptMetadataOf(config, secret), pair, trust), signal, mode);
   }
   return why;
 }
@@ -88,7 +87,7 @@ function isUsable({ certificate }: KeyPair, ca: KeyPair, request: DesiredLeaf['r
 async function ensureCa(context: ChartContext, isInUse: boolean, signal: AbortSignal): Promise<KeyPair> {
   const { name, namespace } = context.config;
   const { caSecret } = chartNamesOf(name);
-  const before = await readOwn(context, caSecret, signal);
+  const before = await readOwnSecret(context, caSecret, signal);
   const stored = pairOf(before);
   if (stored !== undefined) {
     return stored;
@@ -99,7 +98,7 @@ async function ensureCa(context: ChartContext, isInUse: boolean, signal: AbortSi
     );
   }
   const ca = await lazyIssuer.ca('etcd-ca', context.nowMs(), LIFE_MS);
-  await store(
+  await storeSecret(
     context,
     before,
     leafSecret(keptMetadataOf(context.config, caSecret), ca, ca.certificate),
@@ -141,7 +140,7 @@ async function checkProvidedCertificate(
   );
   const from = `Secret ${tlsSecret}`;
   // Only etcd's HTTP gateway needs the usage `client`, so an existing release may be working without it.
-  const isExisting = (await readOwn(context, chartNamesOf(name).serverSecret, signal)) !== undefined;
+  const isExisting = (await readOwnSecret(context, chartNamesOf(name).serverSecret, signal)) !== undefined;
   const checked = validateProvidedCertificate(
     { certificate, key, ca, certificateFrom: from, caFrom: from, remedies: USER_SECRET_REMEDIES },
     {

@@ -6,6 +6,7 @@
 import { dataIn } from '../adapters/kube/kube-object.ts';
 import { connectionKeysOf } from '../api/connection-secret-keys.ts';
 import { newPassword, passwordIn, whyUnusable } from '../cluster/auth/passwords.ts';
+import { newSigningKey, signingKeyProblem } from '../cluster/auth/signing-keys.ts';
 import { ROOT } from '../model/etcd-auth.ts';
 import { type Connection, connectionSecret, opaqueSecret } from '../resources/connection-secret.ts';
 import { SECRET } from '../resources/kubernetes-resource-kinds.ts';
@@ -20,11 +21,9 @@ import {
 } from '../resources/published-password.ts';
 import { isUnformed } from './check-change.ts';
 import { ChartError, chartNamesOf, hasTls, keptMetadataOf } from './config.ts';
-import { type ChartContext, readObject } from './job-context.ts';
+import { type ChartContext, readObject, readOwnSecret, storeSecret, type WriteMode } from './job-context.ts';
 import type { ReleaseFacts } from './observe-release.ts';
-import { readOwn, store, type WriteMode } from './own-secrets.ts';
 import { writeCertificates } from './write-certificates.ts';
-import { writeSigningKey } from './write-signing-key.ts';
 
 /** Set in the hook if the values contain the root password, because Helm creates that Secret after the hook. */
 const PASSWORD_VARIABLE = 'QUORATE_ROOT_PASSWORD';
@@ -38,7 +37,7 @@ export async function writeSecrets(
 ): Promise<string | undefined> {
   const { config } = context;
   const names = chartNamesOf(config.name);
-  const before = await readOwn(context, names.connectionSecret, signal);
+  const before = await readOwnSecret(context, names.connectionSecret, signal);
   const published = publishedPasswordOf(before, config);
   await replaceRetiredPassword(context, release, published, signal);
   await ensurePasswordSecret(context, release, signal);
@@ -56,7 +55,7 @@ export async function writeSecrets(
     return missing;
   }
   const hasOwnFiles = hasTls(config) && config.security !== 'tls-cert-manager';
-  const client = hasOwnFiles ? await readOwn(context, names.clientSecret, signal) : undefined;
+  const client = hasOwnFiles ? await readOwnSecret(context, names.clientSecret, signal) : undefined;
   // The Secret may be left over from an earlier cluster, whose password the new cluster never gets.
   const isNew = isUnformed(release);
   const password = (isNew ? desired.password : undefined) ?? published;
@@ -71,7 +70,7 @@ export async function writeSecrets(
   const kept = keptMetadataOf(config, names.connectionSecret);
   const key = connectionKeysOf(config.connectionKeys).password;
   const metadata = { ...kept, annotations: { ...kept.annotations, [PASSWORD_KEY_ANNOTATION]: key } };
-  await store(
+  await storeSecret(
     context,
     before,
     connectionSecret(metadata, connection, config.connectionKeys),
@@ -132,7 +131,7 @@ async function ensurePasswordSecret(
   const secret = opaqueSecret(keptMetadataOf(config, name), { [key]: fromValues ? first : newPassword() });
   const [kept, added] = [Object(before?.['data']), Object(secret['data'])];
   const data = first === undefined ? { ...added, ...kept } : { ...kept, ...added };
-  await store(context, before, { ...secret, data }, signal);
+  await storeSecret(context, before, { ...secret, data }, signal);
 }
 
 /** The chart of commit d8f18d8e left the earlier password in its own Secret when the values named another Secret. */
@@ -152,11 +151,46 @@ async function replaceRetiredPassword(
     const keys = [...dataIn(own).keys()].filter(
       (key) => key === ROOT_PASSWORD_KEY || key === rootPasswordSecret?.key,
     );
-    await store(
+    await storeSecret(
       context,
       own,
       withEntries(own, Object.fromEntries(keys.map((key) => [key, published]))),
       signal,
     );
   }
+}
+
+/**
+ * Creates the key with which the members sign JWTs, unless the user provides it. An existing key is never replaced.
+ * Returns why the key is unusable.
+ */
+export async function writeSigningKey(
+  context: ChartContext,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { signingKey } = context.config;
+  if (signingKey?.isProvided === false) {
+    const { name, key, signMethod } = signingKey;
+    const before = await readObject(context, SECRET, name, signal);
+    const kept = Object(before?.['data']);
+    // The Bitnami chart has a Secret with this name. The new annotations stop Helm from deleting it during the switch.
+    const metadata = keptMetadataOf(context.config, name);
+    const secret = opaqueSecret(metadata, key in kept ? {} : { [key]: newSigningKey(signMethod) });
+    await storeSecret(context, before, { ...secret, data: { ...kept, ...Object(secret['data']) } }, signal);
+  }
+  return findSigningKeyProblem(context, signal);
+}
+
+/** Returns why members could not start with the key. A key that the chart has yet to generate is no problem. */
+export async function findSigningKeyProblem(
+  context: ChartContext,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { signingKey } = context.config;
+  if (signingKey === undefined) {
+    return undefined;
+  }
+  const secret = await readObject(context, SECRET, signingKey.name, signal);
+  const isStored = signingKey.key in Object(secret?.['data']);
+  return signingKey.isProvided || isStored ? signingKeyProblem(secret, signingKey)?.message : undefined;
 }

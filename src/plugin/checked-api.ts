@@ -10,6 +10,7 @@ import { waitForServerMinor } from '../adapters/kube/server-version.ts';
 import type { Access } from './connect-to-kubernetes.ts';
 import { CtlError } from './plugin-error.ts';
 
+/** Returns API calls that throw a `CtlError` if they fail. */
 export function checkedApi(access: Access, signal: AbortSignal) {
   const resultOf = async <T>(
     verb: FailedApiRequest['verb'],

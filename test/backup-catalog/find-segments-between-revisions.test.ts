@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chainOf } from '../../src/backup-catalog/find-segments-between-revisions.ts';
+import { chainOf } from '../../src/backup-catalog/restorable-ranges.ts';
 import fc from '../support/fast-check.ts';
 
 const REVISION_MAX = 30;

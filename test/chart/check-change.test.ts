@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { checkChange } from '../../src/chart/check-change.ts';
-import { describeDataLoss, wasDeletedOnRequest } from '../../src/chart/check-storage.ts';
+import { checkChange, describeDataLoss, wasDeletedOnRequest } from '../../src/chart/check-change.ts';
 import type { ChartConfig } from '../../src/chart/config.ts';
 import type { ReleaseFacts } from '../../src/chart/observe-release.ts';
 import { NO_RESTORES, withdrawRestores } from '../../src/chart/restore-requests.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import type { ChartContext } from '../../src/chart/job-context.ts';
-import { findSigningKeyProblem, writeSigningKey } from '../../src/chart/write-signing-key.ts';
+import { findSigningKeyProblem, writeSigningKey } from '../../src/chart/write-secrets.ts';
 import { fakeRecords } from '../adapters/controller-runtime/election/fake-records.ts';
 import { realCa } from '../support/real-cas.ts';
 import { CHART_CONFIG } from './chart-config-fixture.ts';

@@ -9,10 +9,10 @@ import { createFolderStore } from '../../src/adapters/backup-store/local-directo
 import { databaseOf } from '../../src/adapters/etcd/read-offline-cluster-metadata.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { readCatalog } from '../../src/backup-catalog/list-stored-backups.ts';
-import { takeCatalogedBackup } from '../../src/jobs/backup/add-backup-to-history.ts';
+import { takeCatalogedBackup } from '../../src/jobs/backup/take-backup.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
-import { verifyBackup } from '../../src/jobs/verify/verify-backup.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
+import { verifyBackup } from '../../src/jobs/verify/run-restore-test.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { aStoreDirectory } from '../adapters/backup-store/store-directory-fixture.ts';
 import { type EtcdOptions, startEtcd } from '../support/etcd-process.ts';

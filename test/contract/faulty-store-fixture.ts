@@ -10,7 +10,7 @@ import { folderOf, snapshotNameOf } from '../../src/backup-catalog/backup-names.
 import { takeBackup } from '../../src/jobs/backup/take-backup.ts';
 import type { BuildDataDeps } from '../../src/jobs/restore/build-data-directory.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { type Fault, type SeenRequest, startFaultyProxy } from '../support/faulty-http-proxy.ts';
 import { etcdutlOf, installedHasher } from '../support/installed-etcd.ts';

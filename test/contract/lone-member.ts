@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import type { BackupPick } from '../../src/resources/restore/restore-job-config.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import { aStoreDirectory } from '../adapters/backup-store/store-directory-fixture.ts';

@@ -12,12 +12,12 @@ import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-a
 import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-watch-changes-api.ts';
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import { openWalAppender } from '../../src/adapters/etcd/wal-appender.ts';
+import type { Change } from '../../src/jobs/backup-format/change-segment-codec.ts';
 import {
   decodeChanges,
   encodeChange,
   encodeHeader,
 } from '../../src/jobs/backup-format/change-segment-codec.ts';
-import type { Change } from '../../src/jobs/backup-format/revision-change-types.ts';
 import { LeaseLedger } from '../../src/jobs/restore/lease-ledger.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import type { EtcdId } from '../../src/model/member.ts';

@@ -10,7 +10,7 @@ import { moveToDataDirectory } from '../../src/adapters/volume/move-data-directo
 import { fetchRestored } from '../../src/agent/act/download-restored-data.ts';
 import { folderOf } from '../../src/backup-catalog/backup-names.ts';
 import { buildSelectedData } from '../../src/jobs/restore/build-from-restore-point.ts';
-import { createPrivateEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { createPrivateEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import type { RestoreSource } from '../../src/model/restored-data-location.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 import { STORED_CLUSTER } from './stored-cluster-fixture.ts';

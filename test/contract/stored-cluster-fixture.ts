@@ -9,7 +9,7 @@ import { createEtcd3SnapshotApi } from '../../src/adapters/etcd/etcd3-snapshot-a
 import { createEtcd3ChangesApi } from '../../src/adapters/etcd/etcd3-watch-changes-api.ts';
 import type { HashKv } from '../../src/adapters/etcd/member-api.ts';
 import type { BackupManifest } from '../../src/backup-catalog/manifest.ts';
-import type { BackupKey } from '../../src/jobs/backup-format/encryption-keys.ts';
+import type { BackupKey } from '../../src/jobs/backup-format/encryption.ts';
 import { archiveCluster } from '../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { seededBytes } from '../support/test-seed.ts';
 

@@ -12,7 +12,7 @@ import { createEtcd3Clients, type Etcd3Clients } from '../../src/adapters/etcd/e
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
 import { readLastEntry } from '../../src/adapters/etcd/read-last-wal-entry.ts';
 import { buildFromSurvivor } from '../../src/jobs/restore/build-from-surviving-member.ts';
-import { createSurvivorEtcd } from '../../src/jobs/restore/spawn-temporary-etcd.ts';
+import { createSurvivorEtcd } from '../../src/jobs/restore/temporary-etcd.ts';
 import { isNewer } from '../../src/model/last-wal-entry.ts';
 import { type EtcdProcess, startEtcd } from '../support/etcd-process.ts';
 import { etcdutlOf, installedEtcd } from '../support/installed-etcd.ts';

@@ -10,8 +10,7 @@ import type {
   WatchEvent,
 } from '../../src/adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../src/api/custom-resource-kinds.ts';
-import { NO_ARCHIVE } from '../../src/jobs/continuous-backup/continuous-backup-state.ts';
-import { archiveStatusOf } from '../../src/jobs/continuous-backup/report-continuous-backup-status.ts';
+import { archiveStatusOf, NO_ARCHIVE } from '../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { createBackupController } from '../../src/operator/backup/controller.ts';
 import { KnownSchedules } from '../../src/operator/cluster/observe/backup-schedule-cache.ts';
 import {

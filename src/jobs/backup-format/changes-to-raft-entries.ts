@@ -1,6 +1,6 @@
 import { encodeMessage, type WrittenField } from '../../adapters/etcd/protobuf-writer.ts';
 import type { WatchedEvent } from '../../adapters/etcd/watch-changes-api.ts';
-import type { Lease } from './revision-change-types.ts';
+import type { Lease } from './change-segment-codec.ts';
 
 /** Fields of `etcdserverpb.InternalRaftRequest` (3.5 to 3.7). */
 const TXN = 6;

@@ -8,9 +8,15 @@ import * as v from 'valibot';
 import { BackupDamagedError, BackupTooNewError, ignoring } from '../../backup-catalog/catalog-errors.ts';
 import { observeStream, streamOf } from '../../runtime/byte-stream.ts';
 import { errorCode } from '../../runtime/error-text.ts';
-import { DecryptionError, decryptStream, encryptStream } from './encryption.ts';
-import type { KeyedStore } from './encryption-keys.ts';
-import { type BackupKey, keyIdsOf, keysOf } from './encryption-keys.ts';
+import type { KeyedStore } from './encryption.ts';
+import {
+  type BackupKey,
+  DecryptionError,
+  decryptStream,
+  encryptStream,
+  keyIdsOf,
+  keysOf,
+} from './encryption.ts';
 
 const FORMAT = 1;
 const NAME = /^(\d{10})(?:\.json|-([0-9a-f]{16})\.json\.enc)$/;

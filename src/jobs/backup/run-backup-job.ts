@@ -1,33 +1,39 @@
 /** The entry point of a backup Job, which takes one backup, reports its progress, and applies the retention policy. */
 
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import type { BackupReason } from '../../api/backup-reasons.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import type { Condition } from '../../api/types/kubernetes.ts';
 import { isBackupObject } from '../../backup-catalog/list-histories.ts';
-import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
-import { readUnscheduledBackups } from '../../backup-catalog/list-stored-backups.ts';
+import { type ManifestCache, readUnscheduledBackups } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
-import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
 import {
   BACKUP_CONFIG_VARIABLE,
+  type BackupJobConfig,
+  JOB_ANNOTATION,
   JOB_VARIABLE,
   parseBackupJobConfig,
+  SCHEDULE_LABEL,
   STATUS_OWNERS,
 } from '../../resources/backup/backup-job-config.ts';
+import { runNameOf } from '../../resources/backup/run-name.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { KeyedStore } from '../backup-format/encryption-keys.ts';
-import { beginRun } from '../job-runtime/backup-object-for-run.ts';
+import type { KeyedStore } from '../backup-format/encryption.ts';
 import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
-import type { Environment } from '../job-runtime/create-job-status-writer.ts';
-import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
-import type { OpenedStore } from '../job-runtime/open-job-store.ts';
-import { openJobStore } from '../job-runtime/open-job-store.ts';
+import { isPermanent, problemOf } from '../job-runtime/job-errors.ts';
+import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
 import { backupFolderOf, ownerOf, reportCatalog } from '../job-runtime/report-stored-backups.ts';
+import { type Environment, openJobStatus } from '../job-runtime/status-writer.ts';
 import { pruneBackups } from '../retention/prune-backups.ts';
 import { LEFTOVER_AGE_MS } from '../retention/select-objects-to-delete.ts';
-import { takeCatalogedBackup } from './add-backup-to-history.ts';
-import { completedStatus, failedStatus, repeatedStatus, runningStatus } from './build-backup-status.ts';
 import { ClusterSync } from './sync-cluster-with-store.ts';
+import { takeCatalogedBackup } from './take-backup.ts';
 
 /** Runs the Job. On failure, reports the error in the status and then rejects. */
 export async function runBackupJob(
@@ -168,4 +174,133 @@ export async function cleanUp(
       logger.warn({ why: errorText(error) }, 'failed to remove interrupted uploads'),
     );
   return refused;
+}
+
+/** The EtcdBackup whose status reports the progress of this run. */
+type BackupRunRef = BackupJobConfig['backup'];
+
+/**
+ * Returns the EtcdBackup for this run. An on-demand backup uses the object that the user created. A schedule gets a new
+ * EtcdBackup that is named after the Job, so that the replacement of a killed Pod continues with the same object.
+ */
+async function beginRun(
+  api: Pick<RecordClient, 'create' | 'read'>,
+  { backup, schedule }: BackupJobConfig,
+  job: string,
+  signal: AbortSignal,
+): Promise<BackupRunRef> {
+  if (schedule === null) {
+    return backup;
+  }
+  const { namespace } = backup;
+  const name = runNameOf(job);
+  const object = {
+    apiVersion: ETCD_BACKUP.apiVersion,
+    kind: ETCD_BACKUP.kind,
+    metadata: {
+      name,
+      namespace,
+      labels: { [SCHEDULE_LABEL]: backup.name },
+      annotations: { [JOB_ANNOTATION]: job },
+      ownerReferences: [
+        { apiVersion: ETCD_BACKUP.apiVersion, kind: ETCD_BACKUP.kind, name: backup.name, uid: backup.uid },
+      ],
+    },
+    spec: schedule.runSpec,
+  };
+  const created = await api.create(ETCD_BACKUP, object, signal);
+  if (created.kind === 'done') {
+    return referenceOf(created.value, namespace);
+  }
+  const found = await api.read(ETCD_BACKUP, { namespace, name }, signal);
+  if (found.kind === 'done') {
+    return referenceOf(found.value, namespace);
+  }
+  throw new Error(`failed to create the EtcdBackup for this run: ${failureText(created)}`);
+}
+
+function referenceOf({ metadata }: LiveObject, namespace: string): BackupRunRef {
+  return { name: metadata.name, namespace, uid: metadata.uid, generation: metadata.generation ?? 1 };
+}
+
+type RunStart = { readonly startTime: string; readonly observedGeneration: number };
+
+function runningStatus(start: RunStart, memberID: string, progressBytes: number): EtcdBackupStatus {
+  const message = `Uploading a snapshot of member ${memberID} to the backup store.`;
+  return {
+    ...start,
+    phase: 'Running',
+    memberID,
+    progressBytes,
+    conditions: [readyCondition('False', 'Running', message, start)],
+  };
+}
+
+/**
+ * Returns the status after an error. Kubernetes retries the Job unless the error is permanent, and the operator reports
+ * when the retries are exhausted.
+ */
+function failedStatus(start: RunStart, error: unknown): EtcdBackupStatus {
+  const { reason, message } = problemOf(error);
+  return {
+    ...start,
+    phase: isPermanent(error) ? 'Failed' : 'Running',
+    conditions: [readyCondition('False', reason, message, start)],
+  };
+}
+
+export function completedStatus(
+  start: RunStart,
+  { etcd, snapshot, stored }: BackupManifest,
+  location: string,
+  nowMs: number,
+): EtcdBackupStatus {
+  const storagePath = `${location}${stored.name}`;
+  const message = `The backup was stored as ${storagePath} and verified by reading it back.`;
+  return {
+    ...start,
+    phase: 'Completed',
+    memberID: etcd.memberId,
+    etcdVersion: etcd.version,
+    etcdRevision: etcd.revision,
+    snapshotSize: snapshot.bytes,
+    backupSize: stored.bytes,
+    progressBytes: snapshot.bytes,
+    sha256: stored.sha256,
+    storagePath,
+    completionTime: timestampOf(nowMs),
+    conditions: [readyCondition('True', 'Completed', message, start, timestampOf(nowMs))],
+  };
+}
+
+/** Returns the status of a re-created EtcdBackup, which keeps its earlier result. `current` is that of the new backup. */
+export function repeatedStatus(
+  start: RunStart,
+  earlier: BackupManifest,
+  location: string,
+  current: EtcdBackupStatus,
+): EtcdBackupStatus {
+  const message = `An EtcdBackup of this name already stored revision ${earlier.etcd.revision} at ${earlier.takenAt}, so this object and its restores refer to that backup. The current data was stored separately as ${current.storagePath}. To refer to new data, create an EtcdBackup with a new name.`;
+  return {
+    ...completedStatus(start, earlier, location, Date.parse(earlier.takenAt)),
+    conditions: [readyCondition('True', 'AlreadyRan', message, start, current.completionTime)],
+  };
+}
+
+/** Returns the Ready condition. Until the backup completes, the transition time is the start time. */
+function readyCondition(
+  status: 'True' | 'False',
+  reason: BackupReason,
+  message: string,
+  { observedGeneration, startTime }: RunStart,
+  lastTransitionTime = startTime,
+): Condition {
+  return {
+    type: 'Ready',
+    status,
+    reason,
+    message,
+    observedGeneration,
+    lastTransitionTime,
+  };
 }

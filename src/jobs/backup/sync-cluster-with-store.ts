@@ -21,9 +21,9 @@ import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { type Content, storeDocument } from '../backup-format/cluster-documents.ts';
-import type { KeyedStore } from '../backup-format/encryption-keys.ts';
-import type { JobStatus } from '../job-runtime/create-job-status-writer.ts';
+import type { KeyedStore } from '../backup-format/encryption.ts';
 import { backupFolderOf } from '../job-runtime/report-stored-backups.ts';
+import type { JobStatus } from '../job-runtime/status-writer.ts';
 
 type SyncDeps = KeyedStore & {
   readonly status: Pick<JobStatus, 'api' | 'writerOf'>;

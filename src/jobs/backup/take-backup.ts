@@ -2,11 +2,15 @@
 
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import { type SnapshotApi, SnapshotInterruptedError } from '../../adapters/etcd/snapshot-api.ts';
+import type { ChangesApi } from '../../adapters/etcd/watch-changes-api.ts';
+import { folderOf, snapshotNameOf } from '../../backup-catalog/backup-names.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { signalWithTimeout, withAbortScope } from '../../runtime/abort-signals.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
-import { errorText } from '../../runtime/error-text.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
+import { continuityOf, readContinuedHistory } from '../continuous-backup/detect-cluster-divergence.ts';
+import { releaseInterimSnapshots } from '../retention/prune-backups.ts';
 import {
   type FindMemberDeps,
   findMember,
@@ -168,4 +172,29 @@ function identityOf(
   return known === undefined || known === id
     ? { name, namespace, uid, generation, id, ...(parent === undefined ? {} : { parent }) }
     : { name, namespace, uid, generation: generation + 1, id };
+}
+
+type CatalogedBackupDeps = Omit<TakeBackupDeps, 'nameOf' | 'timelineOf'> & { readonly changes: ChangesApi };
+
+/** Stores a backup in the history that the cluster continues, or starts a new history if the cluster was rolled back. */
+export function takeCatalogedBackup(
+  deps: CatalogedBackupDeps,
+  cluster: BackedUpCluster,
+  signal: AbortSignal,
+): Promise<BackupManifest> {
+  const timelineOf = async (source: SnapshotMember): Promise<number> => {
+    const history = await readContinuedHistory(deps, folderOf(cluster), source, signal);
+    return (await continuityOf({ ...deps, toleratesFailure: true }, history, source, signal)).timeline;
+  };
+  const take = (): Promise<BackupManifest> =>
+    takeBackup({ ...deps, nameOf: snapshotNameOf, timelineOf }, cluster, signal);
+  return take().catch(async (error: unknown) => {
+    if (
+      errorCode(error) === 'STORE_FULL' &&
+      (await releaseInterimSnapshots(deps.store, folderOf(cluster), signal))
+    ) {
+      return take();
+    }
+    throw error;
+  });
 }

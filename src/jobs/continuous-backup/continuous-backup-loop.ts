@@ -6,31 +6,30 @@
 import { StoreError } from '../../adapters/backup-store/store-error.ts';
 import { CompactedError } from '../../adapters/etcd/watch-changes-api.ts';
 import { folderOf, historyIdOf, snapshotNameOf } from '../../backup-catalog/backup-names.ts';
-import type { History } from '../../backup-catalog/backup-revision-history.ts';
-import { newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
+import { type History, newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import { segmentNameOf } from '../../backup-catalog/segment-names.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../model/disk-space-budget.ts';
+import type { EtcdId } from '../../model/member.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
-import type { BackoffRule } from '../../runtime/backoff.ts';
-import { backoffDelayMs } from '../../runtime/backoff.ts';
-import type { Clock } from '../../runtime/clock.ts';
-import { systemClock } from '../../runtime/clock.ts';
+import { type BackoffRule, backoffDelayMs } from '../../runtime/backoff.ts';
+import type { ByteStream } from '../../runtime/byte-stream.ts';
+import { type Clock, systemClock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import type { SnapshotMember } from '../backup/query-snapshot-candidates.ts';
-import { findMember } from '../backup/query-snapshot-candidates.ts';
-import type { BackedUpCluster, TakeBackupDeps } from '../backup/take-backup.ts';
-import { takeBackup } from '../backup/take-backup.ts';
+import { findMember, type SnapshotMember } from '../backup/query-snapshot-candidates.ts';
+import { storeAndVerify } from '../backup/store-snapshot.ts';
+import { type BackedUpCluster, type TakeBackupDeps, takeBackup } from '../backup/take-backup.ts';
+import { encodeHeader } from '../backup-format/change-segment-codec.ts';
+import { compressStream } from '../backup-format/compression.ts';
+import { encryptStream, type KeyedStore } from '../backup-format/encryption.ts';
 import { pruneBackups, releaseInterimSnapshots } from '../retention/prune-backups.ts';
+import type { OpenSegment } from './annotate-segments.ts';
 import { ArchiveUpkeep, type UpkeepDeps } from './archive-upkeep.ts';
-import type { ComparedMember } from './detect-cluster-divergence.ts';
-import { continuityOf, readContinuedHistory } from './detect-cluster-divergence.ts';
-import type { OpenSegment } from './pending-changes-buffer.ts';
-import { writeSegment } from './store-change-segment.ts';
-import type { FollowDeps } from './watch-etcd-changes.ts';
-import { followChanges, RevisionMissingError } from './watch-etcd-changes.ts';
+import { type ComparedMember, continuityOf, readContinuedHistory } from './detect-cluster-divergence.ts';
+import { readChanges } from './read-stored-changes.ts';
+import { type FollowDeps, followChanges, RevisionMissingError } from './watch-etcd-changes.ts';
 
 type ArchiveDeps = Pick<
   TakeBackupDeps,
@@ -327,4 +326,50 @@ async function withGracePeriod(
   } finally {
     signal.removeEventListener('abort', startTimer);
   }
+}
+
+/**
+ * Stores encoded changes, and reads them back to verify them. Segments are always compressed, which adds a checksum.
+ */
+export async function writeSegment(
+  deps: KeyedStore,
+  segment: Segment,
+  clusterId: EtcdId,
+  changes: Iterable<Uint8Array>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { store, key } = deps;
+  const packed = compressStream(inLargeChunks(encodeHeader(clusterId), changes));
+  try {
+    await storeAndVerify(
+      store,
+      segment.name,
+      key === undefined ? packed : encryptStream(packed, key.bytes),
+      signal,
+    );
+  } catch (error) {
+    if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
+      throw error;
+    }
+    // An earlier attempt stored these changes with a different salt. Accept that object only if it is readable.
+    for await (const _ of readChanges(deps, clusterId, [segment], segment.first - 1n, signal)) {
+      signal.throwIfAborted();
+    }
+  }
+}
+
+/** Each chunk costs a round trip to the thread pool, which takes longer than compressing a small change. */
+const CHUNK_BYTES = 64 * 1024;
+
+async function* inLargeChunks(header: Uint8Array, changes: Iterable<Uint8Array>): ByteStream {
+  let [pieces, bytes] = [[header], 0];
+  for (const change of changes) {
+    pieces.push(change);
+    bytes += change.length;
+    if (bytes >= CHUNK_BYTES) {
+      yield Buffer.concat(pieces);
+      [pieces, bytes] = [[], 0];
+    }
+  }
+  yield Buffer.concat(pieces);
 }

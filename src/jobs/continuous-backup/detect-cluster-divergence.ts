@@ -12,19 +12,18 @@ import type {
   UsableSnapshot,
 } from '../../backup-catalog/backup-revision-history.ts';
 import { isUsable, mayDecrypt, newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
-import { chainOf } from '../../backup-catalog/find-segments-between-revisions.ts';
 import { readEndOfHistory } from '../../backup-catalog/list-stored-backups.ts';
-import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
+import { chainOf, rangesOf } from '../../backup-catalog/restorable-ranges.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import { NEWEST_SEGMENTS } from '../../backup-catalog/segment-runs.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { signalWithTimeout, withAbortScope } from '../../runtime/abort-signals.ts';
 import { errorCode } from '../../runtime/error-text.ts';
+import type { Change } from '../backup-format/change-segment-codec.ts';
 import { encodeEvents } from '../backup-format/change-segment-codec.ts';
-import type { KeyedStore } from '../backup-format/encryption-keys.ts';
-import { keyIdsOf } from '../backup-format/encryption-keys.ts';
-import type { Change } from '../backup-format/revision-change-types.ts';
+import type { KeyedStore } from '../backup-format/encryption.ts';
+import { keyIdsOf } from '../backup-format/encryption.ts';
 import { readChanges } from './read-stored-changes.ts';
 
 export type ContinuityDeps = KeyedStore & {

@@ -22,20 +22,22 @@ import { errorText } from '../../runtime/error-text.ts';
 import { createBoundedServer } from '../../runtime/http-server-with-limits.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { ClusterSync } from '../backup/sync-cluster-with-store.ts';
-import { keyIdsOf } from '../backup-format/encryption-keys.ts';
+import { keyIdsOf } from '../backup-format/encryption.ts';
 import { openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
-import type { Environment, JobStatus } from '../job-runtime/create-job-status-writer.ts';
-import { openJobStatus } from '../job-runtime/create-job-status-writer.ts';
-import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
-import { readBackupStatus } from '../job-runtime/read-backup-status.ts';
-import type { Secrets } from '../job-runtime/read-mounted-secrets.ts';
-import { readSecrets } from '../job-runtime/read-mounted-secrets.ts';
+import type { Secrets } from '../job-runtime/open-job-store.ts';
+import { type OpenedStore, openJobStore, readSecrets } from '../job-runtime/open-job-store.ts';
 import { catalogStatusOf } from '../job-runtime/report-stored-backups.ts';
+import type { Environment, JobStatus } from '../job-runtime/status-writer.ts';
+import { openJobStatus, readBackupStatus } from '../job-runtime/status-writer.ts';
 import type { ArchiveNotification } from './continuous-backup-loop.ts';
 import { archiveCluster } from './continuous-backup-loop.ts';
 import type { ArchiveState } from './continuous-backup-state.ts';
-import { applyArchiveNotification, NO_ARCHIVE } from './continuous-backup-state.ts';
-import { archiveMetricsOf, archiveStatusOf } from './report-continuous-backup-status.ts';
+import {
+  applyArchiveNotification,
+  archiveMetricsOf,
+  archiveStatusOf,
+  NO_ARCHIVE,
+} from './continuous-backup-state.ts';
 
 /** The first report comes early, because the operator waits for it. */
 const FIRST_REPORT_MS = 3_000;

@@ -1,20 +1,26 @@
 /** Reports what the store holds in the status of an EtcdBackup, because `kubectl etcd` cannot reach the store itself. */
 
 import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
-import type { ClusterIdentity } from '../../backup-catalog/backup-history-lineage.ts';
-import { ownLineageOf, predecessorOf } from '../../backup-catalog/backup-history-lineage.ts';
+import {
+  type ClusterIdentity,
+  ownLineageOf,
+  predecessorOf,
+} from '../../backup-catalog/backup-history-lineage.ts';
 import { folderOf } from '../../backup-catalog/backup-names.ts';
-import type { History } from '../../backup-catalog/backup-revision-history.ts';
-import { isUsable } from '../../backup-catalog/backup-revision-history.ts';
-import type { ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
-import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
+import { type History, isUsable } from '../../backup-catalog/backup-revision-history.ts';
+import { type ManifestCache, readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { summaryOf } from '../../backup-catalog/summarize-stored-backups.ts';
-import type { BackupJobConfig } from '../../resources/backup/backup-job-config.ts';
-import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
+import {
+  BACKUP_CONFIG_VARIABLE,
+  type BackupJobConfig,
+  parseBackupJobConfig,
+  STATUS_OWNERS,
+} from '../../resources/backup/backup-job-config.ts';
+import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { KeyedStore } from '../backup-format/encryption-keys.ts';
-import { keyIdsOf } from '../backup-format/encryption-keys.ts';
-import type { JobStatus } from './create-job-status-writer.ts';
+import { type KeyedStore, keyIdsOf } from '../backup-format/encryption.ts';
+import { openJobStore } from './open-job-store.ts';
+import { type Environment, type JobStatus, openJobStatus } from './status-writer.ts';
 
 /** These limits keep the status below 50 KB. */
 const HISTORIES_MAX = 8;
@@ -73,4 +79,17 @@ export async function reportCatalog(
   const catalog = catalogStatusOf(config, listing);
   await status.writerOf(config.backup, STATUS_OWNERS.catalog).writeResult({ catalog }, signal);
   return catalog;
+}
+
+/** Checks a new or changed schedule by reading its Secrets and listing its store. Writes nothing to the store. */
+export async function runStoreCheck(
+  environment: Environment,
+  logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const config = parseBackupJobConfig(environment[BACKUP_CONFIG_VARIABLE] ?? '');
+  await using status = openJobStatus(environment, logger);
+  await using opened = await openJobStore(config);
+  const catalog = await reportCatalog({ status, config }, opened, signal);
+  logger.info({ histories: catalog.histories.length }, 'store checked');
 }

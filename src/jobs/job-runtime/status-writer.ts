@@ -1,6 +1,17 @@
+/** Connects a Job to the API server, so that the Job can read and write the status of its object. */
+
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
+import { createHttpObjectApi } from '../../adapters/kube/http-object-client.ts';
+import { createHttpTransport } from '../../adapters/kube/http-transport.ts';
+import type { ObjectName, ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
+import { podCredentials } from '../../adapters/kube/pod-credentials.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
+import { ETCD_BACKUP_SCHEMA } from '../../api/generated/etcd-backup-schema.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { pickValidFields } from '../../api/validation/validate-against-crd-schema.ts';
+import { type BackupJobConfig, STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
+import { API_ACCESS_PATH } from '../../resources/container-paths.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import type { Logger } from '../../runtime/logger.ts';
 
@@ -67,4 +78,46 @@ export class StatusWriter<Status> {
     logger.warn({ why }, 'failed to write the status');
     return why;
   }
+}
+
+export type JobStatus = AsyncDisposable & {
+  readonly api: ObjectWriter & RecordClient;
+  /** Returns a writer for the status fields of `backup` that the field manager `owner` owns. */
+  readonly writerOf: (backup: BackupJobConfig['backup'], owner: string) => StatusWriter<EtcdBackupStatus>;
+};
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Connects to the API server as the Pod's ServiceAccount. `apiOf` returns a client that writes as this field manager. */
+export function openJobApi(
+  environment: Environment,
+): AsyncDisposable & { readonly apiOf: (fieldManager: string) => ReturnType<typeof createHttpObjectApi> } {
+  const transport = createHttpTransport(podCredentials(API_ACCESS_PATH, environment));
+  return {
+    apiOf: (fieldManager) => createHttpObjectApi({ transport, fieldManager }),
+    [Symbol.asyncDispose]: () => transport.close(),
+  };
+}
+
+export function openJobStatus(environment: Environment, logger: Logger): JobStatus {
+  const { apiOf, ...connection } = openJobApi(environment);
+  return {
+    ...connection,
+    api: apiOf(STATUS_OWNERS.backup),
+    writerOf: ({ name, namespace, uid }, owner) =>
+      new StatusWriter({ api: apiOf(owner), type: ETCD_BACKUP, object: { name, namespace, uid }, logger }),
+  };
+}
+
+/** Returns the current status of an EtcdBackup. @throws Error if it cannot be read */
+export async function readBackupStatus(
+  api: Pick<RecordClient, 'read'>,
+  { name, namespace }: ObjectName,
+  signal: AbortSignal,
+): Promise<EtcdBackupStatus> {
+  const found = await api.read(ETCD_BACKUP, { name, namespace }, signal);
+  if (found.kind !== 'done') {
+    throw new Error(`failed to read the EtcdBackup ${name}: ${failureText(found)}`);
+  }
+  return pickValidFields(ETCD_BACKUP_SCHEMA, 'status', found.value['status']).fields as EtcdBackupStatus;
 }

@@ -20,9 +20,8 @@ import type { BuildDataDeps, BuildDataOptions, BuiltDatabase } from './build-dat
 import { buildData } from './build-data-directory.ts';
 import type { SnapshotRules } from './build-from-snapshot-file.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
-import { planSource } from './choose-snapshot-and-changes.ts';
+import { planSource, resolveBackupPath } from './choose-snapshot-and-changes.ts';
 import type { Replay } from './replay-changes.ts';
-import { resolveBackupPath } from './resolve-backup-path.ts';
 
 type BuildSelectedDeps = BuildDataDeps &
   Pick<Replay, 'batchBytes'> & {

@@ -1,17 +1,22 @@
 /** Reads from the store what the selection of a restore point needs. */
 
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
+import { BACKUP_EXTENSIONS } from '../../backup-catalog/backup-names.ts';
 import type { History } from '../../backup-catalog/backup-revision-history.ts';
-import { PointMissingError } from '../../backup-catalog/catalog-errors.ts';
+import { NoBackupError, PointMissingError } from '../../backup-catalog/catalog-errors.ts';
 import { locateTime, runsAt } from '../../backup-catalog/find-revision-at-time.ts';
+import { isBackupObject } from '../../backup-catalog/list-histories.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { expandRun } from '../../backup-catalog/segment-runs.ts';
 import type { RestoreTarget } from '../../backup-catalog/select-history-to-restore.ts';
-import type { RestorePoint } from '../../backup-catalog/select-restore-point.ts';
-import { findPinnedPoint, selectRestorePoint } from '../../backup-catalog/select-restore-point.ts';
+import {
+  findPinnedPoint,
+  type RestorePoint,
+  selectRestorePoint,
+} from '../../backup-catalog/select-restore-point.ts';
 import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
-import type { KeyedStore } from '../backup-format/encryption-keys.ts';
-import { keyIdsOf } from '../backup-format/encryption-keys.ts';
+import { type KeyedStore, keyIdsOf } from '../backup-format/encryption.ts';
 import { readChanges } from '../continuous-backup/read-stored-changes.ts';
 
 export type RestoreSourcePlan = RestorePoint & {
@@ -86,4 +91,49 @@ async function revisionAt(
     reached = change.revision;
   }
   return reached;
+}
+
+/**
+ * Accepts the path of a backup in every form that a user might copy: as shown in the status, relative, or as a
+ * directory. Returns `pick` with a path relative to the store. A directory selects the newest backup in that directory.
+ */
+export async function resolveBackupPath(
+  store: BackupStore,
+  pick: BackupPick,
+  signal: AbortSignal,
+): Promise<BackupPick> {
+  if (pick.kind === 'newest') {
+    return { ...pick, folder: asFolder(relativePath(store, pick.folder)) };
+  }
+  const name = relativePath(store, pick.name);
+  return !BACKUP_EXTENSIONS.test(name) && (await holdsBackups(store, asFolder(name), signal))
+    ? {
+        kind: 'newest',
+        folder: asFolder(name),
+        ...(pick.history === undefined ? {} : { history: pick.history }),
+      }
+    : { ...pick, name };
+}
+
+function relativePath({ place }: BackupStore, path: string): string {
+  if (asFolder(path).startsWith(place)) {
+    return path.slice(place.length);
+  }
+  if (/^(\w+:\/)?\//.test(path)) {
+    throw new NoBackupError(`${path} is outside the configured backup store ${place}`);
+  }
+  return path;
+}
+
+function asFolder(path: string): string {
+  return path === '' || path.endsWith('/') ? path : `${path}/`;
+}
+
+async function holdsBackups(store: BackupStore, folder: string, signal: AbortSignal): Promise<boolean> {
+  for await (const { name } of store.list(folder, signal)) {
+    if (isBackupObject(name)) {
+      return true;
+    }
+  }
+  return false;
 }

@@ -12,9 +12,8 @@ import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import type { BackupPick } from '../../resources/restore/restore-job-config.ts';
 import { errorCode } from '../../runtime/error-text.ts';
 import { readDocument } from '../backup-format/cluster-documents.ts';
-import type { KeyedStore } from '../backup-format/encryption-keys.ts';
-import { planSource } from './choose-snapshot-and-changes.ts';
-import { resolveBackupPath } from './resolve-backup-path.ts';
+import type { KeyedStore } from '../backup-format/encryption.ts';
+import { planSource, resolveBackupPath } from './choose-snapshot-and-changes.ts';
 
 type InspectDeps = KeyedStore & {
   /** Whether to use the newest complete state if later objects are missing, as in a replicated bucket that lags. */

@@ -3,13 +3,13 @@
  * tracks the keys of each lease, and revokes a lease only if the archive saw it end and it has no keys left.
  */
 import { readLeases, walkKeyLeases } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
+import type { Change } from '../backup-format/change-segment-codec.ts';
+import { keyTextOf } from '../backup-format/change-segment-codec.ts';
 import {
   eventsRequestOf,
   grantRequestOf,
   revokeRequestOf,
 } from '../backup-format/changes-to-raft-entries.ts';
-import type { Change } from '../backup-format/revision-change-types.ts';
-import { keyTextOf } from '../backup-format/revision-change-types.ts';
 
 /** About 100 MB of memory. With more keys that have a lease, no lease is revoked, and ended leases expire instead. */
 const KEYS_MAX = 500_000;

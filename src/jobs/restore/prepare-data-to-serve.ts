@@ -1,7 +1,10 @@
 /** Builds the data directory that the restore Job serves, from a backup or from a surviving member. */
 
-import { rm } from 'node:fs/promises';
+import { createReadStream, createWriteStream, existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { inspectData } from '../../adapters/etcd/check-restored-data-directory.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import { fetchData } from '../../adapters/transfer/download-data-directory.ts';
@@ -11,21 +14,23 @@ import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import { startRevisionOf } from '../../model/restore-revision-bump.ts';
 import {
   type BackupPick,
+  parseRestoreJobConfig,
+  RESTORE_CONFIG_VARIABLE,
   type RestoreJobConfig,
   WORK_PATH,
 } from '../../resources/restore/restore-job-config.ts';
+import type { StreamDigest } from '../../runtime/byte-stream.ts';
+import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { measureStream } from '../backup-format/stream-checksums.ts';
 import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
+import type { Environment } from '../job-runtime/status-writer.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
-import type { BuiltData } from './build-from-restore-point.ts';
-import { buildSelectedData, describeComparison } from './build-from-restore-point.ts';
-import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
+import { type BuiltData, buildSelectedData, describeComparison } from './build-from-restore-point.ts';
+import { buildFromSnapshotFile, tooLargeError } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
-import type { EtcdBinaryPaths } from './find-etcd-binaries.ts';
-import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
-import { createPrivateEtcd, createSurvivorEtcd } from './spawn-temporary-etcd.ts';
-import { tooLargeError } from './unpack-snapshot.ts';
-import { readUpload } from './uploaded-file.ts';
+import { type EtcdBinaryPaths, findEtcdContainerBinaries } from './find-etcd-binaries.ts';
+import { createPrivateEtcd, createSurvivorEtcd } from './temporary-etcd.ts';
 
 export type PreparedCopy = {
   /** Undefined if the source is a surviving member, or the snapshot of another tool. */
@@ -154,4 +159,45 @@ function prepareFromSurvivor(
   };
   const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...version, maxLearners }) };
   return buildFromSurvivor(deps, copyData, data, join(WORK_PATH, 'fetched'), signal);
+}
+
+const UPLOAD_PATH = join(WORK_PATH, 'upload');
+const UPLOAD_POLL_MS = 250;
+
+/**
+ * The task that receives the file of `kubectl etcd restore --from-file`, which `kubectl exec` streams to its stdin. The
+ * file appears under its final name only if it is the expected one.
+ */
+export async function receiveUpload(
+  environment: Environment,
+  _logger: Logger,
+  signal: AbortSignal,
+): Promise<void> {
+  const { pick } = parseRestoreJobConfig(environment[RESTORE_CONFIG_VARIABLE] ?? '');
+  if (pick.kind !== 'upload') {
+    throw new Error('this restore does not expect an upload');
+  }
+  const partial = `${UPLOAD_PATH}.${process.pid}`;
+  const received = Promise.withResolvers<StreamDigest>();
+  try {
+    await pipeline(measureStream(process.stdin, received.resolve), createWriteStream(partial), { signal });
+    const { sha256, bytes } = await received.promise;
+    if (sha256 !== pick.sha256) {
+      throw new Error(
+        `received ${bytes} of ${pick.bytes} bytes, which do not have the SHA-256 in spec.upload`,
+      );
+    }
+    await rename(partial, UPLOAD_PATH);
+  } finally {
+    await rm(partial, { force: true });
+  }
+}
+
+/** Waits for the upload, and deletes the file after it was read, because the work volume has no space to spare. */
+async function* readUpload(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  while (!existsSync(UPLOAD_PATH)) {
+    await delay(UPLOAD_POLL_MS, undefined, { signal });
+  }
+  yield* createReadStream(UPLOAD_PATH, { signal });
+  await rm(UPLOAD_PATH);
 }

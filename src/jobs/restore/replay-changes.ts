@@ -3,8 +3,8 @@
 import type { HashKv } from '../../adapters/etcd/member-api.ts';
 import { readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
 import { BackupDamagedError } from '../../backup-catalog/catalog-errors.ts';
+import type { Change } from '../backup-format/change-segment-codec.ts';
 import { compactionRequestOf } from '../backup-format/changes-to-raft-entries.ts';
-import type { Change } from '../backup-format/revision-change-types.ts';
 import { LeaseLedger } from './lease-ledger.ts';
 import type { Append, Batch, WorkingCopy } from './working-copy.ts';
 import { ReplayFailedError } from './working-copy.ts';

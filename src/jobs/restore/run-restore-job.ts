@@ -4,10 +4,15 @@
  */
 
 import { once } from 'node:events';
+import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoredData, RestoreJobReport } from '../../api/types/etcd-restore.ts';
-import { historyIdOf } from '../../backup-catalog/backup-names.ts';
+import { lineagesOf } from '../../backup-catalog/backup-history-lineage.ts';
+import { historyIdOf, locateSnapshot } from '../../backup-catalog/backup-names.ts';
+import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
+import type { BackupManifest } from '../../backup-catalog/manifest.ts';
+import { takeoverDirectoryOf, writeTakeover } from '../../backup-catalog/takeover-marks.ts';
 import {
   POD_ADDRESS_VARIABLE,
   POD_UID_VARIABLE,
@@ -16,18 +21,22 @@ import {
   RESTORE_PORT,
   type RestoreJobConfig,
 } from '../../resources/restore/restore-job-config.ts';
+import { streamOf } from '../../runtime/byte-stream.ts';
+import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { readAgentIdentity } from '../job-runtime/connect-to-etcd-cluster.ts';
-import type { Environment } from '../job-runtime/create-job-status-writer.ts';
-import { openJobApi } from '../job-runtime/create-job-status-writer.ts';
-import { StatusWriter } from '../job-runtime/status-writer.ts';
-import { describeDataLoss } from './describe-data-loss.ts';
-import { type PreparedCopy, prepareCopy } from './prepare-data-to-serve.ts';
-import { readBackupForCluster, takeOver } from './prepare-new-cluster.ts';
-import { errorReportOf } from './restore-errors.ts';
+import { findMember } from '../backup/query-snapshot-candidates.ts';
+import {
+  type ClusterAddress,
+  openCluster,
+  readAgentIdentity,
+} from '../job-runtime/connect-to-etcd-cluster.ts';
+import { errorReportOf } from '../job-runtime/job-errors.ts';
+import { type Environment, openJobApi, StatusWriter } from '../job-runtime/status-writer.ts';
+import { inspectBackup } from './inspect-backup.ts';
+import { openRestoreStore, type PreparedCopy, prepareCopy } from './prepare-data-to-serve.ts';
 
 const DOWNLOADING: RestoreJobReport = {
   reason: 'Downloading',
@@ -157,4 +166,119 @@ async function summaryOf(
     members: replaces.members,
   };
   return `${ready} ${await describeDataLoss(address, manifest, BigInt(revision), signal)}`;
+}
+
+/**
+ * Returns a sentence that describes the data that the cluster loses if it is restored to `revision`. An unreachable
+ * cluster is not an error, because the outage might be the reason for the restore.
+ */
+async function describeDataLoss(
+  address: ClusterAddress,
+  manifest: BackupManifest,
+  revision: bigint,
+  signal: AbortSignal,
+): Promise<string> {
+  using cluster = await openCluster(address);
+  try {
+    const { clientUrl, clusterId } = await findMember(cluster, cluster.clientUrls, signal);
+    const current = await cluster.maintenance.revision(clientUrl, signal);
+    if (current.kind === 'unknown' || clusterId !== manifest.cluster.id) {
+      // Another restore has started a new revision sequence, so the revisions are not comparable.
+      return 'The restore discards all later writes.';
+    }
+    const count = current.value - revision;
+    return `The cluster is at revision ${current.value}, so the restore would discard ${count} ${count === 1n ? 'revision' : 'revisions'}.`;
+  } catch (error) {
+    signal.throwIfAborted();
+    return `Could not determine how many revisions the restore would discard: ${error instanceof Error ? error.message : error}.`;
+  }
+}
+
+class SecretsNotStoredError extends Error {
+  readonly code = 'SECRETS_NOT_STORED';
+}
+
+class TakeoverError extends Error {
+  readonly code = 'TAKEOVER_IMPOSSIBLE';
+}
+
+/** Returns the status that the operator creates a new cluster from. A rehearsal also keeps the selection. */
+async function readBackupForCluster(
+  config: RestoreJobConfig,
+  signal: AbortSignal,
+): Promise<Pick<EtcdRestoreStatus, 'backup' | 'selection'>> {
+  const { pick, restore } = config;
+  await using opened = await openRestoreStore(config);
+  const isRehearsal = config.rehearsedSinceMs !== undefined;
+  const readAtMs = Date.now();
+  const found =
+    pick.kind === 'named' || pick.kind === 'newest'
+      ? await inspectBackup({ ...opened, toleratesGaps: isRehearsal }, pick, signal)
+      : undefined;
+  const clusterSpec = await found?.readSpec();
+  const secrets = config.restoresSecrets && (await found?.readSecrets());
+  if (config.restoresSecrets && !secrets) {
+    throw new SecretsNotStoredError(
+      'the backup has no Secrets that the encryption key can read; only an EtcdBackup with includeSecrets stores them',
+    );
+  }
+  if (config.takeoverTime !== undefined) {
+    if (found?.folder === undefined) {
+      throw new TakeoverError(
+        'the path names no backup in the directory of a backup history, so no cluster would find the mark',
+      );
+    }
+    await checkWritable(
+      opened.store,
+      `${takeoverDirectoryOf(found.folder, found.manifest.cluster.id)}${restore.uid}.check`,
+      signal,
+    );
+  }
+  const remarks = [
+    ...(found?.remarks ?? []),
+    ...(clusterSpec ? [] : ['No spec is stored with this backup.']),
+  ];
+  return {
+    backup: {
+      ...(clusterSpec && { clusterSpec }),
+      ...(secrets && { encryptedSecrets: secrets.stored.toString('base64') }),
+      ...(found && { dataAgeSeconds: Math.max(0, Math.round((readAtMs - found.newestMs) / 1_000)) }),
+      message: remarks.join(' '),
+    },
+    ...(isRehearsal && found?.selection && { selection: found.selection }),
+  };
+}
+
+/** Fails before the download, which can take long, if the credentials are read-only. */
+async function checkWritable(store: BackupStore, name: string, signal: AbortSignal): Promise<void> {
+  await store.write(name, streamOf([Buffer.from('\n')]), signal).catch((error: unknown) => {
+    if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
+      throw errorCode(error) === 'STORE_FORBIDDEN'
+        ? new TakeoverError(`the takeover mark cannot be written: ${errorText(error)}`)
+        : error;
+    }
+  });
+  await store.remove(name, signal).catch(() => undefined);
+}
+
+/** Marks the restored history. If the old cluster has since been restored in place, its newest history is marked too. */
+async function takeOver(
+  config: RestoreJobConfig,
+  { manifest, revision }: PreparedCopy,
+  time: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const { folder, id } = locateSnapshot(manifest?.stored.name ?? '') ?? {};
+  if (manifest === undefined || folder === undefined) {
+    throw new TakeoverError('the restored snapshot is not in the directory of a backup history');
+  }
+  await using opened = await openRestoreStore(config);
+  const { store } = opened;
+  const lineage = lineagesOf((await readCatalog(store, folder, signal)).histories).find((histories) =>
+    histories.some((each) => each.folder === folder && each.id === id),
+  );
+  const author = `EtcdRestore ${config.restore.namespace}/${config.restore.name}`;
+  for (const clusterID of new Set([manifest.cluster.id, lineage?.at(-1)?.clusterId ?? manifest.cluster.id])) {
+    await writeTakeover(store, folder, { clusterID, time, revision }, author, signal);
+  }
 }

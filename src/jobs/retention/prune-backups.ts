@@ -17,8 +17,7 @@ import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { SEGMENT_DIRECTORIES } from '../../backup-catalog/segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX } from '../../backup-catalog/segment-runs.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import type { RetentionPolicy } from './expired-backups.ts';
-import type { ChangesPolicy, RetentionOwner } from './select-objects-to-delete.ts';
+import type { ChangesPolicy, RetentionOwner, RetentionPolicy } from './select-objects-to-delete.ts';
 import {
   changesFloorOf,
   dispensableInterimSnapshots,

@@ -6,7 +6,7 @@
 import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { type Content, openDocument } from '../../jobs/backup-format/cluster-documents.ts';
-import { parseBackupKey } from '../../jobs/backup-format/encryption-keys.ts';
+import { parseBackupKey } from '../../jobs/backup-format/encryption.ts';
 import {
   type ClientSecret,
   clientSecretsOf,

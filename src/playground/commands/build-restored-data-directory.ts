@@ -4,7 +4,7 @@ import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import { type BuiltData, buildSelectedData } from '../../jobs/restore/build-from-restore-point.ts';
 import { buildFromSurvivor } from '../../jobs/restore/build-from-surviving-member.ts';
-import { createPrivateEtcd, createSurvivorEtcd } from '../../jobs/restore/spawn-temporary-etcd.ts';
+import { createPrivateEtcd, createSurvivorEtcd } from '../../jobs/restore/temporary-etcd.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../model/disk-space-budget.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdBinaries } from '../install/etcd-binaries.ts';

@@ -19,8 +19,8 @@ import {
   encryptionKeyOf,
   requireSecrets,
   type Secrets,
-} from '../../jobs/job-runtime/read-mounted-secrets.ts';
-import { storeSettingsOf } from '../../jobs/job-runtime/store-settings.ts';
+  storeSettingsOf,
+} from '../../jobs/job-runtime/open-job-store.ts';
 import { inspectBackup } from '../../jobs/restore/inspect-backup.ts';
 import type { StoreConfig } from '../../resources/backup/backup-job-config.ts';
 import { clientSecretsOf, GENERATED_SECRETS } from '../../resources/backup/client-secrets.ts';

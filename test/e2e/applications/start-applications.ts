@@ -12,7 +12,7 @@ import { ensureApplications } from '../../../scripts/tools/ensure-applications.t
 import { ensureOwnGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { COREDNS } from '../../../scripts/tools/go-tools.ts';
 import { kubernetesBinDirectory } from '../../../scripts/tools/kubernetes-binaries.ts';
-import { findFreePort } from '../../../src/jobs/restore/etcd-process.ts';
+import { findFreePort } from '../../../src/jobs/restore/temporary-etcd.ts';
 import type { Testbed } from '../support/testbed.ts';
 import type { MountedConnection } from './outside-access.ts';
 

@@ -12,7 +12,7 @@ import { installOperator } from '../../../scripts/e2e/install-operator.ts';
 import { provideEtcd, provideImage } from '../../../scripts/e2e/load-images.ts';
 import { ensureGoTool } from '../../../scripts/tools/ensure-go-tool.ts';
 import { VERSITYGW } from '../../../scripts/tools/go-tools.ts';
-import { findFreePort } from '../../../src/jobs/restore/etcd-process.ts';
+import { findFreePort } from '../../../src/jobs/restore/temporary-etcd.ts';
 import { untilAccepted } from '../../contract/until-accepted.ts';
 import { certificatesBinding } from './certificates-binding.ts';
 import { createKubectl } from './kubectl.ts';

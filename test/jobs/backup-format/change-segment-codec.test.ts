@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { Change } from '../../../src/jobs/backup-format/change-segment-codec.ts';
 import {
   ChangesUnreadableError,
   decodeChanges,
   encodeChange,
   encodeHeader,
 } from '../../../src/jobs/backup-format/change-segment-codec.ts';
-import type { Change } from '../../../src/jobs/backup-format/revision-change-types.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import fc from '../../support/fast-check.ts';
 import { inChunks } from '../byte-fixtures.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { readDocument, storeDocument } from '../../../src/jobs/backup-format/cluster-documents.ts';
-import type { BackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
+import type { BackupKey } from '../../../src/jobs/backup-format/encryption.ts';
 import { aKey, FOLDER } from '../support/backup-world.ts';
 import { aMemoryStore } from '../support/memory-store.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
-import { verifySnapshotStream } from '../../../src/jobs/backup-format/verify-snapshot.ts';
+import { verifySnapshotStream } from '../../../src/jobs/backup-format/stream-checksums.ts';
 import { allOf, aSnapshot, flipped, inChunks } from '../byte-fixtures.ts';
 
 describe('snapshot verification', () => {

@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SnapshotInterruptedError } from '../../../src/adapters/etcd/snapshot-api.ts';
 import { parseManifest } from '../../../src/backup-catalog/manifest.ts';
-import { completedStatus, repeatedStatus } from '../../../src/jobs/backup/build-backup-status.ts';
-import { findEarlierResult } from '../../../src/jobs/backup/run-backup-job.ts';
+import {
+  completedStatus,
+  findEarlierResult,
+  repeatedStatus,
+} from '../../../src/jobs/backup/run-backup-job.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import type { BackupJobConfig } from '../../../src/resources/backup/backup-job-config.ts';
 import { BackupWorld } from '../support/backup-world.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { readAhead } from '../../../src/jobs/continuous-backup/read-ahead.ts';
+import { readAhead } from '../../../src/jobs/continuous-backup/read-stored-changes.ts';
 import { inChunks } from '../byte-fixtures.ts';
 
 function aStore() {

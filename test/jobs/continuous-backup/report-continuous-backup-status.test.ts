@@ -4,12 +4,10 @@ import type { ArchiveNotification } from '../../../src/jobs/continuous-backup/co
 import type { ArchiveState } from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import {
   applyArchiveNotification,
-  NO_ARCHIVE,
-} from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
-import {
   archiveMetricsOf,
   archiveStatusOf,
-} from '../../../src/jobs/continuous-backup/report-continuous-backup-status.ts';
+  NO_ARCHIVE,
+} from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
 
 const START_MS = Date.parse('2026-03-01T12:00:00Z');
 const FOLLOWING: ArchiveState = {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { createFolderStore } from '../../../src/adapters/backup-store/local-directory-store.ts';
-import { resolveBackupPath } from '../../../src/jobs/restore/resolve-backup-path.ts';
+import { resolveBackupPath } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 
 const STEM = 'shop/demo/c1/snapshots/0000000000000000007-20260301T120000Z';
 

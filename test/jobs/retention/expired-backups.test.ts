@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { expiredBackups, type RetentionPolicy } from '../../../src/jobs/retention/expired-backups.ts';
+import {
+  expiredBackups,
+  type RetentionPolicy,
+} from '../../../src/jobs/retention/select-objects-to-delete.ts';
 import fc from '../../support/fast-check.ts';
 
 const NOW_MS = Date.parse('2026-03-31T12:30:00Z');

@@ -10,9 +10,9 @@ import type { History } from '../../../src/backup-catalog/backup-revision-histor
 import { nextIndexOf, writeIndex } from '../../../src/backup-catalog/history-index.ts';
 import { readCatalog } from '../../../src/backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../../src/backup-catalog/manifest.ts';
-import { takeCatalogedBackup } from '../../../src/jobs/backup/add-backup-to-history.ts';
-import type { BackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
-import { parseBackupKey } from '../../../src/jobs/backup-format/encryption-keys.ts';
+import { takeCatalogedBackup } from '../../../src/jobs/backup/take-backup.ts';
+import type { BackupKey } from '../../../src/jobs/backup-format/encryption.ts';
+import { parseBackupKey } from '../../../src/jobs/backup-format/encryption.ts';
 import type { ArchiveNotification } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import { archiveCluster } from '../../../src/jobs/continuous-backup/continuous-backup-loop.ts';
 import {
@@ -20,13 +20,12 @@ import {
   NO_ARCHIVE,
 } from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { readChanges } from '../../../src/jobs/continuous-backup/read-stored-changes.ts';
+import { readSnapshot } from '../../../src/jobs/restore/build-data-directory.ts';
 import type { RestoreSourcePlan } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 import { planSource } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
-import { readSnapshot } from '../../../src/jobs/restore/read-snapshot.ts';
-import type { RetentionPolicy } from '../../../src/jobs/retention/expired-backups.ts';
 import type { PruneResult } from '../../../src/jobs/retention/prune-backups.ts';
 import { pruneBackups } from '../../../src/jobs/retention/prune-backups.ts';
-import type { ChangesPolicy } from '../../../src/jobs/retention/select-objects-to-delete.ts';
+import type { ChangesPolicy, RetentionPolicy } from '../../../src/jobs/retention/select-objects-to-delete.ts';
 import type { RestoreSelection } from '../../../src/model/restore-progress-record.ts';
 import type { BackupPick } from '../../../src/resources/restore/restore-job-config.ts';
 import type { Clock } from '../../../src/runtime/clock.ts';

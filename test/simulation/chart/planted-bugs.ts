@@ -12,23 +12,19 @@ export type ChartBug = {
 
 const CHECK = 'chart/check-change.ts';
 const SETUP = 'chart/run-setup.ts';
-const RETIRE = 'chart/retire-earlier-revisions.ts';
+const PREPARE = 'chart/run-prepare.ts';
 const RECORDED = 'chart/recorded-state.ts';
 const SECRETS = 'chart/write-secrets.ts';
 const SYNC = 'agent/password/sync-root-password.ts';
 
 const EPHEMERAL = 'agent/decide/startup/replace-lost-ephemeral-cluster.ts';
 
-const KEEP_WITHDRAWN: Edit = [RETIRE, 'restores !== observed.restores', 'false'];
-const KEEP_JOBS: Edit = [RETIRE, 'const job of jobs', 'const job of []'];
+const KEEP_WITHDRAWN: Edit = [PREPARE, 'restores !== observed.restores', 'false'];
+const KEEP_JOBS: Edit = [PREPARE, 'const job of jobs', 'const job of []'];
 const RUN_SUPERSEDED: Edit = [SETUP, 'observed.annotation?.setupJob !== config.setupJob', 'false'];
 const WRITE_SUPERSEDED: Edit = [SETUP, 'readChartAnnotation(set)?.setupJob !== config.setupJob', 'false'];
 const TRUST_POD_SPEC: Edit = [RECORDED, '(pod.ready ? pod.version : undefined)', 'pod.version'];
-const SKIP_RECORDING: Edit = [
-  'chart/run-prepare.ts',
-  '(await recordServedState(context, observed, signal)) &&',
-  '',
-];
+const SKIP_RECORDING: Edit = [PREPARE, '(await recordServedState(context, observed, signal)) &&', ''];
 
 export const CHART_BUGS: readonly ChartBug[] = [
   {
@@ -45,7 +41,7 @@ export const CHART_BUGS: readonly ChartBug[] = [
   },
   {
     name: 'a rollback starts the restore of a revision that was never applied',
-    edits: [[RETIRE, 'isRollback && config.restore', 'false && config.restore']],
+    edits: [[PREPARE, 'isRollback && config.restore', 'false && config.restore']],
     breaks: 'withdrawnRestoreNeverRuns',
     story: 'rollbackToFailedRestore',
   },
@@ -139,13 +135,13 @@ export const CHART_BUGS: readonly ChartBug[] = [
   },
   {
     name: 'a used restore name makes up for lost PVCs',
-    edits: [['chart/check-storage.ts', 'used === restore.name', 'false']],
+    edits: [[CHECK, 'used === restore.name', 'false']],
     breaks: 'usedNameIsRefused',
     story: 'usedName',
   },
   {
     name: 'the hook needs the Secrets that come with the release',
-    edits: [['chart/run-prepare.ts', 'logger.info(`The setup Job will wait', 'throw new ChartError(`']],
+    edits: [[PREPARE, 'logger.info(`The setup Job will wait', 'throw new ChartError(`']],
     breaks: 'lateSecretsWork',
     story: 'lateSecrets',
   },
@@ -163,7 +159,7 @@ export const CHART_BUGS: readonly ChartBug[] = [
   },
   {
     name: 'a hook that outlasts Helm deletes the Job of a running restore',
-    edits: [[RETIRE, '|| restores.active !== undefined', '']],
+    edits: [[PREPARE, '|| restores.active !== undefined', '']],
     breaks: 'currentRestoreRuns',
     story: 'lateHook',
   },
