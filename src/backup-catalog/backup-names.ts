@@ -4,7 +4,7 @@
  */
 import type { BackupManifest } from './manifest.ts';
 
-export type NamedCluster = Pick<BackupManifest['cluster'], 'namespace' | 'name'>;
+type NamedCluster = Pick<BackupManifest['cluster'], 'namespace' | 'name'>;
 
 /** The information that is encoded in the name of a stored backup. */
 export type NamedBackup = {

@@ -1,17 +1,23 @@
 /** Calls the Kubernetes API, and turns each failure into an error that says what to do. */
 
+import type { AccessReviewRequest } from '../adapters/kube/access-review.ts';
 import { checkAccess } from '../adapters/kube/access-review.ts';
 import { type Failure, failureText, type Outcome } from '../adapters/kube/api-call-outcome.ts';
 import type { KubeObject, LiveObject } from '../adapters/kube/kube-object.ts';
 import { listAllPages } from '../adapters/kube/list-all-pages.ts';
 import type { ObjectName, ObjectReader, ObjectScope } from '../adapters/kube/object-client-interface.ts';
+import { readPodLog } from '../adapters/kube/pod-log.ts';
 import type { ResourceType } from '../adapters/kube/resource-type.ts';
 import { waitForServerMinor } from '../adapters/kube/server-version.ts';
 import type { Access } from './connect-to-kubernetes.ts';
 import { CtlError } from './plugin-error.ts';
 
+/** The connection of one command, and the signal that aborts all of its requests when the user interrupts it. */
+export type CommandContext = Access & { readonly signal: AbortSignal };
+
 /** Returns API calls that throw a `CtlError` if they fail. */
-export function checkedApi(access: Access, signal: AbortSignal) {
+export function checkedApi(context: CommandContext) {
+  const { signal } = context;
   const resultOf = async <T>(
     verb: FailedApiRequest['verb'],
     type: ResourceType,
@@ -19,32 +25,32 @@ export function checkedApi(access: Access, signal: AbortSignal) {
   ): Promise<T> => {
     const outcome = await call;
     if (outcome.kind !== 'done') {
-      throw await explainFailure(access, { verb, type }, outcome, signal);
+      throw await explainFailure(context, { verb, type }, outcome);
     }
     return outcome.value;
   };
   return {
     /** Returns undefined if the object does not exist. */
     find: async (type: ResourceType, place: ObjectName): Promise<LiveObject | undefined> => {
-      const outcome = await access.api.read(type, place, signal);
+      const outcome = await context.api.read(type, place, signal);
       return outcome.kind === 'not-found' ? undefined : resultOf('get', type, Promise.resolve(outcome));
     },
     list: (type: ResourceType, scope: ObjectScope) =>
-      resultOf('list', type, listAll(access.api, type, scope, signal)),
+      resultOf('list', type, listAll(context.api, type, scope, signal)),
     create: (type: ResourceType, object: KubeObject) =>
       resultOf(
         'create',
         type,
-        access.api.create(type, { apiVersion: type.apiVersion, kind: type.kind, ...object }, signal),
+        context.api.create(type, { apiVersion: type.apiVersion, kind: type.kind, ...object }, signal),
       ),
     dryRunCreate: (type: ResourceType, object: KubeObject) =>
-      resultOf('create', type, access.api.dryRunCreate(type, object, signal)),
+      resultOf('create', type, context.api.dryRunCreate(type, object, signal)),
     update: (type: ResourceType, object: KubeObject) =>
-      resultOf('update', type, access.api.update(type, object, signal)),
+      resultOf('update', type, context.api.update(type, object, signal)),
     apply: (type: ResourceType, object: KubeObject) =>
-      resultOf('patch', type, access.api.apply(type, object, signal)),
+      resultOf('patch', type, context.api.apply(type, object, signal)),
     remove: (type: ResourceType, { metadata: { namespace, name, uid } }: LiveObject) =>
-      resultOf('delete', type, access.api.remove(type, { namespace, name }, { uid }, signal)),
+      resultOf('delete', type, context.api.remove(type, { namespace, name }, { uid }, signal)),
   };
 }
 
@@ -58,12 +64,11 @@ type FailedApiRequest = { readonly verb: string; readonly type: ResourceType };
 
 /** Converts an API failure into the error that the command prints before it exits. */
 export async function explainFailure(
-  access: Pick<Access, 'transport' | 'namespace' | 'server'>,
+  context: CommandContext,
   { verb, type }: FailedApiRequest,
   failure: Failure,
-  signal: AbortSignal,
 ): Promise<CtlError> {
-  const { namespace, server } = access;
+  const { namespace, server } = context;
   if (failure.kind === 'unknown') {
     return new CtlError(
       'API_SERVER_UNREACHABLE',
@@ -82,7 +87,7 @@ export async function explainFailure(
         `you do not have permission to ${verb} ${type.plural} in namespace ${namespace}. Ask for the ${verb === 'list' || verb === 'get' ? 'view' : 'edit'} role in that namespace, or choose another --namespace.`,
       );
     case 404:
-      return new CtlError('DEFINITIONS_MISSING', await explainMissingCrd(access, type, signal));
+      return new CtlError('DEFINITIONS_MISSING', await explainMissingCrd(context, type));
     default:
       return new CtlError(
         'REQUEST_REFUSED',
@@ -92,9 +97,8 @@ export async function explainFailure(
 }
 
 async function explainMissingCrd(
-  { transport, server }: Pick<Access, 'transport' | 'server'>,
+  { transport, server, signal }: CommandContext,
   { kind, apiVersion }: ResourceType,
-  signal: AbortSignal,
 ): Promise<string> {
   const onFailure = (why: string): never => {
     throw new Error(why);
@@ -113,10 +117,9 @@ async function explainMissingCrd(
  * @throws CtlError ACCESS_DENIED
  */
 export async function requirePermission(
-  { transport, namespace }: Pick<Access, 'transport' | 'namespace'>,
-  verb: 'create' | 'patch',
+  { transport, namespace, signal }: CommandContext,
+  verb: AccessReviewRequest['verb'],
   { apiVersion, plural: resource }: Pick<ResourceType, 'apiVersion' | 'plural'>,
-  signal: AbortSignal,
 ): Promise<void> {
   const group = apiVersion.replace(/\/?[^/]+$/, '');
   const review = await checkAccess(transport, { verb, group, resource, namespace }, signal);
@@ -141,4 +144,25 @@ export function listAll(
 ): Promise<Outcome<readonly LiveObject[]>> {
   const enough = type.kind === 'Event' ? { enoughMatches: EVENTS_MAX } : {};
   return listAllPages(api, type, { ...scope, limit: PAGE_OBJECTS, ...enough }, signal);
+}
+
+/** Returns undefined if the objects cannot be listed, for example because the user lacks the permission. */
+export async function tryList(
+  { api, signal }: CommandContext,
+  type: ResourceType,
+  scope: ObjectScope,
+): Promise<readonly LiveObject[] | undefined> {
+  const listed = await listAll(api, type, scope, signal);
+  return listed.kind === 'done' ? listed.value : undefined;
+}
+
+/** Returns the last lines of the log of a container, or an empty text if the log cannot be read. */
+export async function tryReadLog(
+  { transport, namespace, signal }: CommandContext,
+  pod: string,
+  container: string,
+  lines: number,
+): Promise<string> {
+  const log = await readPodLog(transport, { namespace, pod, container, lines }, signal);
+  return log.kind === 'done' ? log.value : '';
 }

@@ -1,13 +1,13 @@
 /** Runs kubectl, which the plugin needs to run commands in Pods. */
 
 import { type CommandResult, runCommand } from '../runtime/run-external-command.ts';
-import type { Access } from './connect-to-kubernetes.ts';
+import type { CommandContext } from './checked-api.ts';
 import { CtlError } from './plugin-error.ts';
 
 export const POD_EXEC = { apiVersion: 'v1', plural: 'pods/exec' };
 
 /** Returns flags that point kubectl to the same server and namespace, even if its default namespace has changed. */
-export function kubectlFlags({ connectOptions, namespace }: Access): readonly string[] {
+export function kubectlFlags({ connectOptions, namespace }: CommandContext): readonly string[] {
   return [
     ...(connectOptions.kubeconfig === undefined ? [] : [`--kubeconfig=${connectOptions.kubeconfig}`]),
     ...(connectOptions.context === undefined ? [] : [`--context=${connectOptions.context}`]),
@@ -17,13 +17,12 @@ export function kubectlFlags({ connectOptions, namespace }: Access): readonly st
 
 /** Runs kubectl against the server and the namespace of `access`, and collects its output. */
 export function runKubectl(
-  access: Access,
+  context: CommandContext,
   args: readonly string[],
   timeoutMs: number,
-  signal: AbortSignal,
 ): Promise<CommandResult> {
-  const all = [...kubectlFlags(access), ...args];
-  return runCommand({ file: 'kubectl', args: all, environment: process.env, timeoutMs }, signal);
+  const all = [...kubectlFlags(context), ...args];
+  return runCommand({ file: 'kubectl', args: all, environment: process.env, timeoutMs }, context.signal);
 }
 
 export function kubectlMissingError(): CtlError {

@@ -41,7 +41,7 @@ const SCHEMAS = {
 type Kind = keyof typeof SCHEMAS;
 export type Content<K extends Kind> = v.InferOutput<(typeof SCHEMAS)[K]>;
 
-export type DocumentPlace = KeyedStore & {
+type DocumentPlace = KeyedStore & {
   /** The directory with the backups of all clusters of this name. */
   readonly folder: string;
   readonly clusterUid: string;

@@ -26,7 +26,7 @@ import type { KeyedStore } from '../backup-format/encryption.ts';
 import { keyIdsOf } from '../backup-format/encryption.ts';
 import { readChanges } from './read-stored-changes.ts';
 
-export type ContinuityDeps = KeyedStore & {
+type ContinuityDeps = KeyedStore & {
   readonly changes: ChangesApi;
   readonly maintenance: Pick<MaintenanceApi, 'hashKv'>;
   /** If set, a comparison that fails counts as unknown. A snapshot is better in the wrong history than not taken. */

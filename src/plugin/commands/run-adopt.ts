@@ -12,18 +12,18 @@ import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { type CheckedApi, checkedApi } from '../checked-api.ts';
 import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, confirm, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, confirm, withContext } from './run-with-kubernetes-connection.ts';
 
-export type AdoptArguments = { readonly pvc: readonly string[]; readonly yes: boolean };
+type AdoptArguments = { readonly pvc: readonly string[]; readonly yes: boolean };
 
 export function runAdopt(name: string, { pvc, yes }: AdoptArguments, command: Command): Promise<number> {
   if (new Set(pvc).size !== pvc.length || pvc.length > ORDINAL_MAX + 1) {
     command.error(`specify at most ${ORDINAL_MAX + 1} PVCs, each only once`, { exitCode: EXIT.usage });
   }
-  return withAccess(command, async (access, signal) => {
-    const api = checkedApi(access, signal);
+  return withContext(command, async (context) => {
+    const api = checkedApi(context);
     const renames = pvc.map((from, ordinal) => ({
-      namespace: access.namespace,
+      namespace: context.namespace,
       from,
       to: claimNameOf(name, ordinal),
     }));
@@ -34,10 +34,10 @@ export function runAdopt(name: string, { pvc, yes }: AdoptArguments, command: Co
       renames.map(({ from, to }) => `The volume of PVC ${from} will be bound to PVC ${to}.\n`).join(''),
     );
     if (!yes) {
-      await confirm('This deletes the old PVCs and keeps their volumes.', name, signal);
+      await confirm('This deletes the old PVCs and keeps their volumes.', name, context.signal);
     }
     for (const rename of renames) {
-      await renamePvc(api, rename, signal);
+      await renamePvc(api, rename, context.signal);
       process.stdout.write(`PVC ${rename.to} has the volume of ${rename.from}.\n`);
     }
     const { kubectl } = commandPrefixesOf(command);

@@ -9,15 +9,15 @@ import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { printResult } from '../../runtime/terminal/print-result.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { checkedApi, requirePermission } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import { findBackups, findClusterByName } from '../inspect/find-clusters.ts';
 import { buildManualBackup, chooseBackup } from '../operations/choose-backup.ts';
 import { followObject } from '../operations/follow-progress.ts';
 import { catalogText, type ListedStore, storesOf } from '../output/format-backup-list.ts';
 import { bytesText } from '../output/status-table.ts';
 import { CtlError } from '../plugin-error.ts';
-import { type OutputArguments, withAccess } from './run-with-kubernetes-connection.ts';
+import { type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
 
 export type BackupArguments = {
   readonly like?: string;
@@ -26,14 +26,12 @@ export type BackupArguments = {
 };
 
 export function runBackup(name: string, options: BackupArguments, command: Command): Promise<number> {
-  return withAccess(command, async (access, signal) => {
-    await findClusterByName(access, name, signal);
-    await requirePermission(access, 'create', ETCD_BACKUP, signal);
-    const created = await createBackup(access, name, options.like, signal);
+  return withContext(command, async (context) => {
+    await findClusterByName(context, name);
+    await requirePermission(context, 'create', ETCD_BACKUP);
+    const created = await createBackup(context, name, options.like);
     const backup = options.wait
-      ? await showProgressIfSlow(`Backing up ${name} as ${created}`, () =>
-          waitForBackup(access, created, signal),
-        )
+      ? await showProgressIfSlow(`Backing up ${name} as ${created}`, () => waitForBackup(context, created))
       : undefined;
     const result = { name: created, ...backup?.status };
     printResult(options.output, result, backupText(created, backup));
@@ -42,25 +40,24 @@ export function runBackup(name: string, options: BackupArguments, command: Comma
 }
 
 async function createBackup(
-  access: Access,
+  context: CommandContext,
   cluster: string,
   like: string | undefined,
-  signal: AbortSignal,
 ): Promise<string> {
   const template = chooseBackup(
-    await findBackups(access, signal),
+    await findBackups(context),
     cluster,
     like,
     ', so the backup store is unknown. Name an existing EtcdBackup with --like, or create one (see `kubectl explain etcdbackup.spec`).',
   );
-  const object = buildManualBackup(cluster, access.namespace, template, Date.now());
-  return (await checkedApi(access, signal).create(ETCD_BACKUP, { ...object })).metadata.name;
+  const object = buildManualBackup(cluster, context.namespace, template, Date.now());
+  return (await checkedApi(context).create(ETCD_BACKUP, { ...object })).metadata.name;
 }
 
-function waitForBackup(access: Access, name: string, signal: AbortSignal): Promise<CachedBackup> {
+function waitForBackup(context: CommandContext, name: string): Promise<CachedBackup> {
   const isDone = ({ status: { phase } }: CachedBackup): boolean =>
     phase === 'Completed' || phase === 'Failed';
-  return followObject(access, { type: ETCD_BACKUP, name, read: readBackup, isDone }, signal);
+  return followObject(context, { type: ETCD_BACKUP, name, read: readBackup, isDone });
 }
 
 function backupText(name: string, backup: CachedBackup | undefined): string {
@@ -82,8 +79,8 @@ export function runBackups(name: string, { output }: OutputArguments, command: C
   if (/[/.]/.test(name)) {
     return interruptible(async (signal) => print([await listStoreDirectly(name, command, signal)]));
   }
-  return withAccess(command, async (access, signal) => {
-    const backups = (await findBackups(access, signal)).filter(({ spec }) => spec.clusterName === name);
+  return withContext(command, async (context) => {
+    const backups = (await findBackups(context)).filter(({ spec }) => spec.clusterName === name);
     const stores = storesOf(backups);
     if (stores.length === 0) {
       const why =

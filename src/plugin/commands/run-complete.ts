@@ -40,7 +40,7 @@ async function clusterNames(words: readonly string[]): Promise<readonly string[]
   try {
     const access = await connect(optionsIn(words));
     try {
-      const clusters = await findClusters(access, access.namespace, signal);
+      const clusters = await findClusters({ ...access, signal }, access.namespace);
       return clusters.map(({ cluster }) => cluster.metadata.name);
     } finally {
       await access.close();

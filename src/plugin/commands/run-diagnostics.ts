@@ -15,7 +15,7 @@ import { compactTimestampOf } from '../output/compact-timestamp.ts';
 import { explanationText } from '../output/format-problem-explanation.ts';
 import { supportBundle } from '../output/support-bundle.ts';
 import { findClusterOrRelease } from '../release/find-releases.ts';
-import { commandPrefixesOf, type OutputArguments, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
 
 export function runWhy(
   name: string,
@@ -23,9 +23,9 @@ export function runWhy(
   { output }: OutputArguments,
   command: Command,
 ): Promise<number> {
-  return withAccess(command, async (access, signal) => {
+  return withContext(command, async (context) => {
     const observation = await showProgressIfSlow(`Inspecting ${name}`, () =>
-      observeCluster(access, name, signal, findClusterOrRelease),
+      observeCluster(context, name, findClusterOrRelease),
     );
     const memberName = member === undefined ? undefined : resolveMemberName(observation, member);
     const explanation = explain(observation, memberName, commandPrefixesOf(command));
@@ -35,10 +35,8 @@ export function runWhy(
 }
 
 export function runDoctor(name: string, { output }: OutputArguments, command: Command): Promise<number> {
-  return withAccess(command, async (access, signal) => {
-    const observation = await showProgressIfSlow(`Checking ${name}`, () =>
-      examineCluster(access, name, signal),
-    );
+  return withContext(command, async (context) => {
+    const observation = await showProgressIfSlow(`Checking ${name}`, () => examineCluster(context, name));
     const findings = runDoctorChecks(observation, commandPrefixesOf(command));
     printResult(
       output,
@@ -65,17 +63,15 @@ function findingsText(findings: readonly Finding[], paint: Paint): string {
     .join('');
 }
 
-export type SupportBundleArguments = { readonly file?: string };
+type SupportBundleArguments = { readonly file?: string };
 
 export function runSupportBundle(
   name: string,
   { file }: SupportBundleArguments,
   command: Command,
 ): Promise<number> {
-  return withAccess(command, async (access, signal) => {
-    const observation = await showProgressIfSlow(`Inspecting ${name}`, () =>
-      examineCluster(access, name, signal),
-    );
+  return withContext(command, async (context) => {
+    const observation = await showProgressIfSlow(`Inspecting ${name}`, () => examineCluster(context, name));
     const text = resultText(
       'yaml',
       { program: VERSION, ...supportBundle(observation, commandPrefixesOf(command)) },

@@ -14,7 +14,7 @@ import { defragment, queryVoterStatuses } from '../operations/defragment.ts';
 import { type Etcdctl, openEtcdctl } from '../operations/etcdctl.ts';
 import { bytesText } from '../output/status-table.ts';
 import { CtlError } from '../plugin-error.ts';
-import { type OutputArguments, withAccess } from './run-with-kubernetes-connection.ts';
+import { type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
 
 export function runShell(
   name: string,
@@ -22,16 +22,16 @@ export function runShell(
   _options: object,
   command: Command,
 ): Promise<number> {
-  return withAccess(command, async (access, signal) => {
+  return withContext(command, async (context) => {
     const etcdctl = await showProgressIfSlow(`Connecting to ${name}`, async () =>
-      openEtcdctl(access, await findClusterByName(access, name, signal), signal),
+      openEtcdctl(context, await findClusterByName(context, name)),
     );
-    return words.length > 0 ? etcdctl.run(words, 'inherit', signal) : readCommands(name, etcdctl, signal);
+    return words.length > 0 ? etcdctl.run(words, 'inherit') : readCommands(name, etcdctl);
   });
 }
 
 /** Runs one command for each line of stdin, and returns the exit code of the last command that failed. */
-async function readCommands(name: string, etcdctl: Etcdctl, signal: AbortSignal): Promise<number> {
+async function readCommands(name: string, etcdctl: Etcdctl): Promise<number> {
   const isTerminal = process.stdin.isTTY === true;
   const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: isTerminal });
   lines.setPrompt(`etcdctl ${name}> `);
@@ -45,7 +45,7 @@ async function readCommands(name: string, etcdctl: Etcdctl, signal: AbortSignal)
     }
     if (words.length > 0) {
       // Users often type the program name out of habit.
-      code = (await etcdctl.run(words[0] === 'etcdctl' ? words.slice(1) : words, 'ignore', signal)) || code;
+      code = (await etcdctl.run(words[0] === 'etcdctl' ? words.slice(1) : words, 'ignore')) || code;
     }
     prompt();
   }
@@ -69,12 +69,12 @@ export function runMoveLeader(
   _options: object,
   command: Command,
 ): Promise<number> {
-  return withAccess(command, async (access, signal) => {
+  return withContext(command, async (context) => {
     const text = await showProgressIfSlow(`Transferring leadership in ${name}`, async () => {
-      const inspected = await findClusterByName(access, name, signal);
+      const inspected = await findClusterByName(context, name);
       const requested = member === undefined ? undefined : resolveMemberName(inspected, member);
-      const etcdctl = await openEtcdctl(access, inspected, signal);
-      const voters = await queryVoterStatuses(etcdctl, inspected, signal);
+      const etcdctl = await openEtcdctl(context, inspected);
+      const voters = await queryVoterStatuses(etcdctl, inspected, context.signal);
       const leader = voters.find(({ member: each, status }) => status?.leaderId === each.id);
       const target = successorOf(voters, leader, requested);
       if (leader === undefined || target === undefined) {
@@ -90,7 +90,7 @@ export function runMoveLeader(
       if (target === leader) {
         return `${leader.member.name} is already the leader.`;
       }
-      await etcdctl.capture(['move-leader', target.member.id], signal, leader.member.clientUrls);
+      await etcdctl.capture(['move-leader', target.member.id], leader.member.clientUrls);
       return `Transferred leadership from ${leader.member.name} to ${target.member.name}.`;
     });
     process.stdout.write(`${text}\n`);
@@ -117,12 +117,17 @@ function successorOf(
 }
 
 export function runDefrag(name: string, { output }: OutputArguments, command: Command): Promise<number> {
-  return withAccess(command, async (access, signal) => {
-    const inspected = await findClusterByName(access, name, signal);
-    const etcdctl = await openEtcdctl(access, inspected, signal);
+  return withContext(command, async (context) => {
+    const inspected = await findClusterByName(context, name);
+    const etcdctl = await openEtcdctl(context, inspected);
     const progress = createProgressLine(process.stderr);
     try {
-      const members = await defragment(etcdctl, inspected, (text) => progress.show(`${text} …`), signal);
+      const members = await defragment(
+        etcdctl,
+        inspected,
+        (text) => progress.show(`${text} …`),
+        context.signal,
+      );
       progress.end();
       const rows = members.map((each) => [
         each.member,

@@ -13,7 +13,7 @@ import type { MigrationPlan, PlanOptions } from '../migrate/plan-migration.ts';
 import { planMigrationOf } from '../migrate/plan-migration.ts';
 import { restoreOldNames } from '../migrate/redirect-old-names.ts';
 import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, withContext } from './run-with-kubernetes-connection.ts';
 
 export type MigrateArguments = PlanOptions & {
   readonly plan?: true;
@@ -29,24 +29,24 @@ export function runMigrate(name: string, options: MigrateArguments, command: Com
   if (options.plan && options.from === undefined && options.endpoints === undefined) {
     command.error('--plan needs the source; specify --from or --endpoints', { exitCode: EXIT.usage });
   }
-  return withAccess(command, async (access, signal) => {
+  return withContext(command, async (context) => {
     if (options.plan) {
-      const plan = await planMigrationOf(access, name, options, commandPrefixesOf(command), signal);
+      const plan = await planMigrationOf(context, name, options, commandPrefixesOf(command));
       printPlan(plan, options.output);
       return plan.manifest === undefined ? EXIT.failure : EXIT.ok;
     }
-    const { cluster } = await findClusterByName(access, name, signal);
+    const { cluster } = await findClusterByName(context, name);
     const oldNames = { services: options.service ?? [], keepsPodNames: options.podNames === true };
     const hasEnded = cluster.spec.migration === undefined && cluster.status?.migration === undefined;
     if (hasEnded && (oldNames.services.length > 0 || oldNames.keepsPodNames)) {
-      await restoreOldNames(checkedApi(access, signal), cluster, oldNames);
+      await restoreOldNames(checkedApi(context), cluster, oldNames);
       return EXIT.ok;
     }
     let status = migrationStatusOf(cluster);
     if (options.cutOver) {
-      status = await cutOver(access, cluster, status, { ...oldNames, isConfirmed: options.yes }, signal);
+      status = await cutOver(context, cluster, status, { ...oldNames, isConfirmed: options.yes });
     } else if (options.abort) {
-      status = await abortMigration(access, cluster, status, signal);
+      status = await abortMigration(context, cluster, status);
     }
     printStatus(status, options.output);
     return options.cutOver && status.state !== 'Completed' ? EXIT.failure : EXIT.ok;

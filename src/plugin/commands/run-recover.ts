@@ -5,14 +5,14 @@ import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import type { RecoverySpec } from '../../api/types/etcd-cluster.ts';
 import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { checkedApi, requirePermission } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import { findClusterByName } from '../inspect/find-clusters.ts';
 import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
 import { resolveMemberName } from '../inspect/resolve-names.ts';
 import { followRestore } from '../operations/follow-progress.ts';
 import { planRecovery, type RecoverySourceOptions } from '../operations/recovery-plan.ts';
-import { confirm, withAccess } from './run-with-kubernetes-connection.ts';
+import { confirm, withContext } from './run-with-kubernetes-connection.ts';
 
 export type RecoverArguments = {
   readonly survivor?: string;
@@ -23,14 +23,14 @@ export type RecoverArguments = {
 };
 
 export function runRecover(name: string, options: RecoverArguments, command: Command): Promise<number> {
-  return withAccess(command, async (access, signal) => {
-    const inspected = await findClusterByName(access, name, signal);
+  return withContext(command, async (context) => {
+    const inspected = await findClusterByName(context, name);
     const plan = planRecovery(inspected.cluster, recoverySourceOf(inspected, options));
     if (plan.kind === 'needless') {
       process.stderr.write(`${plan.why}\n`);
       return EXIT.failure;
     }
-    await requirePermission(access, 'patch', ETCD_CLUSTER, signal);
+    await requirePermission(context, 'patch', ETCD_CLUSTER);
     process.stderr.write(`${name} has lost quorum. ${plan.seen}\n${plan.loss}\n`);
     if (!options.yes) {
       const isCopy = inspected.cluster.status?.quorumLoss?.cause === 'DataCopied';
@@ -39,12 +39,12 @@ export function runRecover(name: string, options: RecoverArguments, command: Com
           ? 'The cluster gets a new cluster ID.'
           : 'If you can bring back the missing nodes and volumes instead, no data is lost.',
         name,
-        signal,
+        context.signal,
       );
     }
-    await requestRecovery(access, inspected, plan.recovery, signal);
+    await requestRecovery(context, inspected, plan.recovery);
     const restore = recoveryNameOf(name, plan.recovery.generation, plan.recovery.attempt);
-    return options.wait ? followRestore(access, restore, signal) : EXIT.ok;
+    return options.wait ? followRestore(context, restore) : EXIT.ok;
   });
 }
 
@@ -67,13 +67,12 @@ function recoverySourceOf(
 
 /** Sets `spec.recovery`. The UID keeps the request from creating a new cluster if this cluster was just deleted. */
 async function requestRecovery(
-  access: Access,
+  context: CommandContext,
   { cluster }: InspectedCluster,
   recovery: RecoverySpec,
-  signal: AbortSignal,
 ): Promise<void> {
-  const { name, namespace = access.namespace, uid = '' } = cluster.metadata;
+  const { name, namespace = context.namespace, uid = '' } = cluster.metadata;
   const { apiVersion, kind } = cluster;
   const object = { apiVersion, kind, metadata: { name, namespace, uid }, spec: { recovery } };
-  await checkedApi(access, signal).apply(ETCD_CLUSTER, object);
+  await checkedApi(context).apply(ETCD_CLUSTER, object);
 }

@@ -11,8 +11,8 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { parseYaml, printResult } from '../../runtime/terminal/print-result.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { checkedApi, explainFailure, requirePermission } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import { findBackups, findClusterByName, findClusters } from '../inspect/find-clusters.ts';
 import { POD_EXEC } from '../kubectl.ts';
 import { chooseSource } from '../operations/choose-backup.ts';
@@ -23,7 +23,7 @@ import { planNewCluster, planRestore, type RestorePlan } from '../operations/res
 import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
 import { storesOf } from '../output/format-backup-list.ts';
 import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, confirm, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, confirm, withContext } from './run-with-kubernetes-connection.ts';
 
 export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'template' | 'pointInTime'> & {
   readonly from?: string;
@@ -44,17 +44,17 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
   if (options.template !== undefined && !options.new) {
     command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
   }
-  return withAccess(command, async (access, signal) => {
+  return withContext(command, async (context) => {
     const { kubectl } = commandPrefixesOf(command);
     const { manifest, effects, secret } = withHashOption(
-      await planOf(access, name, options, kubectl, signal),
+      await planOf(context, name, options, kubectl),
       options,
     );
     if (options.fromFile !== undefined) {
-      await requirePermission(access, 'create', POD_EXEC, signal);
+      await requirePermission(context, 'create', POD_EXEC);
     }
-    await requirePermission(access, 'create', ETCD_RESTORE, signal);
-    await checkedApi(access, signal).dryRunCreate(ETCD_RESTORE, { ...manifest });
+    await requirePermission(context, 'create', ETCD_RESTORE);
+    await checkedApi(context).dryRunCreate(ETCD_RESTORE, { ...manifest });
     if (options.dryRun) {
       printPlan({ manifest, effects, secret }, options.output);
       return EXIT.ok;
@@ -64,14 +64,14 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
       await confirm(
         options.new ? 'This creates a cluster.' : 'This replaces the current data.',
         name,
-        signal,
+        context.signal,
       );
     }
-    const stored = secret && (await access.api.create(SECRET, secret, signal));
+    const stored = secret && (await context.api.create(SECRET, secret, context.signal));
     if (stored !== undefined && stored.kind !== 'done' && stored.kind !== 'conflict') {
-      throw await explainFailure(access, { verb: 'create', type: SECRET }, stored, signal);
+      throw await explainFailure(context, { verb: 'create', type: SECRET }, stored);
     }
-    return startRestore(access, manifest, options, kubectl, signal);
+    return startRestore(context, manifest, options, kubectl);
   });
 }
 
@@ -87,13 +87,12 @@ function printPlan({ manifest, effects, secret }: RestorePlan, output: OutputFor
 }
 
 async function startRestore(
-  access: Access,
+  context: CommandContext,
   manifest: RestorePlan['manifest'],
   options: RestoreArguments,
   kubectl: string,
-  signal: AbortSignal,
 ): Promise<number> {
-  const created = await checkedApi(access, signal).create(ETCD_RESTORE, { ...manifest });
+  const created = await checkedApi(context).create(ETCD_RESTORE, { ...manifest });
   const restore = manifest.metadata.name;
   process.stderr.write(
     `Created EtcdRestore ${restore}. To cancel it: ${kubectl} delete etcdrestore ${restore}\n`,
@@ -102,28 +101,27 @@ async function startRestore(
     printResult(options.output, created, '');
   }
   if (options.fromFile !== undefined) {
-    await uploadSnapshot(access, restore, options.fromFile, signal);
+    await uploadSnapshot(context, restore, options.fromFile);
   }
   return options.wait
-    ? followRestore(access, restore, signal, options.output === 'text' ? process.stdout : process.stderr)
+    ? followRestore(context, restore, options.output === 'text' ? process.stdout : process.stderr)
     : EXIT.ok;
 }
 
 async function planOf(
-  access: Access,
+  context: CommandContext,
   name: string,
   options: RestoreArguments,
   kubectl: string,
-  signal: AbortSignal,
 ): Promise<RestorePlan> {
   const { time, revision } = options;
   const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
   const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
   const sourceOf = async (): Promise<RestoreOrigin> => {
     if (options.fromFile !== undefined) {
-      return { file: options.fromFile, upload: await identifyFile(options.fromFile, signal) };
+      return { file: options.fromFile, upload: await identifyFile(options.fromFile, context.signal) };
     }
-    const backups = await findBackups(access, signal);
+    const backups = await findBackups(context);
     const source = chooseSource(backups, name, options.backup, hint);
     const { spec, status } = source.backup;
     const [listed] = storesOf(
@@ -137,10 +135,10 @@ async function planOf(
     return { ...source, pointInTime, history: options.history, histories: listed?.histories };
   };
   if (!options.new) {
-    const { cluster } = await findClusterByName(access, name, signal);
+    const { cluster } = await findClusterByName(context, name);
     return planRestore(cluster, await sourceOf(), Date.now());
   }
-  const clusters = (await findClusters(access, access.namespace, signal)).map(({ cluster }) => cluster);
+  const clusters = (await findClusters(context, context.namespace)).map(({ cluster }) => cluster);
   if (clusters.some(({ metadata }) => metadata.name === name) && !options.rehearse) {
     throw new CtlError(
       'REQUEST_REFUSED',
@@ -148,7 +146,7 @@ async function planOf(
     );
   }
   if (options.from !== undefined) {
-    return planFromStore(access, name, { ...options, from: options.from, pointInTime }, signal);
+    return planFromStore(context, name, { ...options, from: options.from, pointInTime });
   }
   const source = await sourceOf();
   const original =
@@ -157,14 +155,13 @@ async function planOf(
           ({ metadata }) => 'backup' in source && metadata.name === source.backup.spec.clusterName,
         )
       : await readTemplate(options.template);
-  return planNewCluster({ name, namespace: access.namespace }, original, source, Date.now());
+  return planNewCluster({ name, namespace: context.namespace }, original, source, Date.now());
 }
 
 async function planFromStore(
-  access: Access,
+  context: CommandContext,
   name: string,
   options: RestoreArguments & { readonly from: string; readonly pointInTime: PointInTime | undefined },
-  signal: AbortSignal,
 ): Promise<RestorePlan> {
   const overrides =
     options.overrides === undefined
@@ -179,12 +176,11 @@ async function planFromStore(
     options.template === undefined ? undefined : ((await readTemplate(options.template)).spec ?? {});
   // The storage libraries are loaded only here, so that they do not slow down other commands.
   const { planRestoreFromStore } = await import('../operations/plan-restore-from-store.ts');
-  return planRestoreFromStore(
-    access,
-    name,
-    { ...options, overrides: overrides as PassThrough | undefined, template },
-    signal,
-  );
+  return planRestoreFromStore(context, name, {
+    ...options,
+    overrides: overrides as PassThrough | undefined,
+    template,
+  });
 }
 
 function withHashOption(plan: RestorePlan, { skipHashCheck }: RestoreArguments): RestorePlan {

@@ -10,7 +10,7 @@ import { printResult, resultText } from '../../runtime/terminal/print-result.ts'
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
 import { paintFor } from '../../runtime/terminal/text-colors.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { clusterNotFoundError, findClusterByName } from '../inspect/find-clusters.ts';
 import { findOperators } from '../inspect/find-operators.ts';
 import { type ClusterReport, clusterReportOf } from '../output/status-output-data.ts';
@@ -21,7 +21,7 @@ import {
   type StatusRenderContext,
 } from '../output/status-table.ts';
 import { findClustersAndReleases } from '../release/find-releases.ts';
-import { commandPrefixesOf, type OutputArguments, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
 
 export type StatusArguments = {
   readonly allNamespaces: boolean;
@@ -37,46 +37,41 @@ export function runStatus(
   options: StatusArguments,
   command: Command,
 ): Promise<number> {
-  return withAccess(command, async (access, signal) => {
+  return withContext(command, async (context) => {
     const render = (): Promise<string> =>
-      statusText(access, name, options, commandPrefixesOf(command).program, signal);
+      statusText(context, name, options, commandPrefixesOf(command).program);
     if (options.watch) {
-      await watch(render, signal);
+      await watch(render, context.signal);
     } else {
-      process.stdout.write(await showProgressIfSlow(`Querying ${access.server}`, render));
+      process.stdout.write(await showProgressIfSlow(`Querying ${context.server}`, render));
     }
     return EXIT.ok;
   });
 }
 
 async function statusText(
-  access: Access,
+  context: CommandContext,
   name: string | undefined,
   { allNamespaces, output }: StatusArguments,
   program: string,
-  signal: AbortSignal,
 ): Promise<string> {
   const [{ clusters, names }, operators] = await Promise.all([
-    findClustersAndReleases(
-      access,
-      { namespace: allNamespaces ? undefined : access.namespace, name },
-      signal,
-    ),
-    findOperators(access.api, signal),
+    findClustersAndReleases(context, { namespace: allNamespaces ? undefined : context.namespace, name }),
+    findOperators(context.api, context.signal),
   ]);
   const atMs = Date.now();
-  const context: StatusRenderContext = { paint: paintFor(process.stdout, process.env), atMs, program };
+  const view: StatusRenderContext = { paint: paintFor(process.stdout, process.env), atMs, program };
   const reports = clusters.map((each) => clusterReportOf(each, atMs, operators));
   if (name === undefined) {
     const result = { observedAt: timestampOf(atMs), clusters: reports };
-    return resultText(output, result, listText(reports, allNamespaces, access, context));
+    return resultText(output, result, listText(reports, allNamespaces, context, view));
   }
   if (reports.length === 0) {
-    throw clusterNotFoundError(access, name, names);
+    throw clusterNotFoundError(context, name, names);
   }
   return reports
     .map((report) =>
-      resultText(output, { observedAt: timestampOf(atMs), ...report }, renderCluster(report, context)),
+      resultText(output, { observedAt: timestampOf(atMs), ...report }, renderCluster(report, view)),
     )
     .join('\n');
 }
@@ -85,11 +80,11 @@ async function statusText(
 function listText(
   reports: readonly ClusterReport[],
   isWide: boolean,
-  { namespace }: Access,
-  context: StatusRenderContext,
+  { namespace }: CommandContext,
+  view: StatusRenderContext,
 ): string {
   if (reports.length > 0) {
-    return renderClusters(reports, isWide, context);
+    return renderClusters(reports, isWide, view);
   }
   process.stderr.write(`No EtcdClusters found in ${isWide ? 'any namespace' : `namespace ${namespace}`}.\n`);
   return '';
@@ -122,18 +117,18 @@ async function watch(render: () => Promise<string>, signal: AbortSignal): Promis
 }
 
 export function runMembers(name: string, { output }: OutputArguments, command: Command): Promise<number> {
-  return withAccess(command, async (access, signal) => {
-    const found = await showProgressIfSlow(`Querying ${access.server}`, () =>
-      findClusterByName(access, name, signal),
+  return withContext(command, async (context) => {
+    const found = await showProgressIfSlow(`Querying ${context.server}`, () =>
+      findClusterByName(context, name),
     );
     const atMs = Date.now();
     const { members } = clusterReportOf(found, atMs);
-    const context = {
+    const view = {
       paint: paintFor(process.stdout, process.env),
       atMs,
       program: commandPrefixesOf(command).program,
     };
-    printResult(output, { members }, renderMembers(members, context));
+    printResult(output, { members }, renderMembers(members, view));
     return EXIT.ok;
   });
 }

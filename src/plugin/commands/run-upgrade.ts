@@ -8,17 +8,17 @@ import { printResult } from '../../runtime/terminal/print-result.ts';
 import { findBackups, findClusterByName } from '../inspect/find-clusters.ts';
 import { planUpgrade, type UpgradePlan } from '../operations/upgrade-plan.ts';
 import { CtlError } from '../plugin-error.ts';
-import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, withContext } from './run-with-kubernetes-connection.ts';
 
-export type UpgradeArguments = { readonly to?: EtcdVersion; readonly output: OutputFormat };
+type UpgradeArguments = { readonly to?: EtcdVersion; readonly output: OutputFormat };
 
 export function runUpgrade(
   name: string,
   { to, output }: UpgradeArguments,
   command: Command,
 ): Promise<number> {
-  return withAccess(command, async (access, signal) => {
-    const { cluster } = await findClusterByName(access, name, signal);
+  return withContext(command, async (context) => {
+    const { cluster } = await findClusterByName(context, name);
     const running = parseEtcdVersion(cluster.status?.version ?? '');
     const target = to ?? parseEtcdVersion(TESTED_ETCD_VERSIONS.at(-1) ?? '');
     if (running === undefined || target === undefined) {
@@ -27,7 +27,7 @@ export function runUpgrade(
         `cannot plan the upgrade, because no member of ${name} has reported its version. Run \`kubectl etcd why ${name}\` for details.`,
       );
     }
-    const backups = await findBackups(access, signal);
+    const backups = await findBackups(context);
     const hasSchedule = backups.some(({ spec }) => spec.clusterName === name && spec.schedule !== undefined);
     const plan = planUpgrade(running, target, hasSchedule);
     printResult(output, plan, textOf(name, plan, commandPrefixesOf(command)));

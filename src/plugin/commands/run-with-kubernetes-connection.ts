@@ -8,21 +8,22 @@ import { pathOf } from '../../runtime/cli/usage-errors.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { interruptible } from '../../runtime/terminal/abort-on-interrupt.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { type Access, type ConnectOptions, connect } from '../connect-to-kubernetes.ts';
 import { CtlError } from '../plugin-error.ts';
 
 export type OutputArguments = { readonly output: OutputFormat };
 
 /** Connects to the API server, runs `work`, and returns the exit code. An error is printed as one line. */
-export function withAccess(
+export function withContext(
   command: Command,
-  work: (access: Access, signal: AbortSignal) => Promise<number>,
+  work: (context: CommandContext) => Promise<number>,
 ): Promise<number> {
   return interruptible(async (signal) => {
     let access: Access | undefined;
     try {
       access = await connect(command.optsWithGlobals<ConnectOptions>());
-      return await work(access, signal);
+      return await work({ ...access, signal });
     } catch (error) {
       if (signal.aborted) {
         return EXIT.failure;

@@ -4,8 +4,8 @@ import { POD } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
-import { checkedApi, listAll } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { checkedApi, tryList } from '../checked-api.ts';
 import { CtlError } from '../plugin-error.ts';
 import type { InspectedCluster } from './observed-cluster-state.ts';
 import { readInspectedCluster } from './parse-cluster-and-pods.ts';
@@ -17,15 +17,14 @@ import { nearestName } from './resolve-names.ts';
  * @throws CtlError if they cannot be listed
  */
 export async function findClusters(
-  access: Access,
+  context: CommandContext,
   namespace: string | undefined,
-  signal: AbortSignal,
 ): Promise<readonly InspectedCluster[]> {
   const [clusters, pods] = await Promise.all([
-    checkedApi(access, signal).list(ETCD_CLUSTER, { namespace }),
-    listAll(access.api, POD, { namespace, labelSelector: CLUSTER_LABEL }, signal),
+    checkedApi(context).list(ETCD_CLUSTER, { namespace }),
+    tryList(context, POD, { namespace, labelSelector: CLUSTER_LABEL }),
   ]);
-  return clusters.map((each) => readInspectedCluster(each, pods.kind === 'done' ? pods.value : undefined));
+  return clusters.map((each) => readInspectedCluster(each, pods));
 }
 
 /**
@@ -33,23 +32,19 @@ export async function findClusters(
  *
  * @throws CtlError if clusters cannot be listed, or the cluster does not exist
  */
-export async function findClusterByName(
-  access: Access,
-  name: string,
-  signal: AbortSignal,
-): Promise<InspectedCluster> {
-  const clusters = await findClusters(access, access.namespace, signal);
+export async function findClusterByName(context: CommandContext, name: string): Promise<InspectedCluster> {
+  const clusters = await findClusters(context, context.namespace);
   const names = clusters.map(({ cluster }) => cluster.metadata.name);
   const found = clusters[names.indexOf(name)];
   if (found === undefined) {
-    throw clusterNotFoundError(access, name, names);
+    throw clusterNotFoundError(context, name, names);
   }
   return found;
 }
 
 /** Returns the error for a cluster that does not exist, with a suggestion from the existing `names`. */
 export function clusterNotFoundError(
-  { namespace }: Pick<Access, 'namespace'>,
+  { namespace }: CommandContext,
   name: string,
   names: readonly string[],
 ): CtlError {
@@ -73,8 +68,6 @@ const NAMES_MAX = 8;
  *
  * @throws CtlError if they cannot be listed
  */
-export async function findBackups(access: Access, signal: AbortSignal): Promise<readonly CachedBackup[]> {
-  return (await checkedApi(access, signal).list(ETCD_BACKUP, { namespace: access.namespace })).map(
-    readBackup,
-  );
+export async function findBackups(context: CommandContext): Promise<readonly CachedBackup[]> {
+  return (await checkedApi(context).list(ETCD_BACKUP, { namespace: context.namespace })).map(readBackup);
 }

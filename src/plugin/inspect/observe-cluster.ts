@@ -18,8 +18,8 @@ import { readClaim, readStatefulSet } from '../../resources/read/parse-kubernete
 import { readRestore } from '../../resources/read/parse-restore-resource.ts';
 import { readEvent } from '../../resources/read/read-event.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
-import { listAll } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { listAll, tryList, tryReadLog } from '../checked-api.ts';
 import { findClusterByName } from './find-clusters.ts';
 import { findOperators } from './find-operators.ts';
 import type {
@@ -38,17 +38,17 @@ const AGENT_LOG_LINES = 200;
 
 /** @throws CtlError if `find` finds no cluster with this name */
 export async function observeCluster(
-  access: Access,
+  context: CommandContext,
   name: string,
-  signal: AbortSignal,
   find = findClusterByName,
 ): Promise<Observation> {
-  const inspected = await find(access, name, signal);
+  const { signal } = context;
+  const inspected = await find(context, name);
   const { release } = inspected;
   const unseen =
     release?.agentsUnread === undefined ? [] : [`the status of the agents: ${release.agentsUnread}`];
   const list = async (type: ResourceType, labelSelector?: string): Promise<readonly LiveObject[]> => {
-    const listed = await listAll(access.api, type, { namespace: access.namespace, labelSelector }, signal);
+    const listed = await listAll(context.api, type, { namespace: context.namespace, labelSelector }, signal);
     if (listed.kind !== 'done') {
       unseen.push(`${type.plural}: ${failureText(listed)}`);
       return [];
@@ -56,20 +56,20 @@ export async function observeCluster(
     return listed.value;
   };
   const [set, claims, events, backups, restores, operators] = await Promise.all([
-    access.api.read(STATEFUL_SET, { namespace: access.namespace, name }, signal),
+    context.api.read(STATEFUL_SET, { namespace: context.namespace, name }, signal),
     list(CLAIM, `${CLUSTER_LABEL}=${name}`),
     list(EVENT),
     release ? [] : list(ETCD_BACKUP),
     release ? [] : list(ETCD_RESTORE),
-    release ? [] : findOperators(access.api, signal),
+    release ? [] : findOperators(context.api, signal),
   ]);
   const own = {
     backups: backups.map(readBackup).filter(({ spec }) => spec.clusterName === name),
     restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name && !isRehearsal(spec)),
   };
   const [decisions, probes] = await Promise.all([
-    decisionsOf(access, inspected, unseen, signal),
-    release ? {} : probeMembers(access, inspected.pods ?? [], signal),
+    decisionsOf(context, inspected, unseen),
+    release ? {} : probeMembers(context, inspected.pods ?? []),
   ]);
 
   const subjects = subjectsOf(name, [...own.backups, ...own.restores, ...(release?.jobs ?? [])]);
@@ -89,10 +89,9 @@ export async function observeCluster(
 }
 
 async function decisionsOf(
-  { transport, namespace }: Access,
+  { transport, namespace, signal }: CommandContext,
   { pods = [] }: InspectedCluster,
   unseen: string[],
-  signal: AbortSignal,
 ): Promise<readonly TimelineEntry[]> {
   const logs = await Promise.all(
     pods.map(async ({ name: pod }) => {
@@ -172,30 +171,22 @@ const NETWORK_POLICY: ResourceType = {
 const ETCD_LOG_LINES = 500;
 
 /** @throws CtlError in the same cases as `observeCluster` */
-export async function examineCluster(
-  access: Access,
-  name: string,
-  signal: AbortSignal,
-): Promise<Examination> {
-  const { api, namespace, transport } = access;
-  const [observation, classes, policies] = await Promise.all([
-    observeCluster(access, name, signal),
-    listAll(api, STORAGE_CLASS, {}, signal),
-    listAll(api, NETWORK_POLICY, { namespace }, signal),
+export async function examineCluster(context: CommandContext, name: string): Promise<Examination> {
+  const [observation, classes, policies = []] = await Promise.all([
+    observeCluster(context, name),
+    tryList(context, STORAGE_CLASS, {}),
+    tryList(context, NETWORK_POLICY, { namespace: context.namespace }),
   ]);
   const logs = await Promise.all(
-    (observation.pods ?? []).map(async ({ name: pod }) => {
-      const query = { namespace, pod, container: ETCD_CONTAINER, lines: ETCD_LOG_LINES };
-      const log = await readPodLog(transport, query, signal);
-      return log.kind === 'done' ? readEtcdLogWarnings(pod, log.value) : [];
-    }),
+    (observation.pods ?? []).map(async ({ name: pod }) =>
+      readEtcdLogWarnings(pod, await tryReadLog(context, pod, ETCD_CONTAINER, ETCD_LOG_LINES)),
+    ),
   );
   return {
     ...observation,
     complaints: logs.flat(),
-    storageClasses: classes.kind === 'done' ? classes.value.map(readClass) : undefined,
-    closingPolicies:
-      policies.kind === 'done' ? policies.value.filter(isDenyAll).map(({ metadata }) => metadata.name) : [],
+    storageClasses: classes?.map(readClass),
+    closingPolicies: policies.filter(isDenyAll).map(({ metadata }) => metadata.name),
   };
 }
 

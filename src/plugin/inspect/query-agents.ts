@@ -8,7 +8,7 @@ import { PORTS } from '../../resources/ports.ts';
 import { isPlain } from '../../resources/tls-mode.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import { TLS_FILES } from '../../runtime/tls-material.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { kubectlMissingError, runKubectl } from '../kubectl.ts';
 import type { InspectedPod } from './observed-cluster-state.ts';
 
@@ -20,14 +20,13 @@ const PROBE_LIMITS = { timeoutMs: 4_000, bodyBytesMax: 16 * 1024 };
  * serving. RBAC, a NetworkPolicy or a lost node may prevent a response.
  */
 export async function probeMembers(
-  access: Access,
+  context: CommandContext,
   pods: readonly InspectedPod[],
-  signal: AbortSignal,
 ): Promise<Readonly<Record<string, boolean>>> {
   const probes = pods
     .filter(({ podIP, isNodeLost }) => podIP !== undefined && !isNodeLost)
     .map(async (pod) => {
-      const response = await getFromAgent(access, pod, '/readyz', PROBE_LIMITS, signal);
+      const response = await getFromAgent(context, pod, '/readyz', PROBE_LIMITS);
       // The API server reports its own errors as JSON, and an agent responds in plain text.
       const isFromAgent =
         response.kind !== 'unknown' && [200, 503].includes(response.status) && !response.body.startsWith('{');
@@ -38,11 +37,10 @@ export async function probeMembers(
 
 /** Requests an endpoint of an agent through the API server's Pod proxy. */
 function getFromAgent(
-  { transport, namespace }: Access,
+  { transport, namespace, signal }: CommandContext,
   { name }: InspectedPod,
   endpoint: string,
   limits: Pick<ApiRequest, 'timeoutMs' | 'bodyBytesMax'>,
-  signal: AbortSignal,
 ): Promise<ApiResponse> {
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${name}:${PORTS.agent}/proxy${endpoint}`;
   return transport.exchange({ method: 'GET', path, ...limits }, signal);
@@ -80,25 +78,20 @@ require(tls ? 'https' : 'http')
  * Uses the API server's Pod proxy if possible. That proxy cannot present a client certificate, and a NetworkPolicy can
  * block it. The request is then sent from the agent's container.
  */
-export async function readAgentStatus(
-  access: Access,
-  pod: InspectedPod,
-  signal: AbortSignal,
-): Promise<AgentAnswer> {
+export async function readAgentStatus(context: CommandContext, pod: InspectedPod): Promise<AgentAnswer> {
   const limits = { timeoutMs: STATUS_MS_MAX, bodyBytesMax: BODY_BYTES_MAX };
-  const response = isPlain(pod.tls) ? await getFromAgent(access, pod, '/status', limits, signal) : undefined;
+  const response = isPlain(pod.tls) ? await getFromAgent(context, pod, '/status', limits) : undefined;
   const status = response?.kind === 'answered' ? statusIn(response.body) : undefined;
-  return status === undefined ? readInContainer(access, pod, signal) : { status };
+  return status === undefined ? readInContainer(context, pod) : { status };
 }
 
 async function readInContainer(
-  access: Access,
+  context: CommandContext,
   { name, podIP = '' }: InspectedPod,
-  signal: AbortSignal,
 ): Promise<AgentAnswer> {
   const program = [IMAGE_NODE, '--v8-pool-size=1', '--eval', REQUEST_STATUS, podIP];
   const args = ['exec', name, `--container=${AGENT_CONTAINER}`, '--', ...program];
-  const result = await runKubectl(access, args, EXEC_MS_MAX, signal);
+  const result = await runKubectl(context, args, EXEC_MS_MAX);
   if (result.kind === 'not-started') {
     return { why: kubectlMissingError().message, isDenied: true };
   }

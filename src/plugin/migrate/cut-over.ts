@@ -11,10 +11,9 @@ import { podOfPeerUrl } from '../../model/migration/source-members.ts';
 import { STATEFUL_SET } from '../../resources/kubernetes-resource-kinds.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
-import type { CheckedApi } from '../checked-api.ts';
+import type { CheckedApi, CommandContext } from '../checked-api.ts';
 import { checkedApi } from '../checked-api.ts';
 import { confirm } from '../commands/run-with-kubernetes-connection.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import { followObject } from '../operations/follow-progress.ts';
 import { CtlError } from '../plugin-error.ts';
 import type { OldNames } from './redirect-old-names.ts';
@@ -29,16 +28,15 @@ const NAME_PUBLISHED_MS = 35_000;
 const STEP_MS_MAX = 30 * 60_000;
 
 export async function cutOver(
-  access: Access,
+  context: CommandContext,
   cluster: EtcdCluster,
   status: MigrationStatus,
   options: CutoverOptions,
-  signal: AbortSignal,
 ): Promise<MigrationStatus> {
   const { name } = cluster.metadata;
-  const api = checkedApi(access, signal);
+  const api = checkedApi(context);
   const released = new Set(cluster.spec.migration?.releasedMembers);
-  checkOldNames(access.namespace, status, options);
+  checkOldNames(context.namespace, status, options);
   if (!isCommitted(status)) {
     if (status.state !== 'Paused') {
       throw new CtlError(
@@ -47,15 +45,12 @@ export async function cutOver(
       );
     }
     if (!options.isConfirmed) {
-      await confirm('This stops the source permanently, and cannot be aborted.', name, signal);
+      await confirm('This stops the source permanently, and cannot be aborted.', name, context.signal);
     }
     await setAction(api, cluster, 'CutOver', released);
   }
-  const retiring = await follow(
-    access,
-    name,
-    ({ state }) => ['Retiring', 'Completed', 'Aborted'].includes(state),
-    signal,
+  const retiring = await follow(context, name, ({ state }) =>
+    ['Retiring', 'Completed', 'Aborted'].includes(state),
   );
   if (retiring.state === 'Aborted') {
     return retiring;
@@ -71,39 +66,36 @@ export async function cutOver(
       process.stderr.write(
         'Waiting for clients to resolve the redirected Pod names before the last member of the source stops.\n',
       );
-      await pause(NAME_PUBLISHED_MS, signal);
+      await pause(NAME_PUBLISHED_MS, context.signal);
     }
     const ready = await follow(
-      access,
+      context,
       name,
       ({ state, memberToStop }) => state === 'Completed' || memberToStop !== undefined,
-      signal,
     );
     const member = ready.sourceMembers?.find((each) => each.name === ready.memberToStop);
     if (member !== undefined) {
-      await stopMember(api, member, access.namespace);
+      await stopMember(api, member, context.namespace);
       await setAction(api, cluster, 'CutOver', released.add(member.name));
     }
     current = await follow(
-      access,
+      context,
       name,
       (next) =>
         next.state === 'Completed' ||
         next.sourceMembers?.some(({ peerURL, removed }) => removed && peerURL === member?.peerURL) === true,
-      signal,
     );
   }
 }
 
 export async function abortMigration(
-  access: Access,
+  context: CommandContext,
   cluster: EtcdCluster,
   status: MigrationStatus,
-  signal: AbortSignal,
 ): Promise<MigrationStatus> {
   const { name, deletionTimestamp } = cluster.metadata;
   const isTooLate = (now: MigrationStatus): boolean => isCommitted(now) && now.reason !== 'SourceDataLost';
-  const api = checkedApi(access, signal);
+  const api = checkedApi(context);
   const released = new Set(cluster.spec.migration?.releasedMembers);
   if (deletionTimestamp !== undefined) {
     await returnServices(api, cluster);
@@ -116,7 +108,7 @@ export async function abortMigration(
   if (!isTooLate(status)) {
     await setAction(api, cluster, 'Abort', released);
   }
-  const end = await follow(access, name, (next) => next.state === 'Aborted' || isTooLate(next), signal);
+  const end = await follow(context, name, (next) => next.state === 'Aborted' || isTooLate(next));
   if (end.state !== 'Aborted') {
     throw new CtlError('REQUEST_REFUSED', `the migration is in the state ${end.state}. ${end.wayBack}`);
   }
@@ -153,10 +145,9 @@ async function stopMember(api: CheckedApi, member: SourceMemberStatus, own: stri
 
 /** Shows the progress until `isDone` accepts the status. */
 async function follow(
-  access: Access,
+  context: CommandContext,
   name: string,
   isDone: (status: MigrationStatus) => boolean,
-  signal: AbortSignal,
 ): Promise<MigrationStatus> {
   const line = createProgressLine(process.stderr);
   const endMs = performance.now() + STEP_MS_MAX;
@@ -167,8 +158,8 @@ async function follow(
     return status?.migration;
   };
   try {
-    for (; ; await pause(POLL_MS, signal)) {
-      const status = await followObject(access, { type: ETCD_CLUSTER, name, read }, signal);
+    for (; ; await pause(POLL_MS, context.signal)) {
+      const status = await followObject(context, { type: ETCD_CLUSTER, name, read });
       if (status !== undefined && isDone(status)) {
         return status;
       }

@@ -15,8 +15,8 @@ import { DEPLOYMENT, SERVICE, STATEFUL_SET } from '../../resources/kubernetes-re
 import { objectNamesOf } from '../../resources/object-names.ts';
 import type { SourceConnection } from '../../resources/source-check-pod.ts';
 import { showProgressIfSlow } from '../../runtime/terminal/slow-progress.ts';
-import { type CheckedApi, checkedApi, listAll } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { type CheckedApi, checkedApi, tryList } from '../checked-api.ts';
 import { findOperators, OPERATOR_SELECTOR } from '../inspect/find-operators.ts';
 import { CtlError } from '../plugin-error.ts';
 import { clusterSpecFor, type ManifestInput, migrationManifest } from './migration-manifest.ts';
@@ -44,19 +44,18 @@ export type MigrationPlan = {
 };
 
 export async function planMigrationOf(
-  access: Access,
+  context: CommandContext,
   name: string,
   options: PlanOptions,
   prefixes: CommandPrefixes,
-  signal: AbortSignal,
 ): Promise<MigrationPlan> {
-  const { namespace } = access;
-  const api = checkedApi(access, signal);
+  const { namespace } = context;
+  const api = checkedApi(context);
   await checkNameIsFree(api, namespace, name);
   const { pods, workload, services, client } = await findSource(api, namespace, options.from);
   const recognized = pods[0] && recognizeSource({ pod: pods[0], workload }, prefixes.kubectl);
   const connection = connectionOf(options, recognized);
-  const image = options.image ?? (await findOperatorImage(access, signal));
+  const image = options.image ?? (await findOperatorImage(context));
   const request = {
     name,
     image,
@@ -65,7 +64,7 @@ export async function planMigrationOf(
     container: recognized?.container ?? '',
   };
   const probed = await showProgressIfSlow('Checking the source from a temporary Pod', () =>
-    probeSource(access, request, signal),
+    probeSource(context, request),
   );
   const { report } = probed;
   const flagOf = recognized?.flagOf ?? (() => undefined);
@@ -81,7 +80,7 @@ export async function planMigrationOf(
     backupName: options.backup,
   };
   const spec = report.kind === 'surveyed' ? clusterSpecFor(input, report) : {};
-  const secrets = spec.security && (await checkSecretsAccess(access, prefixes.kubectl, signal));
+  const secrets = spec.security && (await checkSecretsAccess(context, prefixes.kubectl));
   const checks = [
     ...sourceChecks(input, spec, recognized),
     probed.reachesPods,
@@ -235,12 +234,9 @@ function connectionOf(options: PlanOptions, source: RecognizedSource | undefined
   };
 }
 
-async function findOperatorImage({ api }: Access, signal: AbortSignal): Promise<string> {
-  const listed = await listAll(api, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR }, signal);
-  const image =
-    listed.kind === 'done'
-      ? Object(listed.value[0]?.['spec']).template?.spec?.containers?.[0]?.image
-      : undefined;
+async function findOperatorImage(context: CommandContext): Promise<string> {
+  const listed = await tryList(context, DEPLOYMENT, { labelSelector: OPERATOR_SELECTOR });
+  const image = Object(listed?.[0]?.['spec']).template?.spec?.containers?.[0]?.image;
   if (typeof image !== 'string') {
     throw new CtlError(
       'SOURCE_UNCHECKED',
@@ -287,9 +283,8 @@ const SECRET_VERBS = ['get', 'create', 'update'];
  * grants the access if the operator is known to lack it.
  */
 async function checkSecretsAccess(
-  { api, transport, namespace }: Pick<Access, 'api' | 'transport' | 'namespace'>,
+  { api, transport, namespace, signal }: CommandContext,
   kubectl: string,
-  signal: AbortSignal,
 ): Promise<{ readonly check: PlanCheck; readonly steps: readonly PlanStep[] }> {
   const result = (verdict: PlanCheck['verdict'], message: string, steps: readonly PlanStep[] = []) => ({
     check: { about: 'Secrets', verdict, message },

@@ -3,7 +3,6 @@
 import { randomBytes } from 'node:crypto';
 import * as v from 'valibot';
 import { EVENT } from '../../adapters/controller-runtime/events/build-event-object.ts';
-import { readPodLog } from '../../adapters/kube/pod-log.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import { jobPodLabelsOf } from '../../resources/labels.ts';
@@ -17,8 +16,8 @@ import {
 import { pause } from '../../runtime/abort-signals.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
-import { checkedApi } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { checkedApi, tryReadLog } from '../checked-api.ts';
 import { runKubectl } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
 
@@ -45,43 +44,22 @@ const POLL_MS = 500;
 const LOG_LINES = 500;
 const EXEC_MS = 20_000;
 
-export async function probeSource(
-  access: Access,
-  request: ProbeRequest,
-  signal: AbortSignal,
-): Promise<ProbedSource> {
-  const { namespace } = access;
+export async function probeSource(context: CommandContext, request: ProbeRequest): Promise<ProbedSource> {
+  const { namespace } = context;
   const name = nameEndingWith(request.name, `-check-${randomBytes(3).toString('hex')}`);
   const metadata = { name, namespace, labels: jobPodLabelsOf(request.name, name, SOURCE_CHECK_TASK) };
-  const pod = await checkedApi(access, signal).create(
+  const pod = await checkedApi(context).create(
     POD,
     sourceCheckPod(metadata, request.image, request.connection),
   );
-  const readLog = async (): Promise<readonly Readonly<Record<string, unknown>>[]> => {
-    const log = await readPodLog(
-      access.transport,
-      { namespace, pod: name, container: SOURCE_CHECK_TASK, lines: LOG_LINES },
-      signal,
-    );
-    return log.kind === 'done' ? log.value.split('\n').map((line) => Object(parseJson(line))) : [];
-  };
+
   try {
-    const { result, address } = await awaitResult(access, name, readLog, signal);
-    const countConnections = async (): Promise<number> =>
-      (await readLog()).filter((line) => 'connectionFrom' in line).length;
-    return {
-      ...result,
-      reachesPods: await checkReverse(
-        access,
-        request,
-        `http://${urlHostOf(address)}:${PORTS.peer}`,
-        countConnections,
-        signal,
-      ),
-    };
+    const { result, address } = await awaitResult(context, name);
+    const url = `http://${urlHostOf(address)}:${PORTS.peer}`;
+    return { ...result, reachesPods: await checkReverse(context, request, name, url) };
   } finally {
     // The Pod is also deleted after Ctrl-C.
-    await access.api.remove(
+    await context.api.remove(
       POD,
       { namespace, name },
       { uid: pod.metadata.uid },
@@ -90,17 +68,12 @@ export async function probeSource(
   }
 }
 
-async function awaitResult(
-  access: Access,
-  name: string,
-  readLog: () => Promise<readonly Readonly<Record<string, unknown>>[]>,
-  signal: AbortSignal,
-) {
-  const { namespace } = access;
-  const api = checkedApi(access, signal);
+async function awaitResult(context: CommandContext, name: string) {
+  const { namespace, signal } = context;
+  const api = checkedApi(context);
   for (const endMs = performance.now() + RESULT_MS_MAX; ; await pause(POLL_MS, signal)) {
     const { phase, podIP } = Object((await api.find(POD, { namespace, name }))?.['status']);
-    const lines = await readLog();
+    const lines = await readLog(context, name);
     const result = v.safeParse(sourceCheckResultSchema, lines.find((line) => 'result' in line)?.['result']);
     if (result.success && typeof podIP === 'string') {
       return { result: result.output, address: podIP };
@@ -128,11 +101,10 @@ async function awaitResult(
 
 /** Any connection proves the route, so the etcdctl of each source Pod dials the temporary Pod. Its error is expected. */
 async function checkReverse(
-  access: Access,
+  context: CommandContext,
   { sourcePods, container }: ProbeRequest,
+  name: string,
   url: string,
-  countConnections: () => Promise<number>,
-  signal: AbortSignal,
 ): Promise<PlanCheck> {
   const about = 'route to Pods';
   const later = 'The migration tests this route with the first learner, before any new member votes.';
@@ -143,6 +115,8 @@ async function checkReverse(
       message: `The members of the source must resolve the DNS names of Pods, and reach them on port ${PORTS.peer}. ${later}`,
     };
   }
+  const countConnections = async (): Promise<number> =>
+    (await readLog(context, name)).filter((line) => 'connectionFrom' in line).length;
   const etcdctl = [
     'etcdctl',
     `--endpoints=${url}`,
@@ -153,7 +127,7 @@ async function checkReverse(
   ];
   for (const pod of sourcePods) {
     const before = await countConnections();
-    const run = await runKubectl(access, ['exec', pod, '-c', container, '--', ...etcdctl], EXEC_MS, signal);
+    const run = await runKubectl(context, ['exec', pod, '-c', container, '--', ...etcdctl], EXEC_MS);
     if ((await countConnections()) === before) {
       const output = run.kind === 'exited' ? (run.output.trim().split('\n')[0] ?? '') : run.kind;
       return run.kind === 'exited' && /deadline exceeded|refused|unreachable|no route/i.test(run.output)
@@ -170,4 +144,12 @@ async function checkReverse(
     verdict: 'passed',
     message: `Every Pod of the source can connect to a new Pod on port ${PORTS.peer}.`,
   };
+}
+
+async function readLog(
+  context: CommandContext,
+  pod: string,
+): Promise<readonly Readonly<Record<string, unknown>>[]> {
+  const log = await tryReadLog(context, pod, SOURCE_CHECK_TASK, LOG_LINES);
+  return log.split('\n').map((line) => Object(parseJson(line)));
 }

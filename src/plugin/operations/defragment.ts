@@ -62,7 +62,7 @@ export async function defragment(
         break;
       case 'hand-over':
         onProgress(`Transferring leadership from ${step.leader.name}`);
-        await etcdctl.capture(['move-leader', step.target], signal, step.leader.clientUrls);
+        await etcdctl.capture(['move-leader', step.target], step.leader.clientUrls);
         led.add(step.leader.id);
         break;
       case 'restart':
@@ -70,7 +70,7 @@ export async function defragment(
         const { id, name, clientUrls } = step.member;
         onProgress(`Defragmenting ${name}`);
         const timeout = `--command-timeout=${DEFRAG_BLOCKED_SECONDS_MAX}s`;
-        await etcdctl.capture(['defrag', timeout], signal, clientUrls);
+        await etcdctl.capture(['defrag', timeout], clientUrls);
         before.set(id, voters.find(({ member }) => member.id === id) ?? withoutStatus(step.member));
         waitingSinceMs = performance.now();
       }
@@ -96,7 +96,7 @@ export async function queryVoterStatuses(
     rows.map(({ clientURL = '' }) =>
       clientURL === ''
         ? ''
-        : etcdctl.capture(['endpoint', 'status', '-w', 'json'], signal, [clientURL]).catch(() => ''),
+        : etcdctl.capture(['endpoint', 'status', '-w', 'json'], [clientURL]).catch(() => ''),
     ),
   );
   signal.throwIfAborted();

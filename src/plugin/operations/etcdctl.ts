@@ -10,47 +10,46 @@ import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import { POD_SECURITY } from '../../resources/pod-security.ts';
 import { mountedSecretOf } from '../../resources/tls-mode.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { requirePermission } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
 import { kubectlFlags, kubectlMissingError, POD_EXEC, runKubectl } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
 
 export type Etcdctl = {
   /** Runs etcdctl on this terminal and returns its exit code. `input` selects its stdin. */
-  run(args: readonly string[], input: 'inherit' | 'ignore', signal: AbortSignal): Promise<number>;
+  run(args: readonly string[], input: 'inherit' | 'ignore'): Promise<number>;
   /**
    * Runs etcdctl and returns its output. `endpoints` defaults to all serving members.
    *
    * @throws CtlError if etcdctl fails
    */
-  capture(args: readonly string[], signal: AbortSignal, endpoints?: readonly string[]): Promise<string>;
+  capture(args: readonly string[], endpoints?: readonly string[]): Promise<string>;
 };
 
 /** Longer than the defragmentation of the largest database. */
 const COMMAND_MS_MAX = 15 * 60_000;
 
 /** @throws CtlError if no member is running, or the user lacks the permission to run etcdctl */
-export async function openEtcdctl(
-  access: Access,
-  inspected: InspectedCluster,
-  signal: AbortSignal,
-): Promise<Etcdctl> {
+export async function openEtcdctl(context: CommandContext, inspected: InspectedCluster): Promise<Etcdctl> {
   const pod = choosePod(inspected);
-  await requirePermission(access, 'create', requiresAuthentication(inspected) ? POD : POD_EXEC, signal);
+  await requirePermission(context, 'create', requiresAuthentication(inspected) ? POD : POD_EXEC);
   const all = servingUrls(inspected);
   return {
-    run: async (args, input, callSignal) => {
-      const command = [...kubectlFlags(access), ...etcdctlArguments(inspected, pod, all, args)];
-      const child = spawn('kubectl', command, { stdio: [input, 'inherit', 'inherit'], signal: callSignal });
+    run: async (args, input) => {
+      const command = [...kubectlFlags(context), ...etcdctlArguments(inspected, pod, all, args)];
+      const child = spawn('kubectl', command, {
+        stdio: [input, 'inherit', 'inherit'],
+        signal: context.signal,
+      });
       const [code] = await once(child, 'exit').catch((error: unknown) => {
-        throw callSignal.aborted ? error : kubectlMissingError();
+        throw context.signal.aborted ? error : kubectlMissingError();
       });
       return typeof code === 'number' ? code : 1;
     },
-    capture: async (args, callSignal, endpoints = all) => {
+    capture: async (args, endpoints = all) => {
       const command = etcdctlArguments(inspected, pod, endpoints, args);
-      const result = await runKubectl(access, command, COMMAND_MS_MAX, callSignal);
+      const result = await runKubectl(context, command, COMMAND_MS_MAX);
       if (result.kind === 'not-started') {
         throw kubectlMissingError();
       }

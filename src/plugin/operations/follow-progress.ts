@@ -7,8 +7,8 @@ import { type CachedRestore, isFinished, readRestore } from '../../resources/rea
 import { pause } from '../../runtime/abort-signals.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { explainFailure } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import { CtlError } from '../plugin-error.ts';
 
 /** Backups and restores update their status a few times a minute. */
@@ -32,13 +32,13 @@ type Followed<T> = {
  * @throws CtlError if the object does not exist, or the API server does not respond for a minute
  */
 export async function followObject<T>(
-  access: Access,
+  context: CommandContext,
   { type, name, read, isDone = () => true, awaitsCreation }: Followed<T>,
-  signal: AbortSignal,
 ): Promise<T> {
+  const { signal } = context;
   let respondedMs = performance.now();
   for (;;) {
-    const found = await access.api.read(type, { namespace: access.namespace, name }, signal);
+    const found = await context.api.read(type, { namespace: context.namespace, name }, signal);
     signal.throwIfAborted();
     if (found.kind === 'done') {
       const value = read(found.value);
@@ -49,7 +49,7 @@ export async function followObject<T>(
     } else if (found.kind === 'not-found' && awaitsCreation?.() === true) {
       respondedMs = performance.now();
     } else if (found.kind !== 'unknown' || performance.now() - respondedMs > OUTAGE_MS_MAX) {
-      throw await explainFailure(access, { verb: 'get', type }, found, signal);
+      throw await explainFailure(context, { verb: 'get', type }, found);
     }
     await pause(POLL_MS, signal);
   }
@@ -64,9 +64,8 @@ const JOINING_MS_MAX = 20_000;
  * Shows the progress of an EtcdRestore until clients can use the cluster, or the restore fails. Returns the exit code.
  */
 export async function followRestore(
-  access: Access,
+  context: CommandContext,
   name: string,
-  signal: AbortSignal,
   out: NodeJS.WritableStream = process.stdout,
 ): Promise<number> {
   const line = createProgressLine(process.stderr);
@@ -95,7 +94,7 @@ export async function followRestore(
     );
   };
   const followed = { type: ETCD_RESTORE, name, read: readRestore, isDone, awaitsCreation: awaitsStart };
-  const { status } = await followObject(access, followed, signal).finally(() => line.end());
+  const { status } = await followObject(context, followed).finally(() => line.end());
   out.write(
     `${status.phase === 'Joining' ? 'Serving' : status.phase}: ${status.conditions?.[0]?.message ?? ''}\n`,
   );

@@ -33,8 +33,8 @@ import { pickOf } from '../../resources/restore/restore-job-config.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { checkedApi } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
 import { catalogText } from '../output/format-backup-list.ts';
 import { CtlError } from '../plugin-error.ts';
@@ -56,13 +56,12 @@ export type FromStoreOptions = StoreAccessOptions & {
 type Found = NonNullable<Awaited<ReturnType<typeof inspectBackup>>>;
 
 export async function planRestoreFromStore(
-  access: Access,
+  context: CommandContext,
   name: string,
   options: FromStoreOptions,
-  signal: AbortSignal,
 ): Promise<RestorePlan> {
-  const { namespace } = access;
-  const { source, settings, key, secret } = await resolveStoreAccess(access, name, options, signal);
+  const { namespace, signal } = context;
+  const { source, settings, key, secret } = await resolveStoreAccess(context, name, options);
   const store = await openStore(settings);
   await using _closing = { [Symbol.asyncDispose]: () => store.close() };
   const path =
@@ -219,10 +218,9 @@ type StoreAccessOptions = {
  * created before the restore. It has the credentials and the key that no existing Secret has.
  */
 export async function resolveStoreAccess(
-  access: Access,
+  context: CommandContext,
   cluster: string,
   options: StoreAccessOptions,
-  signal: AbortSignal,
 ) {
   const { env } = process;
   const bucket = parseStoreUrl(options.from, env);
@@ -233,7 +231,7 @@ export async function resolveStoreAccess(
     );
   }
   const usesEnvironment = (options.credentialsSecret ?? options.serviceAccount) === undefined;
-  const { ca, caSecret } = await findCa(access, bucket, options.credentialsSecret, signal);
+  const { ca, caSecret } = await findCa(context, bucket, options.credentialsSecret);
   const given = withoutEmpty({
     ...(usesEnvironment && (await credentialsOf(bucket))),
     'ca.crt': ca,
@@ -246,7 +244,7 @@ export async function resolveStoreAccess(
   const store = storeOf(bucket, usesEnvironment ? own : options.credentialsSecret, caSecret ?? (ca && own));
   const encryption = keySecret === undefined ? undefined : { keySecret: { name: keySecret } };
   const existing = secretSourcesOf(store, encryption).filter(({ secret }) => secret !== own);
-  const values: Secrets = { ...given, ...(await readValues(access, existing, signal)) };
+  const values: Secrets = { ...given, ...(await readValues(context, existing)) };
   return {
     source: { ...store, ...(encryption && { encryption }) },
     // With a ServiceAccount, this machine uses its own credentials.
@@ -258,7 +256,7 @@ export async function resolveStoreAccess(
     secret:
       Object.keys(given).length === 0
         ? undefined
-        : opaqueSecret({ name: own, namespace: access.namespace, labels: {} }, given),
+        : opaqueSecret({ name: own, namespace: context.namespace, labels: {} }, given),
   };
 }
 
@@ -266,10 +264,9 @@ type Bucket = Exclude<StoreSettings, { readonly kind: 'folder' }>;
 
 /** Returns the CA of a private S3 endpoint, or the name of the existing Secret that has it. */
 async function findCa(
-  access: Access,
+  context: CommandContext,
   { kind, endpoint }: Bucket,
   secret: string | undefined,
-  signal: AbortSignal,
 ): Promise<{ readonly ca?: string | undefined; readonly caSecret?: string }> {
   if (kind !== 's3' || !endpoint?.startsWith('https:')) {
     return {};
@@ -277,7 +274,7 @@ async function findCa(
   if (secret === undefined) {
     return { ca: await readText(process.env['AWS_CA_BUNDLE']) };
   }
-  return (await findSecret(access, secret, signal))?.has('ca.crt') ? { caSecret: secret } : {};
+  return (await findSecret(context, secret))?.has('ca.crt') ? { caSecret: secret } : {};
 }
 
 async function credentialsOf(bucket: Bucket): Promise<Secrets> {
@@ -330,14 +327,10 @@ function storeOf(bucket: Bucket, credentials: string | undefined, caSecret: stri
   }
 }
 
-async function readValues(
-  access: Access,
-  sources: readonly SecretSource[],
-  signal: AbortSignal,
-): Promise<Secrets> {
+async function readValues(context: CommandContext, sources: readonly SecretSource[]): Promise<Secrets> {
   const values: Record<string, string> = {};
   for (const [name, group] of Map.groupBy(sources, ({ secret }) => secret)) {
-    const secret = await findSecret(access, name, signal);
+    const secret = await findSecret(context, name);
     for (const { file, keys } of group) {
       Object.assign(
         values,
@@ -350,8 +343,8 @@ async function readValues(
   return values;
 }
 
-async function findSecret(access: Access, name: string, signal: AbortSignal) {
-  const secret = await checkedApi(access, signal).find(SECRET, { namespace: access.namespace, name });
+async function findSecret(context: CommandContext, name: string) {
+  const secret = await checkedApi(context).find(SECRET, { namespace: context.namespace, name });
   return secret && dataIn(secret);
 }
 

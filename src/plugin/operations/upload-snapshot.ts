@@ -17,8 +17,8 @@ import { restoreJobNameOf } from '../../resources/restore/restore-job.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { createProgressLine } from '../../runtime/terminal/progress-line.ts';
-import { listAll } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { tryList } from '../checked-api.ts';
 import { kubectlFlags, kubectlMissingError } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
 import { followObject } from './follow-progress.ts';
@@ -48,34 +48,29 @@ export async function identifyFile(path: string, signal: AbortSignal): Promise<R
  * Uploads the file to each Pod of the restore's Job, because an evicted Pod loses the file. Resolves once the restore no
  * longer needs the file.
  */
-export async function uploadSnapshot(
-  access: Access,
-  name: string,
-  path: string,
-  signal: AbortSignal,
-): Promise<void> {
+export async function uploadSnapshot(context: CommandContext, name: string, path: string): Promise<void> {
   const line = createProgressLine(process.stderr);
   const uploaded = new Set<string>();
   const failures: string[] = [];
   try {
     while (failures.length < ATTEMPTS_MAX) {
-      const restore = await followObject(access, { type: ETCD_RESTORE, name, read: readRestore }, signal);
+      const restore = await followObject(context, { type: ETCD_RESTORE, name, read: readRestore });
       if (isFinished(restore) || restore.status.state === 'Joining') {
         return;
       }
-      const pod = await findRunningPod(access, name, signal);
+      const pod = await findRunningPod(context, name);
       if (pod === undefined || uploaded.has(pod)) {
         const { phase = 'Pending', conditions: [ready] = [] } = restore.status;
         line.show(`${phase}: ${ready?.message ?? 'waiting for the operator'}`);
       } else {
-        const failure = await send(access, pod, path, line.show, signal);
+        const failure = await send(context, pod, path, line.show);
         if (failure === undefined) {
           uploaded.add(pod);
         } else {
           failures.push(failure);
         }
       }
-      await pause(POLL_MS, signal);
+      await pause(POLL_MS, context.signal);
     }
   } finally {
     line.end();
@@ -86,14 +81,9 @@ export async function uploadSnapshot(
   );
 }
 
-async function findRunningPod(
-  access: Access,
-  restore: string,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const scope = { namespace: access.namespace, labelSelector: `job-name=${restoreJobNameOf(restore)}` };
-  const listed = await listAll(access.api, POD, scope, signal);
-  const pods = listed.kind === 'done' ? listed.value : [];
+async function findRunningPod(context: CommandContext, restore: string): Promise<string | undefined> {
+  const scope = { namespace: context.namespace, labelSelector: `job-name=${restoreJobNameOf(restore)}` };
+  const pods = (await tryList(context, POD, scope)) ?? [];
   return pods.find(
     (pod) => Object(pod['status'])['phase'] === 'Running' && pod.metadata.deletionTimestamp === undefined,
   )?.metadata.name;
@@ -101,16 +91,15 @@ async function findRunningPod(
 
 /** Returns why the upload failed, or undefined if the Pod has verified the file. */
 async function send(
-  access: Access,
+  context: CommandContext,
   pod: string,
   path: string,
   show: (text: string) => void,
-  signal: AbortSignal,
 ): Promise<string | undefined> {
   const { size } = await stat(path);
   const program = [IMAGE_NODE, ...JOB_NODE_FLAGS, BACKUP_PROGRAM, 'receive'];
-  const args = [...kubectlFlags(access), 'exec', '-i', pod, '-c', 'restore', '--', ...program];
-  const child = spawn('kubectl', args, { signal });
+  const args = [...kubectlFlags(context), 'exec', '-i', pod, '-c', 'restore', '--', ...program];
+  const child = spawn('kubectl', args, { signal: context.signal });
   async function* withProgress(): AsyncGenerator<Buffer> {
     let sent = 0;
     for await (const chunk of createReadStream(path) as AsyncIterable<Buffer>) {
@@ -123,7 +112,7 @@ async function send(
   }
   const [[code], ...output] = await Promise.all([
     once(child, 'close').catch((error: unknown) => {
-      throw signal.aborted ? error : kubectlMissingError();
+      throw context.signal.aborted ? error : kubectlMissingError();
     }),
     text(child.stdout),
     text(child.stderr),

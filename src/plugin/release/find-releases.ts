@@ -2,7 +2,6 @@
 
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import { readPodLog } from '../../adapters/kube/pod-log.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
 import { readChartAnnotation } from '../../resources/chart-annotation.ts';
 import { shortened } from '../../resources/diagnosis/sentences.ts';
@@ -12,8 +11,8 @@ import { objectNamesOf } from '../../resources/object-names.ts';
 import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
 import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
-import { checkedApi, listAll } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { checkedApi, tryList, tryReadLog } from '../checked-api.ts';
 import { clusterNotFoundError, findClusters } from '../inspect/find-clusters.ts';
 import type { InspectedCluster, ReleaseJob } from '../inspect/observed-cluster-state.ts';
 import { readPods } from '../inspect/parse-cluster-and-pods.ts';
@@ -33,32 +32,30 @@ type Found = {
 
 /** @throws CtlError if EtcdClusters cannot be listed and there is no release */
 export async function findClustersAndReleases(
-  access: Access,
+  context: CommandContext,
   { namespace, name }: Selection,
-  signal: AbortSignal,
 ): Promise<Found> {
-  const [listed, managed] = await Promise.all([
-    listAll(access.api, STATEFUL_SET, { namespace, labelSelector: CLUSTER_LABEL }, signal),
-    findClusters(access, namespace, signal).catch(keepIfCrdMayBeMissing),
+  const [listed = [], managed] = await Promise.all([
+    tryList(context, STATEFUL_SET, { namespace, labelSelector: CLUSTER_LABEL }),
+    findClusters(context, namespace).catch(keepIfCrdMayBeMissing),
   ]);
-  const sets =
-    listed.kind === 'done' ? listed.value.filter((set) => readChartAnnotation(set) !== undefined) : [];
+  const sets = listed.filter((set) => readChartAnnotation(set) !== undefined);
   const all = managed instanceof CtlError ? [] : managed;
   const isSelected = ({ metadata }: { readonly metadata: { readonly name: string } }): boolean =>
     name === undefined || metadata.name === name;
   const clusters = all.filter(({ cluster }) => isSelected(cluster));
   // One release at a time, because each member can need a kubectl process.
   for (const set of sets.filter(isSelected)) {
-    const { namespace: own = access.namespace, name: setName } = set.metadata;
-    clusters.push(await inspectRelease({ ...access, namespace: own }, setName, set, signal));
+    const { namespace: own = context.namespace, name: setName } = set.metadata;
+    clusters.push(await inspectRelease({ ...context, namespace: own }, setName, set));
   }
   // During the first installation, the hook Job runs before the StatefulSet exists.
   if (
     name !== undefined &&
     clusters.length === 0 &&
-    (await readReleaseJobs(access, name, undefined, signal)).length > 0
+    (await readReleaseJobs(context, name, undefined)).length > 0
   ) {
-    clusters.push(await inspectRelease(access, name, undefined, signal));
+    clusters.push(await inspectRelease(context, name, undefined));
   }
   if (managed instanceof CtlError && sets.length + clusters.length === 0) {
     throw managed;
@@ -70,19 +67,11 @@ export async function findClustersAndReleases(
 }
 
 /** @throws CtlError if the current namespace has neither an EtcdCluster nor a release with this name */
-export async function findClusterOrRelease(
-  access: Access,
-  name: string,
-  signal: AbortSignal,
-): Promise<InspectedCluster> {
-  const { clusters, names } = await findClustersAndReleases(
-    access,
-    { namespace: access.namespace, name },
-    signal,
-  );
+export async function findClusterOrRelease(context: CommandContext, name: string): Promise<InspectedCluster> {
+  const { clusters, names } = await findClustersAndReleases(context, { namespace: context.namespace, name });
   const [found] = clusters;
   if (found === undefined) {
-    throw clusterNotFoundError(access, name, names);
+    throw clusterNotFoundError(context, name, names);
   }
   return found;
 }
@@ -96,22 +85,21 @@ function keepIfCrdMayBeMissing(error: unknown): CtlError {
 }
 
 async function inspectRelease(
-  access: Access,
+  context: CommandContext,
   name: string,
   set: LiveObject | undefined,
-  signal: AbortSignal,
 ): Promise<InspectedCluster> {
-  const { namespace } = access;
-  const api = checkedApi(access, signal);
+  const { namespace } = context;
+  const api = checkedApi(context);
   const [livePods, liveRecord, jobs] = await Promise.all([
     api.list(POD, { namespace, labelSelector: `${CLUSTER_LABEL}=${name}` }),
     api.find(CONFIG_MAP, { namespace, name: objectNamesOf(name).formation }),
-    readReleaseJobs(access, name, readChartAnnotation(set)?.setupJob, signal),
+    readReleaseJobs(context, name, readChartAnnotation(set)?.setupJob),
   ]);
   const pods = await Promise.all(
     readPods(name, livePods).map(async (pod) => {
       const isReachable = pod.podIP !== undefined && !pod.isNodeLost;
-      return { ...pod, answer: isReachable ? await readAgentStatus(access, pod, signal) : undefined };
+      return { ...pod, answer: isReachable ? await readAgentStatus(context, pod) : undefined };
     }),
   );
   return summarizeRelease({
@@ -153,29 +141,28 @@ type Pod = v.InferOutput<typeof podSchema>;
  * `setupJob` is known, other setup Jobs are left over from other revisions, and are ignored.
  */
 async function readReleaseJobs(
-  access: Access,
+  context: CommandContext,
   name: string,
   setupJob: string | undefined,
-  signal: AbortSignal,
 ): Promise<readonly ReleaseJob[]> {
-  const { api, namespace } = access;
-  const [jobs, pods] = await Promise.all([
-    listAll(api, JOB, { namespace }, signal),
-    listAll(api, POD, { namespace, labelSelector: `${RELEASE_LABEL}=${name}` }, signal),
+  const { namespace } = context;
+  const [jobs = [], pods = []] = await Promise.all([
+    tryList(context, JOB, { namespace }),
+    tryList(context, POD, { namespace, labelSelector: `${RELEASE_LABEL}=${name}` }),
   ]);
-  const own = oldestFirst(jobSchema, jobs.kind === 'done' ? jobs.value : []).filter(
+  const own = oldestFirst(jobSchema, jobs).filter(
     (job) =>
       labelOf(job, RELEASE_LABEL) === name &&
       (!setupJob || labelOf(job, TASK_LABEL) !== SETUP_TASK || job.metadata.name === setupJob),
   );
   const newest = [...new Map(own.map((job) => [labelOf(job, TASK_LABEL), job])).values()];
-  const allPods = oldestFirst(podSchema, pods.kind === 'done' ? pods.value : []);
+  const allPods = oldestFirst(podSchema, pods);
   return Promise.all(
     newest
       .filter((job) => conditionOf(job, 'Complete') === undefined)
       .map(async (job) => {
         const pod = allPods.findLast(({ metadata }) => metadata.labels['job-name'] === job.metadata.name);
-        const detail = pod && (await describePod(access, pod, signal));
+        const detail = pod && (await describePod(context, pod));
         const fallback =
           conditionOf(job, 'Failed')?.message ?? (pod ? 'Its Pod has logged nothing' : 'It has no Pod');
         return {
@@ -216,17 +203,15 @@ function stateOf(job: Job, pod: Pod | undefined): ReleaseJob['state'] {
 
 /** Returns why the Pod cannot start, or else the last line of the last container that has logged anything. */
 async function describePod(
-  { transport, namespace }: Access,
+  context: CommandContext,
   { metadata, spec, status }: Pod,
-  signal: AbortSignal,
 ): Promise<string | undefined> {
   const problem = findPodProblem(status);
   if (problem !== undefined && status.phase === 'Pending') {
     return `Its Pod cannot start: ${problem.message}`;
   }
   for (const { name: container } of [...spec.containers, ...spec.initContainers.toReversed()]) {
-    const log = await readPodLog(transport, { namespace, pod: metadata.name, container, lines: 1 }, signal);
-    const line = log.kind === 'done' ? log.value.trim() : '';
+    const line = (await tryReadLog(context, metadata.name, container, 1)).trim();
     if (line !== '') {
       const entry = parseJson(line);
       return `Last log line: ${v.is(v.object({ msg: v.string() }), entry) ? entry.msg : line}`;

@@ -25,11 +25,7 @@ test('defragments members one at a time, and the leader last, after a leadership
   let leader = 0xa0;
   const done: string[] = [];
   const members = [0xa0, 0xa1, 0xa2];
-  const capture = async (
-    args: readonly string[],
-    _: AbortSignal,
-    [endpoint = ''] = [] as readonly string[],
-  ) => {
+  const capture = async (args: readonly string[], [endpoint = ''] = [] as readonly string[]) => {
     const ordinal = Number(/demo-(\d)/.exec(endpoint)?.[1]);
     if (args[0] === 'endpoint') {
       return statusOutput(

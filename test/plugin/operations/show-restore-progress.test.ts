@@ -19,7 +19,7 @@ async function follow(t: TestContext, phases: string[]): Promise<readonly [numbe
   const access = await connect({ kubeconfig: await kubeconfigOf(t, origin) });
   t.after(() => access.close());
   const out = new PassThrough();
-  return [await followRestore(access, 'one', t.signal, out), String(out.read())];
+  return [await followRestore({ ...access, signal: t.signal }, 'one', out), String(out.read())];
 }
 
 describe('followRestore', { concurrency: true }, () => {

@@ -13,7 +13,7 @@ for (const [from, variables, file] of [
 ] as const) {
   it(`the restore Job finds the credentials of this machine for ${from}`, async (t) => {
     setEnvironment(t, variables);
-    const { source, secret } = await resolveStoreAccess(access, 'demo', { from }, t.signal);
+    const { source, secret } = await resolveStoreAccess({ ...access, signal: t.signal }, 'demo', { from });
     const mounted = secretSourcesOf(source, undefined).find((each) => each.file === file);
     assert.equal(mounted?.secret, secret?.metadata.name);
     assert.ok(mounted?.keys.some((key) => Object(secret?.['data'])[key]));
