@@ -3,13 +3,12 @@
 import { randomUUID } from 'node:crypto';
 import { valueOrRetry } from '../adapters/kube/api-call-outcome.ts';
 import { POD } from '../adapters/kube/resource-type.ts';
-import { serveData } from '../adapters/transfer/serve-data-directory.ts';
 import { parseQuantity } from '../api/quantity.ts';
 import { folderOf, historyIdOf } from '../backup-catalog/backup-names.ts';
 import { clusterFactsOf } from '../cluster/cluster-state-for-restore.ts';
 import { formatHealthGaps, healthGapsOf } from '../cluster/members/find-unhealthy-members.ts';
 import { isPermanent, problemOf } from '../jobs/job-runtime/job-errors.ts';
-import { prepareCopy } from '../jobs/restore/prepare-data-to-serve.ts';
+import { prepareCopy, serveCopy } from '../jobs/restore/prepare-data-to-serve.ts';
 import { QUOTA_BYTES_DEFAULT, quotaFitting } from '../model/disk-space-budget.ts';
 import { admit } from '../model/restore/accept-or-reject-request.ts';
 import { applyStateChange, type ConfigMapData, readStoredState } from '../model/restore/config-map-state.ts';
@@ -18,18 +17,13 @@ import { planRestores } from '../model/restore/restore-state-machine.ts';
 import type { JobFacts, RestoreFacts } from '../model/restore/state-machine-types.ts';
 import type { RestoreSelection, Transaction } from '../model/restore-progress-record.ts';
 import type { ObservedCluster, ObservedRecord } from '../resources/read/observed-cluster.ts';
-import {
-  type BackupPick,
-  POD_ADDRESS_VARIABLE,
-  RESTORE_PORT,
-  type RestoreJobConfig,
-} from '../resources/restore/restore-job-config.ts';
+import type { BackupPick, RestoreJobConfig } from '../resources/restore/restore-job-config.ts';
 import {
   type RestoreTarget,
   restoreInputsOf,
   survivorPickOf,
 } from '../resources/restore/restore-job-inputs.ts';
-import { pause } from '../runtime/abort-signals.ts';
+import { pause, signalWithTimeout } from '../runtime/abort-signals.ts';
 import { errorText } from '../runtime/error-text.ts';
 import { urlHostOf } from '../runtime/ip-address.ts';
 import { type ChartConfig, ChartError, chartNamesOf, tlsModeOf } from './config.ts';
@@ -140,7 +134,7 @@ export class RestoreDriver {
   async #takeSafetyBackup({ record }: ObservedRelease, signal: AbortSignal): Promise<void> {
     const { logger } = this.#context;
     logger.info('Backing up the current data before it is replaced.');
-    const scope = AbortSignal.any([signal, AbortSignal.timeout(SAFETY_BACKUP_MS_MAX)]);
+    const scope = signalWithTimeout(signal, SAFETY_BACKUP_MS_MAX);
     await this.#effects
       .takeSafetyBackup(record, scope)
       .catch((error: unknown) =>
@@ -245,20 +239,10 @@ export class RestoreDataServer {
     const onSelected = async (selection: RestoreSelection): Promise<void> => {
       this.#facts = { ...DOWNLOADING, selection };
     };
-    const { dataDirectory, manifest, selection, remarks, ...copy } = await prepareCopy(
-      job,
-      randomUUID(),
-      identity,
-      onSelected,
-      signal,
-    );
-    const { server, listSha256, bytes } = await serveData(dataDirectory, {
-      host: '0.0.0.0',
-      port: RESTORE_PORT,
-      identity,
-    });
+    const prepared = await prepareCopy(job, randomUUID(), identity, onSelected, signal);
+    const { dataDirectory: _, manifest, selection, remarks, ...copy } = prepared;
+    const { server, url, listSha256, bytes } = await serveCopy(prepared, identity, this.#context.environment);
     signal.addEventListener('abort', () => server.close());
-    const host = urlHostOf(this.#context.environment[POD_ADDRESS_VARIABLE] ?? '');
     const summary = [
       `Revision ${copy.revision} was prepared${manifest ? ` from ${manifest.stored.name}` : ''}.`,
       ...remarks,
@@ -269,7 +253,7 @@ export class RestoreDataServer {
       listSha256,
       summary,
       selection,
-      url: `${identity === undefined ? 'http' : 'https'}://${host}:${RESTORE_PORT}`,
+      url,
       data: { ...copy, bytes, ...(manifest && { parent: historyIdOf(manifest.cluster) }) },
     };
   }

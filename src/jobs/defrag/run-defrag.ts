@@ -17,6 +17,7 @@ import {
   parseDefragJobConfig,
 } from '../../resources/maintenance/defrag-job-config.ts';
 import { PORTS } from '../../resources/ports.ts';
+import { maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
@@ -175,12 +176,6 @@ type PodReplacement =
 /** The response to an eviction that a PodDisruptionBudget blocks because another member is unavailable. */
 const TOO_MANY_REQUESTS = 429;
 
-const readySchema = v.object({
-  status: v.object({
-    conditions: v.array(v.object({ type: v.string(), status: v.string() })),
-  }),
-});
-
 /**
  * Evicts the Pod of a member so that Kubernetes replaces it. As in a node drain, the member transfers leadership before
  * it stops, and other members serve its clients. Resolves when the new Pod is ready or
@@ -214,9 +209,7 @@ export async function replacePod(
   return { kind: 'not-ready', why: `the new Pod ${pod.name} is not ready` };
 }
 
-function isReady(pod: LiveObject): boolean {
-  return (
-    v.is(readySchema, pod) &&
-    pod.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True')
-  );
+function isReady({ status }: LiveObject): boolean {
+  const { conditions } = v.parse(maybe(podStatusSchema), status) ?? {};
+  return conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
 }

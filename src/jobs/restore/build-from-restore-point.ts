@@ -68,22 +68,14 @@ export async function buildSelectedData(
   const selection = pinned ?? { history: history.id, snapshot, revision: Number(revision) };
   await deps.onSelected?.(selection);
   const revisionFloor = await revisionFloorOf(deps, snapshot, options, signal);
+  const floored = { ...options, revisionFloor };
   const errors: unknown[] = [];
-  for (const {
-    snapshot: { manifest },
-    segments,
-  } of routes) {
+  for (const { snapshot: base, segments } of routes) {
+    const { manifest } = base;
     const changesAfter = (from: bigint) => readChanges(deps, history.clusterId, segments, from, signal);
     const replay = isExact || segments.length > 0 ? { revision, changesAfter, batchBytes } : undefined;
     try {
-      const built = await buildData(
-        deps,
-        manifest,
-        { ...options, revisionFloor },
-        workFolder,
-        signal,
-        replay,
-      );
+      const built = await buildData(deps, manifest, floored, workFolder, signal, replay);
       const fallback = errors
         .slice(0, 1)
         .map((error) => `A newer snapshot could not be used: ${errorText(error)}.`);
@@ -143,7 +135,6 @@ async function buildNamed(
     pick.history === undefined &&
     readSnapshotName(pick.name) === undefined &&
     !pick.name.endsWith(MANIFEST_EXTENSION);
-
   const manifest = await readManifest(store, manifestNameFor(pick.name), signal).catch((error: unknown) => {
     if (!mayBeForeign || !['STORE_OBJECT_MISSING', 'BACKUP_MISSING'].includes(errorCode(error) ?? '')) {
       throw error;
@@ -151,27 +142,16 @@ async function buildNamed(
     return { rules, error };
   });
   const revisionFloor = await revisionFloorOf(deps, pick.name, options, signal);
+  const floored = { ...options, revisionFloor };
+  const common = { revisionFloor, remarks: [] };
   if ('rules' in manifest) {
     const bytes = await store.read(pick.name, signal).catch((error: unknown) => {
       throw errorCode(manifest.error) === 'BACKUP_MISSING' ? manifest.error : error;
     });
     const file = { title: `${store.place}${pick.name}`, bytes, rules: manifest.rules };
-    const revision = await buildFromSnapshotFile(
-      deps,
-      file,
-      { ...options, revisionFloor },
-      workFolder,
-      signal,
-    );
+    const revision = await buildFromSnapshotFile(deps, file, floored, workFolder, signal);
     const selection = await confirmSelection(deps, { snapshot: pick.name, revision: Number(revision) });
-    return {
-      manifest: undefined,
-      revision,
-      comparedRevision: undefined,
-      selection,
-      revisionFloor,
-      remarks: [],
-    };
+    return { ...common, manifest: undefined, revision, comparedRevision: undefined, selection };
   }
   const history = historyIdOf(manifest.cluster);
   if (pick.history !== undefined && pick.history.toLowerCase() !== history) {
@@ -184,15 +164,8 @@ async function buildNamed(
     snapshot: manifest.stored.name,
     revision: manifest.etcd.revision,
   });
-  const built = await buildData(deps, manifest, { ...options, revisionFloor }, workFolder, signal);
-  return {
-    ...built,
-    manifest,
-    selection,
-    revisionFloor,
-    dispute: disputeOf([manifest], built.revision),
-    remarks: [],
-  };
+  const built = await buildData(deps, manifest, floored, workFolder, signal);
+  return { ...common, ...built, manifest, selection, dispute: disputeOf([manifest], built.revision) };
 }
 
 /** Other tools overwrite their files, so a name can mean other data in a later attempt. */

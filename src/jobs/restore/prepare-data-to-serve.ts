@@ -8,18 +8,21 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { inspectData } from '../../adapters/etcd/check-restored-data-directory.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import { fetchData } from '../../adapters/transfer/download-data-directory.ts';
+import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
 import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import { startRevisionOf } from '../../model/restore-revision-bump.ts';
 import {
-  type BackupPick,
+  POD_ADDRESS_VARIABLE,
   parseRestoreJobConfig,
   RESTORE_CONFIG_VARIABLE,
+  RESTORE_PORT,
   type RestoreJobConfig,
   WORK_PATH,
 } from '../../resources/restore/restore-job-config.ts';
 import type { StreamDigest } from '../../runtime/byte-stream.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { measureStream } from '../backup-format/stream-checksums.ts';
@@ -29,7 +32,7 @@ import type { BuildDataOptions } from './build-data-directory.ts';
 import { type BuiltData, buildSelectedData, describeComparison } from './build-from-restore-point.ts';
 import { buildFromSnapshotFile, tooLargeError } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
-import { type EtcdBinaryPaths, findEtcdContainerBinaries } from './find-etcd-binaries.ts';
+import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from './temporary-etcd.ts';
 
 export type PreparedCopy = {
@@ -64,9 +67,8 @@ export async function prepareCopy(
   const dataDirectory = join(WORK_PATH, 'data');
   // A restarted container may have left files.
   await rm(dataDirectory, { recursive: true, force: true });
-  const binaries = await findEtcdContainerBinaries(signal);
   const data = { ...target, token, version, dataDirectory };
-  const built = await build(binaries, config, data, { identity, onSelected }, signal);
+  const built = await build(config, data, identity, onSelected, signal);
   const { manifest, selection, revisionFloor = target.revisionFloor } = built;
   const revision = Number(built.revision);
   const startRevision = target.bumpsRevision ? startRevisionOf(revision, revisionFloor) : revision;
@@ -79,64 +81,52 @@ export async function prepareCopy(
   return { manifest, revision, startRevision, clusterId, dataDirectory, selection, remarks };
 }
 
-type SurvivorPick = Extract<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
-
 async function build(
-  binaries: EtcdBinaryPaths,
   config: RestoreJobConfig,
   data: BuildDataOptions,
-  { identity, onSelected }: { readonly identity: TlsMaterial | undefined; readonly onSelected: OnSelected },
-  signal: AbortSignal,
-): Promise<BuiltData> {
-  const withoutBackup = { manifest: undefined, comparedRevision: undefined, remarks: [] };
-  const { pick, snapshot: rules = { skipsHashCheck: false, bytesMax: 0 } } = config;
-  switch (pick.kind) {
-    case 'survivor':
-      return {
-        ...withoutBackup,
-        revision: await prepareFromSurvivor(binaries, pick, data, identity, signal),
-      };
-    case 'upload': {
-      const title = 'the uploaded file';
-      if (pick.bytes > rules.bytesMax) {
-        throw tooLargeError(title, rules.bytesMax);
-      }
-      const file = { title, bytes: readUpload(signal), rules };
-      return {
-        ...withoutBackup,
-        revision: await buildFromSnapshotFile(
-          { etcdutl: binaries.etcdutl, etcd: createPrivateEtcd(binaries.etcd) },
-          file,
-          data,
-          join(WORK_PATH, 'fetched'),
-          signal,
-        ),
-      };
-    }
-    default:
-      return prepareFromBackup(binaries, { ...config, pick }, data, onSelected, signal);
-  }
-}
-
-async function prepareFromBackup(
-  { etcd, etcdutl }: EtcdBinaryPaths,
-  config: RestoreJobConfig & { readonly pick: BackupPick },
-  data: BuildDataOptions,
+  identity: TlsMaterial | undefined,
   onSelected: OnSelected,
   signal: AbortSignal,
 ): Promise<BuiltData> {
+  const { etcd, etcdutl } = await findEtcdContainerBinaries(signal);
+  const programs = { etcdutl, etcd: createPrivateEtcd(etcd) };
+  const workFolder = join(WORK_PATH, 'fetched');
+  const withoutBackup = { manifest: undefined, comparedRevision: undefined, remarks: [] };
+  const { pick, snapshot, pinned, targetFolder } = config;
+  if (pick.kind === 'survivor') {
+    const { url, maxLearners } = pick;
+    const copyData = async (folder: string): Promise<void> => {
+      // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
+      await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
+    };
+    const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...data.version, maxLearners }) };
+    return { ...withoutBackup, revision: await buildFromSurvivor(deps, copyData, data, workFolder, signal) };
+  }
+  if (pick.kind === 'upload') {
+    const title = 'the uploaded file';
+    const rules = snapshot ?? { skipsHashCheck: false, bytesMax: 0 };
+    if (pick.bytes > rules.bytesMax) {
+      throw tooLargeError(title, rules.bytesMax);
+    }
+    const file = { title, bytes: readUpload(signal), rules };
+    const revision = await buildFromSnapshotFile(programs, file, data, workFolder, signal);
+    return { ...withoutBackup, revision };
+  }
   await using opened = await openRestoreStore(config);
-  const deps = {
-    ...opened,
-    etcdutl,
-    hasher: hasherOf(etcdutl, data.version),
-    etcd: createPrivateEtcd(etcd),
-    snapshot: config.snapshot,
-    pinned: config.pinned,
-    onSelected,
-    targetFolder: config.targetFolder,
-  };
-  return await buildSelectedData(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
+  const hasher = hasherOf(etcdutl, data.version);
+  const deps = { ...opened, ...programs, hasher, snapshot, pinned, onSelected, targetFolder };
+  return await buildSelectedData(deps, pick, data, workFolder, signal);
+}
+
+/** Serves a prepared copy to the first member. `url` has the address of this Pod. */
+export async function serveCopy(
+  { dataDirectory }: PreparedCopy,
+  identity: TlsMaterial | undefined,
+  environment: Environment,
+) {
+  const served = await serveData(dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
+  const host = urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '');
+  return { ...served, url: `${identity === undefined ? 'http' : 'https'}://${host}:${RESTORE_PORT}` };
 }
 
 export function openRestoreStore({ store, ...config }: RestoreJobConfig): Promise<OpenedStore> {
@@ -144,21 +134,6 @@ export function openRestoreStore({ store, ...config }: RestoreJobConfig): Promis
     throw new Error('the job config from the operator does not specify a backup store');
   }
   return openJobStore({ ...config, store });
-}
-
-function prepareFromSurvivor(
-  { etcd, etcdutl }: EtcdBinaryPaths,
-  { url, maxLearners }: SurvivorPick,
-  { version, ...data }: BuildDataOptions,
-  identity: TlsMaterial | undefined,
-  signal: AbortSignal,
-): Promise<bigint> {
-  const copyData = async (folder: string): Promise<void> => {
-    // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
-    await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
-  };
-  const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...version, maxLearners }) };
-  return buildFromSurvivor(deps, copyData, data, join(WORK_PATH, 'fetched'), signal);
 }
 
 const UPLOAD_PATH = join(WORK_PATH, 'upload');

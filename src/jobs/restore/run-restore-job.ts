@@ -5,7 +5,6 @@
 
 import { once } from 'node:events';
 import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
-import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import type { EtcdRestoreStatus, RestoredData, RestoreJobReport } from '../../api/types/etcd-restore.ts';
 import { lineagesOf } from '../../backup-catalog/backup-history-lineage.ts';
@@ -14,16 +13,13 @@ import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import type { BackupManifest } from '../../backup-catalog/manifest.ts';
 import { takeoverDirectoryOf, writeTakeover } from '../../backup-catalog/takeover-marks.ts';
 import {
-  POD_ADDRESS_VARIABLE,
   POD_UID_VARIABLE,
   parseRestoreJobConfig,
   RESTORE_CONFIG_VARIABLE,
-  RESTORE_PORT,
   type RestoreJobConfig,
 } from '../../resources/restore/restore-job-config.ts';
 import { streamOf } from '../../runtime/byte-stream.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import { urlHostOf } from '../../runtime/ip-address.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
@@ -36,7 +32,7 @@ import {
 import { errorReportOf } from '../job-runtime/job-errors.ts';
 import { type Environment, openJobApi, StatusWriter } from '../job-runtime/status-writer.ts';
 import { inspectBackup } from './inspect-backup.ts';
-import { openRestoreStore, type PreparedCopy, prepareCopy } from './prepare-data-to-serve.ts';
+import { openRestoreStore, type PreparedCopy, prepareCopy, serveCopy } from './prepare-data-to-serve.ts';
 
 const DOWNLOADING: RestoreJobReport = {
   reason: 'Downloading',
@@ -120,18 +116,15 @@ export async function runRestoreJob(
 }
 
 async function serve(
-  { isSecure, pick }: RestoreJobConfig,
-  { dataDirectory, clusterId: clusterID, revision, startRevision, selection, manifest }: PreparedCopy,
+  { pick }: RestoreJobConfig,
+  copy: PreparedCopy,
   identity: TlsMaterial | undefined,
   environment: Environment,
 ): Promise<Disposable & { readonly data: RestoredData }> {
-  const { server, listSha256, bytes } = await serveData(dataDirectory, {
-    host: '0.0.0.0',
-    port: RESTORE_PORT,
-    identity,
-  });
+  const { clusterId: clusterID, revision, startRevision, selection, manifest } = copy;
+  const { server, url, listSha256, bytes } = await serveCopy(copy, identity, environment);
   const data = {
-    url: `${isSecure ? 'https' : 'http'}://${urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '')}:${RESTORE_PORT}`,
+    url,
     listSha256,
     bytes,
     podUID: environment[POD_UID_VARIABLE] ?? '',

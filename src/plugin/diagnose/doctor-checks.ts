@@ -15,7 +15,7 @@ import {
 import type { ClusterProblem, Examination } from '../inspect/observed-cluster-state.ts';
 import { bytesText } from '../output/status-table.ts';
 import { findClusterProblems, trueCondition } from './find-problems.ts';
-import { isSetupInProgress } from './recognize-operations-in-progress.ts';
+import { isDisabledBySpec, isSetupInProgress } from './recognize-operations-in-progress.ts';
 
 /** The result of one check of `kubectl etcd doctor`. */
 type Verdict = {
@@ -28,7 +28,8 @@ type Verdict = {
 
 export type Finding = { readonly about: string } & Verdict;
 
-type Check = (observation: Examination, programs: CommandPrefixes) => Verdict;
+type Facts = Examination & { readonly programs: CommandPrefixes };
+type Check = (facts: Facts) => Verdict;
 
 /** Older warnings in etcd's log may no longer apply. */
 const RECENT_MS = 10 * 60_000;
@@ -38,11 +39,9 @@ const SETTLED_MS = 10_000;
 const WARNINGS_MIN = 3;
 
 const CHECKS: Readonly<Record<string, Check>> = {
-  operator: (observation, programs) =>
-    checkProblems(observation, programs, ['OperatorSilent'], 'the cluster status is up to date'),
+  operator: (facts) => checkProblems(facts, ['OperatorSilent'], 'the cluster status is up to date'),
   quorum: checkQuorum,
-  members: (observation, programs) =>
-    checkProblems(observation, programs, undefined, 'no member is stuck or needs manual intervention'),
+  members: (facts) => checkProblems(facts, undefined, 'no member is stuck or needs manual intervention'),
   DNS: checkEtcdLog(
     /no such host|server misbehaving|lookup .* on /,
     'no recent DNS errors between members',
@@ -72,7 +71,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
 };
 
 export function runDoctorChecks(observation: Examination, programs: CommandPrefixes): readonly Finding[] {
-  return Object.entries(CHECKS).map(([about, check]) => ({ about, ...check(observation, programs) }));
+  return Object.entries(CHECKS).map(([about, check]) => ({ about, ...check({ ...observation, programs }) }));
 }
 
 const BACKUP_REASONS = [
@@ -94,33 +93,24 @@ const REPORTED_ELSEWHERE: ReadonlySet<string> = new Set([
   'Hibernating',
 ]);
 
-function checkProblems(
-  observation: Examination,
-  programs: CommandPrefixes,
-  reasons: readonly string[] | undefined,
-  goodMessage: string,
-): Verdict {
+function checkProblems(facts: Facts, reasons: readonly string[] | undefined, goodMessage: string): Verdict {
   const isRelevant = ({ reason }: ClusterProblem): boolean =>
     reasons === undefined ? !REPORTED_ELSEWHERE.has(reason) : reasons.includes(reason);
-  const problem = findClusterProblems(observation).find(isRelevant);
+  const problem = findClusterProblems(facts).find(isRelevant);
   return problem === undefined
     ? good(goodMessage)
-    : {
-        verdict: 'bad',
-        message: messageOf(problem),
-        remedy: suggestCommand(problem, { ...observation, programs }),
-      };
+    : { verdict: 'bad', message: messageOf(problem), remedy: suggestCommand(problem, facts) };
 }
 
 function messageOf({ member, message }: ClusterProblem): string {
   return member === undefined || message.includes(member) ? message : `${member}: ${message}`;
 }
 
-function checkQuorum({ cluster, pods = [] }: Examination, { program }: CommandPrefixes): Verdict {
+function checkQuorum({ cluster, pods = [], programs }: Facts): Verdict {
   const voters = (cluster.status?.members ?? []).filter(({ role }) => role === 'Leader' || role === 'Voter');
   const serving = voters.filter(({ name }) => pods.some((pod) => pod.name === name && pod.ready)).length;
   const needed = quorumOf(voters.length);
-  const why = `${program} why ${cluster.metadata.name}`;
+  const why = `${programs.program} why ${cluster.metadata.name}`;
   const counted = `${serving} of ${voters.length} voters are serving (quorum is ${needed})`;
   if (cluster.status?.phase === 'Stopped' && cluster.status.takeover !== undefined) {
     return good('quorum is not needed, because the cluster is superseded and stopped');
@@ -151,7 +141,7 @@ function checkQuorum({ cluster, pods = [] }: Examination, { program }: CommandPr
 
 /** Builds a check that warns if etcd has recently and repeatedly logged a warning that matches `pattern`. */
 function checkEtcdLog(pattern: RegExp, goodMessage: string, kubectlArgs: string): Check {
-  return ({ complaints, atMs, pods = [] }, { kubectl }) => {
+  return ({ complaints, atMs, pods = [], programs }) => {
     // Connection errors are expected while members start and stop.
     const changedMs = Math.max(0, ...pods.map(({ readySinceMs = 0 }) => readySinceMs)) + SETTLED_MS;
     const recent = complaints.filter(
@@ -165,75 +155,61 @@ function checkEtcdLog(pattern: RegExp, goodMessage: string, kubectlArgs: string)
       : {
           verdict: 'warning',
           message: `${last.member} logged this warning (${recent.length} recent matches in the cluster): ${[last.message, last.error].filter(Boolean).join(': ')}`,
-          remedy: `${kubectl} ${kubectlArgs}`,
+          remedy: `${programs.kubectl} ${kubectlArgs}`,
         };
   };
 }
 
 function checkCondition(conditionType: 'TLSReady' | 'AuthReady', pattern: RegExp): Check {
-  return (observation, programs) => {
-    const found = observation.cluster.status?.conditions?.find(({ type }) => type === conditionType);
+  return (facts) => {
+    const found = facts.cluster.status?.conditions?.find(({ type }) => type === conditionType);
     if (found === undefined) {
       return {
         verdict: 'unknown',
         message: `the operator has not reported the ${conditionType} condition`,
-        remedy: `${programs.program} why ${observation.cluster.metadata.name}`,
+        remedy: `${facts.programs.program} why ${facts.cluster.metadata.name}`,
       };
     }
-    const isDisabled = found.reason === 'PlainText' || found.reason === 'AuthDisabled';
     const { reason, message } = found;
     if (reason === 'PasswordsUnencrypted') {
-      const remedy = `${programs.kubectl} edit etcdcluster ${observation.cluster.metadata.name}`;
+      const remedy = `${facts.programs.kubectl} edit etcdcluster ${facts.cluster.metadata.name}`;
       return { verdict: 'warning', message, remedy };
     }
     if (isSetupInProgress(reason)) {
-      const remedy = `${programs.program} status ${observation.cluster.metadata.name} --watch`;
+      const remedy = `${facts.programs.program} status ${facts.cluster.metadata.name} --watch`;
       return { verdict: 'unknown', message, remedy };
     }
-    return found.status === 'True' || isDisabled
-      ? checkEtcdLog(pattern, message, 'get secrets')(observation, programs)
-      : {
-          verdict: 'bad',
-          message,
-          remedy: suggestCommand({ reason, message }, { ...observation, programs }),
-        };
+    return found.status === 'True' || isDisabledBySpec(reason)
+      ? checkEtcdLog(pattern, message, 'get secrets')(facts)
+      : { verdict: 'bad', message, remedy: suggestCommand({ reason, message }, facts) };
   };
 }
 
-function checkVersions(observation: Examination, programs: CommandPrefixes): Verdict {
-  const bugs = observation.cluster.status?.conditions?.find(({ type }) => type === 'UpgradeBlocked');
+function checkVersions(facts: Facts): Verdict {
+  const bugs = facts.cluster.status?.conditions?.find(({ type }) => type === 'UpgradeBlocked');
   if (bugs !== undefined && (bugs.status === 'True' || bugs.reason === 'KnownBugs')) {
     const { reason, message } = bugs;
-    return {
-      verdict: 'warning',
-      message,
-      remedy: suggestCommand({ reason, message }, { ...observation, programs }),
-    };
+    return { verdict: 'warning', message, remedy: suggestCommand({ reason, message }, facts) };
   }
-  const run = new Set((observation.cluster.status?.members ?? []).flatMap(({ version }) => version ?? []));
+  const run = new Set((facts.cluster.status?.members ?? []).flatMap(({ version }) => version ?? []));
   return good(run.size === 0 ? 'no member has reported its version' : `etcd ${[...run].join(' and ')}`);
 }
 
-function checkPolicies({ cluster, closingPolicies }: Examination, { kubectl }: CommandPrefixes): Verdict {
+function checkPolicies({ cluster, closingPolicies, programs }: Facts): Verdict {
   const [denyAll] = closingPolicies;
   return denyAll === undefined || cluster.spec.security?.networkPolicy === true
     ? good('no deny-all NetworkPolicy blocks traffic between members')
     : {
         verdict: 'bad',
         message: `NetworkPolicy ${denyAll} denies all ingress, including traffic between members`,
-        remedy: patchCommand(kubectl, cluster.metadata.name, { security: { networkPolicy: true } }),
+        remedy: patchCommand(programs.kubectl, cluster.metadata.name, { security: { networkPolicy: true } }),
       };
 }
 
-function checkBackups(observation: Examination, programs: CommandPrefixes): Verdict {
-  const { cluster, backups: all } = observation;
+function checkBackups(facts: Facts): Verdict {
+  const { cluster, backups: all } = facts;
   const { lastBackupTime } = cluster.status ?? {};
-  const found = checkProblems(
-    observation,
-    programs,
-    BACKUP_REASONS,
-    `the last backup completed at ${lastBackupTime}`,
-  );
+  const found = checkProblems(facts, BACKUP_REASONS, `the last backup completed at ${lastBackupTime}`);
   if (found.verdict === 'bad' || lastBackupTime !== undefined) {
     return found;
   }
@@ -246,12 +222,12 @@ function checkBackups(observation: Examination, programs: CommandPrefixes): Verd
     : {
         verdict: 'warning',
         message: 'no scheduled backup has completed yet',
-        remedy: `${programs.program} backup ${cluster.metadata.name}`,
+        remedy: `${facts.programs.program} backup ${cluster.metadata.name}`,
       };
 }
 
 /** Lists the Secrets that a restore at another site needs, and that the backups do not hold. */
-function checkSecrets({ cluster, backups }: Examination, { kubectl }: CommandPrefixes): Verdict {
+function checkSecrets({ cluster, backups, programs }: Facts): Verdict {
   const all = backups.filter(({ schedule }) => schedule === undefined);
   const sources = all.some(({ isSchedule }) => isSchedule) ? all.filter(({ isSchedule }) => isSchedule) : all;
   const [first] = sources;
@@ -274,7 +250,7 @@ function checkSecrets({ cluster, backups }: Examination, { kubectl }: CommandPre
     ({ spec, isSchedule }) => isSchedule && spec.encryption && !spec.includeSecrets,
   );
   const remedy = encrypted
-    ? `${kubectl} patch etcdbackup ${encrypted.name} --type=merge --patch '{"spec":{"includeSecrets":true}}'`
+    ? `${programs.kubectl} patch etcdbackup ${encrypted.name} --type=merge --patch '{"spec":{"includeSecrets":true}}'`
     : 'kubectl explain etcdbackup.spec.includeSecrets';
   // The user may well manage the Secrets that the spec names, but nothing else has those that the operator generates.
   const isAtRisk = clientSecretsOf(cluster.metadata.name, cluster.spec).some(
@@ -286,26 +262,22 @@ function checkSecrets({ cluster, backups }: Examination, { kubectl }: CommandPre
 /** The share of the quota at which agents warn about the database size. It also applies to the memory limit. */
 const FULL_SHARE = 0.8;
 
-function checkSpace(observation: Examination, programs: CommandPrefixes): Verdict {
-  const quota = quotaBytesOf(observation.cluster.spec);
-  const largest = largestDatabaseOf(observation);
+function checkSpace(facts: Facts): Verdict {
+  const quota = quotaBytesOf(facts.cluster.spec);
+  const largest = largestDatabaseOf(facts);
   const message = `the largest database uses ${bytesText(largest)} of the ${bytesText(quota)} quota`;
   return largest < FULL_SHARE * quota
     ? good(message)
-    : {
-        verdict: 'warning',
-        message,
-        remedy: suggestCommand({ reason: 'SpaceLow', message }, { ...observation, programs }),
-      };
+    : { verdict: 'warning', message, remedy: suggestCommand({ reason: 'SpaceLow', message }, facts) };
 }
 
-function checkCompaction({ cluster }: Examination, { kubectl }: CommandPrefixes): Verdict {
+function checkCompaction({ cluster, programs }: Facts): Verdict {
   const retention = cluster.spec.etcd?.autoCompactionRetention;
   if (cluster.status?.conditions?.some(({ type }) => type === 'CompactionNeeded') === true) {
     return {
       verdict: 'warning',
       message: 'nothing compacts the key history, which will fill the quota',
-      remedy: patchCommand(kubectl, cluster.metadata.name, COMPACTION_PATCH),
+      remedy: patchCommand(programs.kubectl, cluster.metadata.name, COMPACTION_PATCH),
     };
   }
   return good(
@@ -316,20 +288,20 @@ function checkCompaction({ cluster }: Examination, { kubectl }: CommandPrefixes)
 }
 
 /** Compares the memory limit with the actual database size, because the default limit is below the default quota. */
-function checkMemory(observation: Examination, { kubectl }: CommandPrefixes): Verdict {
-  const { spec, metadata } = observation.cluster;
+function checkMemory(facts: Facts): Verdict {
+  const { spec, metadata } = facts.cluster;
   const limit = memoryLimitOf(spec);
   if (limit === undefined) {
     return good('the spec sets no memory limit for etcd');
   }
-  const largest = largestDatabaseOf(observation);
+  const largest = largestDatabaseOf(facts);
   const message = `etcd's memory limit is ${bytesText(limit)}, and the largest database is ${bytesText(largest)}`;
   return largest < FULL_SHARE * limit
     ? good(message)
     : {
         verdict: 'warning',
         message: `${message}; etcd reads data that does not fit in memory from disk, and may be OOMKilled at startup`,
-        remedy: patchCommand(kubectl, metadata.name, moreMemoryPatch(spec, largest)),
+        remedy: patchCommand(facts.programs.kubectl, metadata.name, moreMemoryPatch(spec, largest)),
       };
 }
 
@@ -337,7 +309,7 @@ function largestDatabaseOf({ cluster }: Examination): number {
   return Math.max(0, ...(cluster.status?.members ?? []).map(({ dbSizeBytes = 0 }) => dbSizeBytes));
 }
 
-function checkStorageClass({ cluster, storageClasses }: Examination, { kubectl }: CommandPrefixes): Verdict {
+function checkStorageClass({ cluster, storageClasses, programs }: Facts): Verdict {
   const className = storageClassOf(cluster.spec.storage);
   if (storageClasses === undefined) {
     return {
@@ -358,7 +330,9 @@ function checkStorageClass({ cluster, storageClasses }: Examination, { kubectl }
     const remedy =
       other === undefined
         ? 'kubectl get storageclass'
-        : patchCommand(kubectl, cluster.metadata.name, { storage: { storageClassName: other.name } });
+        : patchCommand(programs.kubectl, cluster.metadata.name, {
+            storage: { storageClassName: other.name },
+          });
     return { verdict: 'bad', message, remedy };
   }
   return found.canGrow

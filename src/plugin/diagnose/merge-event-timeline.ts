@@ -1,8 +1,8 @@
 /** Merges Events, agent decisions, container terminations and conditions into one timeline. */
-import type { ConditionReason } from '../../api/condition-reasons.ts';
+
 import type { Condition } from '../../api/types/kubernetes.ts';
 import type { InspectedPod, Observation, TimelineEntry } from '../inspect/observed-cluster-state.ts';
-import { isInTransition, isSetupInProgress } from './recognize-operations-in-progress.ts';
+import { isDisabledBySpec, isInTransition, isSetupInProgress } from './recognize-operations-in-progress.ts';
 
 /** An entry with the number of times that it occurred. `atMs` is the time of the last occurrence. */
 export type CountedEntry = TimelineEntry & { readonly count: number };
@@ -121,9 +121,6 @@ const BAD_WHEN_TRUE: ReadonlySet<string> = new Set([
   'Failed',
 ]);
 
-/** Reasons for which a condition is `False` because the spec does not enable the feature. */
-const DISABLED_REASONS: ReadonlySet<string> = new Set<ConditionReason>(['PlainText', 'AuthDisabled']);
-
 /** Returns the conditions that indicate a problem, and always `Available` and `Ready`. */
 function clusterConditionEntries({ cluster }: Observation): readonly TimelineEntry[] {
   return (cluster.status?.conditions ?? []).flatMap((condition) => {
@@ -131,7 +128,7 @@ function clusterConditionEntries({ cluster }: Observation): readonly TimelineEnt
     const isAvailability = type === 'Available' || type === 'Ready';
     const isExpected = isAvailability
       ? isInTransition(cluster)
-      : type === 'Progressing' || DISABLED_REASONS.has(reason) || isSetupInProgress(reason);
+      : type === 'Progressing' || isDisabledBySpec(reason) || isSetupInProgress(reason);
     const entry = conditionEntry(cluster.metadata.name, condition, isExpected);
     return isAvailability || entry.isWarning ? entry : [];
   });

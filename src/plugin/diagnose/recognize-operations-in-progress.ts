@@ -25,3 +25,8 @@ export function isInTransition(cluster: TypedCluster): boolean {
 export function isSetupInProgress(reason: string): boolean {
   return reason === 'TLSUnderWay' || reason === 'AuthUnderWay';
 }
+
+/** Returns whether `TLSReady` or `AuthReady` is `False` only because the spec does not enable the feature. */
+export function isDisabledBySpec(reason: string): boolean {
+  return reason === 'PlainText' || reason === 'AuthDisabled';
+}

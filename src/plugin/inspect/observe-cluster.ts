@@ -71,7 +71,6 @@ export async function observeCluster(
     decisionsOf(context, inspected, unseen),
     release ? {} : probeMembers(context, inspected.pods ?? []),
   ]);
-
   const subjects = subjectsOf(name, [...own.backups, ...own.restores, ...(release?.jobs ?? [])]);
   return {
     ...inspected,

@@ -52,7 +52,6 @@ export async function probeSource(context: CommandContext, request: ProbeRequest
     POD,
     sourceCheckPod(metadata, request.image, request.connection),
   );
-
   try {
     const { result, address } = await awaitResult(context, name);
     const url = `http://${urlHostOf(address)}:${PORTS.peer}`;
