@@ -146,6 +146,6 @@ export const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   '@azure/identity': ['src/adapters/backup-store/azure-store.ts'],
   '@azure/storage-blob': ['src/adapters/backup-store/azure-store.ts'],
   '@google-cloud/storage': ['src/adapters/backup-store/gcs-store.ts'],
-  yauzl: ['src/jobs/restore/build-from-snapshot-file.ts'],
+  yauzl: ['src/jobs/restore/unpack-snapshot.ts'],
   valibot: ['src/!(runtime)/**/*.ts'],
 };

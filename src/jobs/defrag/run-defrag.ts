@@ -3,12 +3,8 @@
  * little.
  */
 
-import * as v from 'valibot';
 import { isSendingSnapshot } from '../../adapters/etcd/count-snapshots-in-progress.ts';
-import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
-import { POD } from '../../adapters/kube/resource-type.ts';
+import type { PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { EtcdId, Member } from '../../model/member.ts';
 import { type DefragCandidate, type DefragStep, planDefrag } from '../../model/plan-defrag.ts';
 import {
@@ -17,13 +13,13 @@ import {
   parseDefragJobConfig,
 } from '../../resources/maintenance/defrag-job-config.ts';
 import { PORTS } from '../../resources/ports.ts';
-import { maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { queryVoters, urlOf } from '../backup/query-snapshot-candidates.ts';
 import { type ClusterAccess, openCluster } from '../job-runtime/connect-to-etcd-cluster.ts';
 import { type Environment, openJobApi } from '../job-runtime/status-writer.ts';
+import { replacePod } from './replace-pod.ts';
 
 /** A member recovers within this time from a leadership transfer or a defragmentation. */
 const POLL_MS = 1_000;
@@ -166,50 +162,4 @@ async function queryCandidates(
 function metricsUrlOf(member: Member, { metricsPort = PORTS.metrics }: DefragJobConfig): string {
   const url = new URL(urlOf(member));
   return `http://${url.hostname}:${metricsPort}`;
-}
-
-type PodReplacement =
-  | { readonly kind: 'replaced' }
-  /** `why` is a clause. */
-  | { readonly kind: 'refused-for-now' | 'refused' | 'not-ready'; readonly why: string };
-
-/** The response to an eviction that a PodDisruptionBudget blocks because another member is unavailable. */
-const TOO_MANY_REQUESTS = 429;
-
-/**
- * Evicts the Pod of a member so that Kubernetes replaces it. As in a node drain, the member transfers leadership before
- * it stops, and other members serve its clients. Resolves when the new Pod is ready or
- * `waitMsMax` after the eviction.
- */
-export async function replacePod(
-  api: PodEvictor & Pick<RecordClient, 'read'>,
-  pod: ObjectName,
-  waitMsMax: number,
-  signal: AbortSignal,
-): Promise<PodReplacement> {
-  const before = await api.read(POD, pod, signal);
-  if (before.kind !== 'done') {
-    return { kind: 'refused-for-now', why: failureText(before) };
-  }
-  const { uid } = before.value.metadata;
-  const eviction = await api.evict(pod, uid, signal);
-  if (eviction.kind !== 'done') {
-    const isPermanent = eviction.kind === 'refused' && eviction.status !== TOO_MANY_REQUESTS;
-    return { kind: isPermanent ? 'refused' : 'refused-for-now', why: failureText(eviction) };
-  }
-  const sinceMs = performance.now();
-  while (performance.now() - sinceMs < waitMsMax) {
-    await pause(POLL_MS, signal);
-    signal.throwIfAborted();
-    const current = await api.read(POD, pod, signal);
-    if (current.kind === 'done' && current.value.metadata.uid !== uid && isReady(current.value)) {
-      return { kind: 'replaced' };
-    }
-  }
-  return { kind: 'not-ready', why: `the new Pod ${pod.name} is not ready` };
-}
-
-function isReady({ status }: LiveObject): boolean {
-  const { conditions } = v.parse(maybe(podStatusSchema), status) ?? {};
-  return conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
 }

@@ -16,9 +16,7 @@ import { createEtcd3SourceApi } from '../../adapters/etcd/etcd3-source-api.ts';
 import { createSourceClients, readSourceCredentials } from '../../adapters/etcd/etcd3-source-clients.ts';
 import { createPeerHttp } from '../../adapters/etcd/peer-http.ts';
 import { surveySource } from '../../adapters/etcd/survey-source.ts';
-import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { lazyIssuer } from '../../adapters/pki/lazy-issuer.ts';
-import { chainsTo, isKeyOf, readCertificate, withSignerFirst } from '../../adapters/pki/read-certificate.ts';
 import { ROOT } from '../../model/etcd-auth.ts';
 import type { SourceReport } from '../../model/migration/source-report.ts';
 import { SOURCE_PATH } from '../../resources/container-paths.ts';
@@ -35,6 +33,7 @@ import type { Logger } from '../../runtime/logger.ts';
 import { TLS_FILES, type TlsMaterial } from '../../runtime/tls-material.ts';
 import { openResolver } from '../job-runtime/connect-to-etcd-cluster.ts';
 import type { Environment } from '../job-runtime/status-writer.ts';
+import { findSourceCa } from './find-source-ca.ts';
 
 /** The first attempt also opens connections and authenticates, which can exceed the timeouts on a busy node. */
 const ATTEMPTS_MAX = 3;
@@ -136,35 +135,4 @@ async function memberIdentity(
 function readEntries(directory: string): ReadonlyMap<string, string> {
   const names = existsSync(directory) ? readdirSync(directory).filter((name) => !name.startsWith('..')) : [];
   return new Map(names.map((name) => [name, readFileSync(join(directory, name), 'utf8')]));
-}
-
-type SourceCa = {
-  readonly pair: KeyPair;
-  /** The entry with the private key. */
-  readonly caKey: string;
-  /** The entries with the certificates. */
-  readonly caFiles: readonly string[];
-};
-
-/**
- * Finds the CA and its key among the entries of a Secret, whatever the tool that made the Secret has named them. Pure.
- * Returns a CA that can sign certificates which the CAs in the entry `caFile` accept, or undefined if there is none.
- */
-export function findSourceCa(entries: ReadonlyMap<string, string>, caFile: string): SourceCa | undefined {
-  const trusted = entries.get(caFile) ?? '';
-  // cert-manager stores an intermediate CA in tls.crt, and only its root in ca.crt.
-  for (const file of new Set([caFile, ...entries.keys()])) {
-    const caFiles = [...new Set([file, caFile])];
-    const certificates = caFiles.map((each) => entries.get(each)).join('\n');
-    for (const [caKey, key] of entries) {
-      const certificate = key.includes('PRIVATE KEY')
-        ? withSignerFirst({ certificate: certificates, key })
-        : '';
-      const isTrusted = file === caFile || chainsTo(certificate, trusted);
-      if (isKeyOf(certificate, key) && readCertificate(certificate)?.isCa === true && isTrusted) {
-        return { pair: { certificate, key }, caKey, caFiles };
-      }
-    }
-  }
-  return undefined;
 }

@@ -30,10 +30,11 @@ import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts
 import type { Environment } from '../job-runtime/status-writer.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
 import { type BuiltData, buildSelectedData, describeComparison } from './build-from-restore-point.ts';
-import { buildFromSnapshotFile, tooLargeError } from './build-from-snapshot-file.ts';
+import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
 import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
 import { createPrivateEtcd, createSurvivorEtcd } from './temporary-etcd.ts';
+import { tooLargeError } from './unpack-snapshot.ts';
 
 export type PreparedCopy = {
   /** Undefined if the source is a surviving member, or the snapshot of another tool. */

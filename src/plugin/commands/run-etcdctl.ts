@@ -12,6 +12,7 @@ import { findClusterByName } from '../inspect/find-clusters.ts';
 import { resolveMemberName } from '../inspect/resolve-names.ts';
 import { defragment, queryVoterStatuses } from '../operations/defragment.ts';
 import { type Etcdctl, openEtcdctl } from '../operations/etcdctl.ts';
+import { splitWords } from '../operations/split-words.ts';
 import { bytesText } from '../output/status-table.ts';
 import { CtlError } from '../plugin-error.ts';
 import { type OutputArguments, withContext } from './run-with-kubernetes-connection.ts';
@@ -51,16 +52,6 @@ async function readCommands(name: string, etcdctl: Etcdctl): Promise<number> {
   }
   lines.close();
   return code;
-}
-
-/** Splits a line into words like a shell: at spaces, except within quotes. Nothing is expanded. */
-export function splitWords(line: string): readonly string[] {
-  const words = line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/g) ?? [];
-  return words.map((word) =>
-    word.replaceAll(/"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)/g, (_, double, single, escaped) =>
-      double === undefined ? (single ?? escaped) : double.replaceAll(/\\(["\\])/g, '$1'),
-    ),
-  );
 }
 
 export function runMoveLeader(

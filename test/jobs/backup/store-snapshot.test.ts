@@ -6,7 +6,7 @@ import { createFolderStore } from '../../../src/adapters/backup-store/local-dire
 import { formatManifest, parseManifest } from '../../../src/backup-catalog/manifest.ts';
 import { type SnapshotOrigin, storeSnapshot } from '../../../src/jobs/backup/store-snapshot.ts';
 import { type BackupKey, parseBackupKey } from '../../../src/jobs/backup-format/encryption.ts';
-import { readSnapshot } from '../../../src/jobs/restore/build-data-directory.ts';
+import { readSnapshot } from '../../../src/jobs/restore/download-snapshot.ts';
 import type { EtcdId } from '../../../src/model/member.ts';
 import { aStoreDirectory } from '../../adapters/backup-store/store-directory-fixture.ts';
 import { seededBytes } from '../../support/test-seed.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import { replacePod } from '../../../src/jobs/defrag/run-defrag.ts';
+import { replacePod } from '../../../src/jobs/defrag/replace-pod.ts';
 
 const POD = { namespace: 'shop', name: 'demo-1' };
 

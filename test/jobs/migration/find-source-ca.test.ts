@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { certificatesIn } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { findSourceCa } from '../../../src/jobs/migration/run-source-check.ts';
+import { findSourceCa } from '../../../src/jobs/migration/find-source-ca.ts';
 import { realCa } from '../../support/real-cas.ts';
 
 const ca = realCa('cfssl-rsa');

@@ -8,7 +8,7 @@ import type { TestContext } from 'node:test';
 import { describe, it } from 'node:test';
 import { crc32, deflateRawSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { BackupDamagedError } from '../../../src/backup-catalog/catalog-errors.ts';
-import { unpackSnapshot } from '../../../src/jobs/restore/build-from-snapshot-file.ts';
+import { unpackSnapshot } from '../../../src/jobs/restore/unpack-snapshot.ts';
 
 /** The page header and magic number of a bbolt database, and incompressible content that spans several chunks. */
 const DATABASE = Buffer.concat([

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { it } from 'node:test';
-import { writeDownload } from '../../../src/jobs/restore/build-data-directory.ts';
+import { writeDownload } from '../../../src/jobs/restore/download-snapshot.ts';
 import { streamOf } from '../../../src/runtime/byte-stream.ts';
 
 /** Large enough for two flushes. */

@@ -20,9 +20,9 @@ import {
   NO_ARCHIVE,
 } from '../../../src/jobs/continuous-backup/continuous-backup-state.ts';
 import { readChanges } from '../../../src/jobs/continuous-backup/read-stored-changes.ts';
-import { readSnapshot } from '../../../src/jobs/restore/build-data-directory.ts';
 import type { RestoreSourcePlan } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
 import { planSource } from '../../../src/jobs/restore/choose-snapshot-and-changes.ts';
+import { readSnapshot } from '../../../src/jobs/restore/download-snapshot.ts';
 import type { PruneResult } from '../../../src/jobs/retention/prune-backups.ts';
 import { pruneBackups } from '../../../src/jobs/retention/prune-backups.ts';
 import type { ChangesPolicy, RetentionPolicy } from '../../../src/jobs/retention/select-objects-to-delete.ts';

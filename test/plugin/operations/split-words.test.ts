@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { splitWords } from '../../../src/plugin/commands/run-etcdctl.ts';
+import { splitWords } from '../../../src/plugin/operations/split-words.ts';
 
 test('splits a line into words like a shell', () => {
   const cases: Readonly<Record<string, readonly string[]>> = {

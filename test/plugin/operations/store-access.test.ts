@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { resolveStoreAccess } from '../../../src/plugin/operations/plan-restore-from-store.ts';
+import { resolveStoreAccess } from '../../../src/plugin/operations/store-access.ts';
 import { secretSourcesOf } from '../../../src/resources/backup/credential-mount-paths.ts';
 import { setEnvironment } from '../../contract/server-process.ts';
 
