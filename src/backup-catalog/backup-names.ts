@@ -4,7 +4,7 @@
  */
 import type { BackupManifest } from './manifest.ts';
 
-export type NamedCluster = Pick<BackupManifest['cluster'], 'namespace' | 'name'>;
+type NamedCluster = Pick<BackupManifest['cluster'], 'namespace' | 'name'>;
 
 /** The information that is encoded in the name of a stored backup. */
 export type NamedBackup = {
@@ -74,4 +74,9 @@ export function locateSnapshot(name: string): { readonly folder: string; readonl
 /** Returns the directory part of an object's name, with its trailing slash. */
 export function directoryOf(name: string): string {
   return name.slice(0, name.lastIndexOf('/') + 1);
+}
+
+/** Returns the name of the manifest of a backup, whose name can have any of its extensions or none. */
+export function manifestNameFor(name: string): string {
+  return `${name.replace(BACKUP_EXTENSIONS, '')}${MANIFEST_EXTENSION}`;
 }

@@ -3,8 +3,8 @@
 import { timeSpanMs } from '../api/parse-duration.ts';
 import type { BackupStore } from '../api/types/backup-store.ts';
 import { backUp, cleanUp } from '../jobs/backup/run-backup-job.ts';
-import type { Environment } from '../jobs/job-runtime/create-job-status-writer.ts';
 import { openJobStore } from '../jobs/job-runtime/open-job-store.ts';
+import type { Environment } from '../jobs/job-runtime/status-writer.ts';
 import { parentOf } from '../model/restore-progress-record.ts';
 import { membersOf } from '../resources/backup/backup-job.ts';
 import type { BackupJobConfig } from '../resources/backup/backup-job-config.ts';
@@ -109,7 +109,7 @@ export async function takeChartBackup(
     ...(kind === 'safety' ? { precedes: 'Restore' } : {}),
   };
   await using opened = await openJobStore(job);
-  const { stored, etcd } = await backUp(job, { ...opened, onProgress: () => {} }, signal);
+  const { stored, etcd } = await backUp(job, opened, signal);
   logger.info({ stored: stored.name, revision: etcd.revision }, 'backup stored');
   // The backup is stored, so a failure from here on must not make Kubernetes take another one.
   await cleanUp(opened.store, job, new Map(), logger, signal).catch((error: unknown) =>

@@ -3,7 +3,6 @@
  * rolled back to a disk snapshot: the cluster ID stays the same, but revision numbers are reused.
  */
 
-import type { BackupStore } from '../../adapters/backup-store/backup-store.ts';
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { ChangesApi, WatchedChange } from '../../adapters/etcd/watch-changes-api.ts';
 import { CompactedError } from '../../adapters/etcd/watch-changes-api.ts';
@@ -13,24 +12,21 @@ import type {
   UsableSnapshot,
 } from '../../backup-catalog/backup-revision-history.ts';
 import { isUsable, mayDecrypt, newestRevisionOf } from '../../backup-catalog/backup-revision-history.ts';
-import { chainOf } from '../../backup-catalog/find-segments-between-revisions.ts';
 import { readEndOfHistory } from '../../backup-catalog/list-stored-backups.ts';
-import { rangesOf } from '../../backup-catalog/restorable-ranges.ts';
+import { chainOf, rangesOf } from '../../backup-catalog/restorable-ranges.ts';
 import type { Segment } from '../../backup-catalog/segment-names.ts';
 import { NEWEST_SEGMENTS } from '../../backup-catalog/segment-runs.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { signalWithTimeout, withAbortScope } from '../../runtime/abort-signals.ts';
 import { errorCode } from '../../runtime/error-text.ts';
+import type { Change } from '../backup-format/change-segment-codec.ts';
 import { encodeEvents } from '../backup-format/change-segment-codec.ts';
-import type { BackupKey } from '../backup-format/encryption-keys.ts';
-import { keyIdsOf } from '../backup-format/encryption-keys.ts';
-import type { Change } from '../backup-format/revision-change-types.ts';
+import type { KeyedStore } from '../backup-format/encryption.ts';
+import { keyIdsOf } from '../backup-format/encryption.ts';
 import { readChanges } from './read-stored-changes.ts';
 
-export type ContinuityDeps = {
-  readonly store: BackupStore;
-  readonly key: BackupKey | undefined;
+type ContinuityDeps = KeyedStore & {
   readonly changes: ChangesApi;
   readonly maintenance: Pick<MaintenanceApi, 'hashKv'>;
   /** If set, a comparison that fails counts as unknown. A snapshot is better in the wrong history than not taken. */

@@ -1,12 +1,9 @@
-/**
- * Evicts the Pod of a member so that Kubernetes replaces it. As in a node drain, the member transfers leadership before
- * it stops, and other members serve its clients.
- */
 import * as v from 'valibot';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ObjectName, PodEvictor, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { POD } from '../../adapters/kube/resource-type.ts';
+import { maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 
 type PodReplacement =
@@ -15,16 +12,15 @@ type PodReplacement =
   | { readonly kind: 'refused-for-now' | 'refused' | 'not-ready'; readonly why: string };
 
 const POLL_MS = 1_000;
+
 /** The response to an eviction that a PodDisruptionBudget blocks because another member is unavailable. */
 const TOO_MANY_REQUESTS = 429;
 
-const readySchema = v.object({
-  status: v.object({
-    conditions: v.array(v.object({ type: v.string(), status: v.string() })),
-  }),
-});
-
-/** Evicts a Pod, and resolves when its replacement is ready or `waitMsMax` after the eviction. */
+/**
+ * Evicts the Pod of a member so that Kubernetes replaces it. As in a node drain, the member transfers leadership before
+ * it stops, and other members serve its clients. Resolves when the new Pod is ready or
+ * `waitMsMax` after the eviction.
+ */
 export async function replacePod(
   api: PodEvictor & Pick<RecordClient, 'read'>,
   pod: ObjectName,
@@ -53,9 +49,7 @@ export async function replacePod(
   return { kind: 'not-ready', why: `the new Pod ${pod.name} is not ready` };
 }
 
-function isReady(pod: LiveObject): boolean {
-  return (
-    v.is(readySchema, pod) &&
-    pod.status.conditions.some(({ type, status }) => type === 'Ready' && status === 'True')
-  );
+function isReady({ status }: LiveObject): boolean {
+  const { conditions } = v.parse(maybe(podStatusSchema), status) ?? {};
+  return conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
 }

@@ -21,19 +21,18 @@ import { ROOT } from '../../model/etcd-auth.ts';
 import type { SourceReport } from '../../model/migration/source-report.ts';
 import { SOURCE_PATH } from '../../resources/container-paths.ts';
 import { PORTS } from '../../resources/ports.ts';
-import type { SourceCheckResult } from '../../resources/source-check-pod.ts';
 import {
   CHECK_CA_PATH,
   CHECK_CERTIFICATE_PATH,
   SOURCE_CHECK_VARIABLE,
+  type SourceCheckResult,
   sourceCheckConfigSchema,
 } from '../../resources/source-check-pod.ts';
 import { createHttpClient } from '../../runtime/http-client.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { TLS_FILES } from '../../runtime/tls-material.ts';
+import { TLS_FILES, type TlsMaterial } from '../../runtime/tls-material.ts';
 import { openResolver } from '../job-runtime/connect-to-etcd-cluster.ts';
-import type { Environment } from '../job-runtime/create-job-status-writer.ts';
+import type { Environment } from '../job-runtime/status-writer.ts';
 import { findSourceCa } from './find-source-ca.ts';
 
 /** The first attempt also opens connections and authenticates, which can exceed the timeouts on a busy node. */

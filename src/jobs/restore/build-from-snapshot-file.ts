@@ -1,4 +1,5 @@
 /** Builds a data directory from a snapshot that has no manifest, because another tool has written it. */
+
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { revisionIn } from '../../adapters/etcd/etcdutl.ts';
@@ -6,15 +7,17 @@ import {
   readDatabaseFacts,
   readDatabaseProgress,
 } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
-import { BackupTooNewError } from '../../backup-catalog/backup-too-new.ts';
-import { BackupDamagedError } from '../../backup-catalog/read-backup-manifest.ts';
-import type { EtcdVersion } from '../../model/etcd-version.ts';
-import { parseEtcdVersion } from '../../model/etcd-version.ts';
+import { BackupDamagedError, BackupTooNewError } from '../../backup-catalog/catalog-errors.ts';
+import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import type { ByteStream } from '../../runtime/byte-stream.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import type { BuildDataDeps, BuildDataOptions } from './build-data-directory.ts';
-import { buildFromDatabase, inWorkFolder } from './build-data-directory.ts';
+import {
+  type BuildDataDeps,
+  type BuildDataOptions,
+  buildFromDatabase,
+  inWorkFolder,
+} from './build-data-directory.ts';
 import { SnapshotFileError, unpackSnapshot } from './unpack-snapshot.ts';
 
 /** What the target cluster allows for such a snapshot. */

@@ -1,30 +1,40 @@
 /** Builds the data directory that the restore Job serves, from a backup or from a surviving member. */
 
-import { rm } from 'node:fs/promises';
+import { createReadStream, createWriteStream, existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { inspectData } from '../../adapters/etcd/check-restored-data-directory.ts';
 import { hasherOf } from '../../adapters/etcd/etcdutl.ts';
 import { fetchData } from '../../adapters/transfer/download-data-directory.ts';
+import { serveData } from '../../adapters/transfer/serve-data-directory.ts';
 import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
 import type { RestoreSelection } from '../../model/restore-progress-record.ts';
 import { startRevisionOf } from '../../model/restore-revision-bump.ts';
 import {
-  type BackupPick,
+  POD_ADDRESS_VARIABLE,
+  parseRestoreJobConfig,
+  RESTORE_CONFIG_VARIABLE,
+  RESTORE_PORT,
   type RestoreJobConfig,
   WORK_PATH,
 } from '../../resources/restore/restore-job-config.ts';
+import type { StreamDigest } from '../../runtime/byte-stream.ts';
+import { urlHostOf } from '../../runtime/ip-address.ts';
+import type { Logger } from '../../runtime/logger.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
+import { measureStream } from '../backup-format/stream-checksums.ts';
 import { type OpenedStore, openJobStore } from '../job-runtime/open-job-store.ts';
+import type { Environment } from '../job-runtime/status-writer.ts';
 import type { BuildDataOptions } from './build-data-directory.ts';
-import type { BuiltData } from './build-from-restore-point.ts';
-import { buildSelectedData, describeComparison } from './build-from-restore-point.ts';
+import { type BuiltData, buildSelectedData, describeComparison } from './build-from-restore-point.ts';
 import { buildFromSnapshotFile } from './build-from-snapshot-file.ts';
 import { buildFromSurvivor } from './build-from-surviving-member.ts';
 import { findEtcdContainerBinaries } from './find-etcd-binaries.ts';
-import { createPrivateEtcd, createSurvivorEtcd } from './spawn-temporary-etcd.ts';
+import { createPrivateEtcd, createSurvivorEtcd } from './temporary-etcd.ts';
 import { tooLargeError } from './unpack-snapshot.ts';
-import { readUpload } from './uploaded-file.ts';
 
 export type PreparedCopy = {
   /** Undefined if the source is a surviving member, or the snapshot of another tool. */
@@ -58,9 +68,8 @@ export async function prepareCopy(
   const dataDirectory = join(WORK_PATH, 'data');
   // A restarted container may have left files.
   await rm(dataDirectory, { recursive: true, force: true });
-  const binaries = await findEtcdContainerBinaries(signal);
   const data = { ...target, token, version, dataDirectory };
-  const built = await build(binaries, config, data, { identity, onSelected }, signal);
+  const built = await build(config, data, identity, onSelected, signal);
   const { manifest, selection, revisionFloor = target.revisionFloor } = built;
   const revision = Number(built.revision);
   const startRevision = target.bumpsRevision ? startRevisionOf(revision, revisionFloor) : revision;
@@ -73,65 +82,52 @@ export async function prepareCopy(
   return { manifest, revision, startRevision, clusterId, dataDirectory, selection, remarks };
 }
 
-type Binaries = Awaited<ReturnType<typeof findEtcdContainerBinaries>>;
-type SurvivorPick = Extract<RestoreJobConfig['pick'], { readonly kind: 'survivor' }>;
-
 async function build(
-  binaries: Binaries,
   config: RestoreJobConfig,
   data: BuildDataOptions,
-  { identity, onSelected }: { readonly identity: TlsMaterial | undefined; readonly onSelected: OnSelected },
-  signal: AbortSignal,
-): Promise<BuiltData> {
-  const withoutBackup = { manifest: undefined, comparedRevision: undefined, remarks: [] };
-  const { pick, snapshot: rules = { skipsHashCheck: false, bytesMax: 0 } } = config;
-  switch (pick.kind) {
-    case 'survivor':
-      return {
-        ...withoutBackup,
-        revision: await prepareFromSurvivor(binaries, pick, data, identity, signal),
-      };
-    case 'upload': {
-      const title = 'the uploaded file';
-      if (pick.bytes > rules.bytesMax) {
-        throw tooLargeError(title, rules.bytesMax);
-      }
-      const file = { title, bytes: readUpload(signal), rules };
-      return {
-        ...withoutBackup,
-        revision: await buildFromSnapshotFile(
-          { etcdutl: binaries.etcdutl, etcd: createPrivateEtcd(binaries.etcd) },
-          file,
-          data,
-          join(WORK_PATH, 'fetched'),
-          signal,
-        ),
-      };
-    }
-    default:
-      return prepareFromBackup(binaries, { ...config, pick }, data, onSelected, signal);
-  }
-}
-
-async function prepareFromBackup(
-  { etcd, etcdutl }: Binaries,
-  config: RestoreJobConfig & { readonly pick: BackupPick },
-  data: BuildDataOptions,
+  identity: TlsMaterial | undefined,
   onSelected: OnSelected,
   signal: AbortSignal,
 ): Promise<BuiltData> {
+  const { etcd, etcdutl } = await findEtcdContainerBinaries(signal);
+  const programs = { etcdutl, etcd: createPrivateEtcd(etcd) };
+  const workFolder = join(WORK_PATH, 'fetched');
+  const withoutBackup = { manifest: undefined, comparedRevision: undefined, remarks: [] };
+  const { pick, snapshot, pinned, targetFolder } = config;
+  if (pick.kind === 'survivor') {
+    const { url, maxLearners } = pick;
+    const copyData = async (folder: string): Promise<void> => {
+      // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
+      await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
+    };
+    const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...data.version, maxLearners }) };
+    return { ...withoutBackup, revision: await buildFromSurvivor(deps, copyData, data, workFolder, signal) };
+  }
+  if (pick.kind === 'upload') {
+    const title = 'the uploaded file';
+    const rules = snapshot ?? { skipsHashCheck: false, bytesMax: 0 };
+    if (pick.bytes > rules.bytesMax) {
+      throw tooLargeError(title, rules.bytesMax);
+    }
+    const file = { title, bytes: readUpload(signal), rules };
+    const revision = await buildFromSnapshotFile(programs, file, data, workFolder, signal);
+    return { ...withoutBackup, revision };
+  }
   await using opened = await openRestoreStore(config);
-  const deps = {
-    ...opened,
-    etcdutl,
-    hasher: hasherOf(etcdutl, data.version),
-    etcd: createPrivateEtcd(etcd),
-    snapshot: config.snapshot,
-    pinned: config.pinned,
-    onSelected,
-    targetFolder: config.targetFolder,
-  };
-  return await buildSelectedData(deps, config.pick, data, join(WORK_PATH, 'fetched'), signal);
+  const hasher = hasherOf(etcdutl, data.version);
+  const deps = { ...opened, ...programs, hasher, snapshot, pinned, onSelected, targetFolder };
+  return await buildSelectedData(deps, pick, data, workFolder, signal);
+}
+
+/** Serves a prepared copy to the first member. `url` has the address of this Pod. */
+export async function serveCopy(
+  { dataDirectory }: PreparedCopy,
+  identity: TlsMaterial | undefined,
+  environment: Environment,
+) {
+  const served = await serveData(dataDirectory, { host: '0.0.0.0', port: RESTORE_PORT, identity });
+  const host = urlHostOf(environment[POD_ADDRESS_VARIABLE] ?? '');
+  return { ...served, url: `${identity === undefined ? 'http' : 'https'}://${host}:${RESTORE_PORT}` };
 }
 
 export function openRestoreStore({ store, ...config }: RestoreJobConfig): Promise<OpenedStore> {
@@ -141,17 +137,43 @@ export function openRestoreStore({ store, ...config }: RestoreJobConfig): Promis
   return openJobStore({ ...config, store });
 }
 
-function prepareFromSurvivor(
-  { etcd, etcdutl }: Binaries,
-  { url, maxLearners }: SurvivorPick,
-  { version, ...data }: BuildDataOptions,
-  identity: TlsMaterial | undefined,
+const UPLOAD_PATH = join(WORK_PATH, 'upload');
+const UPLOAD_POLL_MS = 250;
+
+/**
+ * The task that receives the file of `kubectl etcd restore --from-file`, which `kubectl exec` streams to its stdin. The
+ * file appears under its final name only if it is the expected one.
+ */
+export async function receiveUpload(
+  environment: Environment,
+  _logger: Logger,
   signal: AbortSignal,
-): Promise<bigint> {
-  const copyData = async (folder: string): Promise<void> => {
-    // Skip the free space check: the volume is as large as a member's volume, and a write fails if it is too small.
-    await fetchData({ url }, folder, { identity, checkFreeSpace: async () => undefined }, signal);
-  };
-  const deps = { etcdutl, etcd: createSurvivorEtcd(etcd, { ...version, maxLearners }) };
-  return buildFromSurvivor(deps, copyData, data, join(WORK_PATH, 'fetched'), signal);
+): Promise<void> {
+  const { pick } = parseRestoreJobConfig(environment[RESTORE_CONFIG_VARIABLE] ?? '');
+  if (pick.kind !== 'upload') {
+    throw new Error('this restore does not expect an upload');
+  }
+  const partial = `${UPLOAD_PATH}.${process.pid}`;
+  const received = Promise.withResolvers<StreamDigest>();
+  try {
+    await pipeline(measureStream(process.stdin, received.resolve), createWriteStream(partial), { signal });
+    const { sha256, bytes } = await received.promise;
+    if (sha256 !== pick.sha256) {
+      throw new Error(
+        `received ${bytes} of ${pick.bytes} bytes, which do not have the SHA-256 in spec.upload`,
+      );
+    }
+    await rename(partial, UPLOAD_PATH);
+  } finally {
+    await rm(partial, { force: true });
+  }
+}
+
+/** Waits for the upload, and deletes the file after it was read, because the work volume has no space to spare. */
+async function* readUpload(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  while (!existsSync(UPLOAD_PATH)) {
+    await delay(UPLOAD_POLL_MS, undefined, { signal });
+  }
+  yield* createReadStream(UPLOAD_PATH, { signal });
+  await rm(UPLOAD_PATH);
 }

@@ -10,14 +10,14 @@ import type {
   StoredSnapshot,
   UsableSnapshot,
 } from '../../backup-catalog/backup-revision-history.ts';
+import { ignoring } from '../../backup-catalog/catalog-errors.ts';
 import { nextIndexOf, writeIndex } from '../../backup-catalog/history-index.ts';
 import type { Catalog, ManifestCache } from '../../backup-catalog/list-stored-backups.ts';
 import { readCatalog } from '../../backup-catalog/list-stored-backups.ts';
 import { SEGMENT_DIRECTORIES } from '../../backup-catalog/segment-names.ts';
 import { listSegments, RUN_SEGMENTS_MAX } from '../../backup-catalog/segment-runs.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
-import type { RetentionPolicy } from './expired-backups.ts';
-import type { ChangesPolicy, RetentionOwner } from './select-objects-to-delete.ts';
+import type { ChangesPolicy, RetentionOwner, RetentionPolicy } from './select-objects-to-delete.ts';
 import {
   changesFloorOf,
   dispensableInterimSnapshots,
@@ -147,12 +147,8 @@ class Pruner {
       await this.#removeSegments(`${history.folder}${history.id}/${kind}/`, floor);
     }
     if (!isIndexed) {
-      await update().catch((error: unknown) => {
-        // Another Pod has just written the next index.
-        if (errorCode(error) !== 'STORE_OBJECT_EXISTS') {
-          throw error;
-        }
-      });
+      // Another Pod may have just written the next index.
+      await update().catch(ignoring('STORE_OBJECT_EXISTS'));
     }
   }
 

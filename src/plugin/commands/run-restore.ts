@@ -11,21 +11,19 @@ import { EXIT } from '../../runtime/cli/exit-code.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { OutputFormat } from '../../runtime/terminal/output-option.ts';
 import { parseYaml, printResult } from '../../runtime/terminal/print-result.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
-import { explainFailure } from '../explain-failure.ts';
-import { findBackups } from '../inspect/find-backups.ts';
-import { findClusterByName, findClusters } from '../inspect/find-clusters.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { checkedApi, explainFailure, requirePermission } from '../checked-api.ts';
+import { findBackups, findClusterByName, findClusters } from '../inspect/find-clusters.ts';
+import { POD_EXEC } from '../kubectl.ts';
+import { chooseSource } from '../operations/choose-backup.ts';
+import { followRestore } from '../operations/follow-progress.ts';
 import type { FromStoreOptions } from '../operations/plan-restore-from-store.ts';
-import { chooseSource } from '../operations/resolve-backup-option.ts';
 import type { RestoreOrigin } from '../operations/restore-plan.ts';
 import { planNewCluster, planRestore, type RestorePlan } from '../operations/restore-plan.ts';
-import { followRestore } from '../operations/show-restore-progress.ts';
 import { identifyFile, uploadSnapshot } from '../operations/upload-snapshot.ts';
 import { storesOf } from '../output/format-backup-list.ts';
 import { CtlError } from '../plugin-error.ts';
-import { requirePermission } from '../require-permission.ts';
-import { confirm } from './confirm.ts';
-import { commandPrefixesOf, withAccess } from './run-with-kubernetes-connection.ts';
+import { commandPrefixesOf, confirm, withContext } from './run-with-kubernetes-connection.ts';
 
 export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'template' | 'pointInTime'> & {
   readonly from?: string;
@@ -42,30 +40,21 @@ export type RestoreArguments = Omit<FromStoreOptions, 'from' | 'overrides' | 'te
   readonly output: OutputFormat;
 };
 
-const CREATE_REQUEST = { verb: 'create', type: ETCD_RESTORE } as const;
-
 export function runRestore(name: string, options: RestoreArguments, command: Command): Promise<number> {
   if (options.template !== undefined && !options.new) {
     command.error('--template applies only to a new cluster; add --new', { exitCode: EXIT.usage });
   }
-  return withAccess(command, async (access, signal) => {
+  return withContext(command, async (context) => {
     const { kubectl } = commandPrefixesOf(command);
     const { manifest, effects, secret } = withHashOption(
-      await planOf(access, name, options, kubectl, signal),
+      await planOf(context, name, options, kubectl),
       options,
     );
     if (options.fromFile !== undefined) {
-      await requirePermission(access, { verb: 'create', group: '', resource: 'pods/exec' }, signal);
+      await requirePermission(context, 'create', POD_EXEC);
     }
-    await requirePermission(
-      access,
-      { verb: 'create', group: 'etcd.etcd.io', resource: 'etcdrestores' },
-      signal,
-    );
-    const dryRun = await access.api.dryRunCreate(ETCD_RESTORE, { ...manifest }, signal);
-    if (dryRun.kind !== 'done') {
-      throw await explainFailure(access, CREATE_REQUEST, dryRun, signal);
-    }
+    await requirePermission(context, 'create', ETCD_RESTORE);
+    await checkedApi(context).dryRunCreate(ETCD_RESTORE, { ...manifest });
     if (options.dryRun) {
       printPlan({ manifest, effects, secret }, options.output);
       return EXIT.ok;
@@ -75,14 +64,14 @@ export function runRestore(name: string, options: RestoreArguments, command: Com
       await confirm(
         options.new ? 'This creates a cluster.' : 'This replaces the current data.',
         name,
-        signal,
+        context.signal,
       );
     }
-    const stored = secret && (await access.api.create(SECRET, secret, signal));
+    const stored = secret && (await context.api.create(SECRET, secret, context.signal));
     if (stored !== undefined && stored.kind !== 'done' && stored.kind !== 'conflict') {
-      throw await explainFailure(access, { verb: 'create', type: SECRET }, stored, signal);
+      throw await explainFailure(context, { verb: 'create', type: SECRET }, stored);
     }
-    return startRestore(access, manifest, options, kubectl, signal);
+    return startRestore(context, manifest, options, kubectl);
   });
 }
 
@@ -98,46 +87,41 @@ function printPlan({ manifest, effects, secret }: RestorePlan, output: OutputFor
 }
 
 async function startRestore(
-  access: Access,
+  context: CommandContext,
   manifest: RestorePlan['manifest'],
   options: RestoreArguments,
   kubectl: string,
-  signal: AbortSignal,
 ): Promise<number> {
-  const created = await access.api.create(ETCD_RESTORE, { ...manifest }, signal);
-  if (created.kind !== 'done') {
-    throw await explainFailure(access, CREATE_REQUEST, created, signal);
-  }
+  const created = await checkedApi(context).create(ETCD_RESTORE, { ...manifest });
   const restore = manifest.metadata.name;
   process.stderr.write(
     `Created EtcdRestore ${restore}. To cancel it: ${kubectl} delete etcdrestore ${restore}\n`,
   );
   if (options.output !== 'text') {
-    printResult(options.output, created.value, '');
+    printResult(options.output, created, '');
   }
   if (options.fromFile !== undefined) {
-    await uploadSnapshot(access, restore, options.fromFile, signal);
+    await uploadSnapshot(context, restore, options.fromFile);
   }
   return options.wait
-    ? followRestore(access, restore, signal, options.output === 'text' ? process.stdout : process.stderr)
+    ? followRestore(context, restore, options.output === 'text' ? process.stdout : process.stderr)
     : EXIT.ok;
 }
 
 async function planOf(
-  access: Access,
+  context: CommandContext,
   name: string,
   options: RestoreArguments,
   kubectl: string,
-  signal: AbortSignal,
 ): Promise<RestorePlan> {
   const { time, revision } = options;
   const pointInTime = time === undefined ? (revision === undefined ? undefined : { revision }) : { time };
   const hint = `. To list the backups, run \`${kubectl} get etcdbackup\`.`;
   const sourceOf = async (): Promise<RestoreOrigin> => {
     if (options.fromFile !== undefined) {
-      return { file: options.fromFile, upload: await identifyFile(options.fromFile, signal) };
+      return { file: options.fromFile, upload: await identifyFile(options.fromFile, context.signal) };
     }
-    const backups = await findBackups(access, signal);
+    const backups = await findBackups(context);
     const source = chooseSource(backups, name, options.backup, hint);
     const { spec, status } = source.backup;
     const [listed] = storesOf(
@@ -151,10 +135,10 @@ async function planOf(
     return { ...source, pointInTime, history: options.history, histories: listed?.histories };
   };
   if (!options.new) {
-    const { cluster } = await findClusterByName(access, name, signal);
+    const { cluster } = await findClusterByName(context, name);
     return planRestore(cluster, await sourceOf(), Date.now());
   }
-  const clusters = (await findClusters(access, access.namespace, signal)).map(({ cluster }) => cluster);
+  const clusters = (await findClusters(context, context.namespace)).map(({ cluster }) => cluster);
   if (clusters.some(({ metadata }) => metadata.name === name) && !options.rehearse) {
     throw new CtlError(
       'REQUEST_REFUSED',
@@ -162,7 +146,7 @@ async function planOf(
     );
   }
   if (options.from !== undefined) {
-    return planFromStore(access, name, { ...options, from: options.from, pointInTime }, signal);
+    return planFromStore(context, name, { ...options, from: options.from, pointInTime });
   }
   const source = await sourceOf();
   const original =
@@ -171,14 +155,13 @@ async function planOf(
           ({ metadata }) => 'backup' in source && metadata.name === source.backup.spec.clusterName,
         )
       : await readTemplate(options.template);
-  return planNewCluster({ name, namespace: access.namespace }, original, source, Date.now());
+  return planNewCluster({ name, namespace: context.namespace }, original, source, Date.now());
 }
 
 async function planFromStore(
-  access: Access,
+  context: CommandContext,
   name: string,
   options: RestoreArguments & { readonly from: string; readonly pointInTime: PointInTime | undefined },
-  signal: AbortSignal,
 ): Promise<RestorePlan> {
   const overrides =
     options.overrides === undefined
@@ -193,12 +176,11 @@ async function planFromStore(
     options.template === undefined ? undefined : ((await readTemplate(options.template)).spec ?? {});
   // The storage libraries are loaded only here, so that they do not slow down other commands.
   const { planRestoreFromStore } = await import('../operations/plan-restore-from-store.ts');
-  return planRestoreFromStore(
-    access,
-    name,
-    { ...options, overrides: overrides as PassThrough | undefined, template },
-    signal,
-  );
+  return planRestoreFromStore(context, name, {
+    ...options,
+    overrides: overrides as PassThrough | undefined,
+    template,
+  });
 }
 
 function withHashOption(plan: RestorePlan, { skipHashCheck }: RestoreArguments): RestorePlan {

@@ -1,14 +1,15 @@
-import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+/** Finds EtcdClusters and their EtcdBackups. */
+
 import { POD } from '../../adapters/kube/resource-type.ts';
-import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
+import { ETCD_BACKUP, ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../resources/labels.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
-import { explainFailure } from '../explain-failure.ts';
+import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { checkedApi, tryList } from '../checked-api.ts';
 import { CtlError } from '../plugin-error.ts';
-import { listAll } from './list-all.ts';
 import type { InspectedCluster } from './observed-cluster-state.ts';
 import { readInspectedCluster } from './parse-cluster-and-pods.ts';
-import { nearestName } from './suggest-similar-name.ts';
+import { nearestName } from './resolve-names.ts';
 
 /**
  * Returns the clusters of one namespace, or of all namespaces.
@@ -16,15 +17,14 @@ import { nearestName } from './suggest-similar-name.ts';
  * @throws CtlError if they cannot be listed
  */
 export async function findClusters(
-  access: Access,
+  context: CommandContext,
   namespace: string | undefined,
-  signal: AbortSignal,
 ): Promise<readonly InspectedCluster[]> {
   const [clusters, pods] = await Promise.all([
-    listClusters(access, namespace, signal),
-    listAll(access.api, POD, { namespace, labelSelector: CLUSTER_LABEL }, signal),
+    checkedApi(context).list(ETCD_CLUSTER, { namespace }),
+    tryList(context, POD, { namespace, labelSelector: CLUSTER_LABEL }),
   ]);
-  return clusters.map((each) => readInspectedCluster(each, pods.kind === 'done' ? pods.value : undefined));
+  return clusters.map((each) => readInspectedCluster(each, pods));
 }
 
 /**
@@ -32,26 +32,19 @@ export async function findClusters(
  *
  * @throws CtlError if clusters cannot be listed, or the cluster does not exist
  */
-export async function findClusterByName(
-  access: Access,
-  name: string,
-  signal: AbortSignal,
-): Promise<InspectedCluster> {
-  const clusters = await findClusters(access, access.namespace, signal);
-  const found = clusters.find(({ cluster }) => cluster.metadata.name === name);
+export async function findClusterByName(context: CommandContext, name: string): Promise<InspectedCluster> {
+  const clusters = await findClusters(context, context.namespace);
+  const names = clusters.map(({ cluster }) => cluster.metadata.name);
+  const found = clusters[names.indexOf(name)];
   if (found === undefined) {
-    throw clusterNotFoundError(
-      access,
-      name,
-      clusters.map(({ cluster }) => cluster.metadata.name),
-    );
+    throw clusterNotFoundError(context, name, names);
   }
   return found;
 }
 
 /** Returns the error for a cluster that does not exist, with a suggestion from the existing `names`. */
 export function clusterNotFoundError(
-  { namespace }: Pick<Access, 'namespace'>,
+  { namespace }: CommandContext,
   name: string,
   names: readonly string[],
 ): CtlError {
@@ -70,14 +63,11 @@ export function clusterNotFoundError(
 /** The number of names that fit on one line. */
 const NAMES_MAX = 8;
 
-async function listClusters(
-  access: Access,
-  namespace: string | undefined,
-  signal: AbortSignal,
-): Promise<readonly LiveObject[]> {
-  const listed = await listAll(access.api, ETCD_CLUSTER, { namespace }, signal);
-  if (listed.kind !== 'done') {
-    throw await explainFailure(access, { verb: 'list', type: ETCD_CLUSTER }, listed, signal);
-  }
-  return listed.value;
+/**
+ * Returns the EtcdBackups of the namespace.
+ *
+ * @throws CtlError if they cannot be listed
+ */
+export async function findBackups(context: CommandContext): Promise<readonly CachedBackup[]> {
+  return (await checkedApi(context).list(ETCD_BACKUP, { namespace: context.namespace })).map(readBackup);
 }

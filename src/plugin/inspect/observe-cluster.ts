@@ -1,5 +1,6 @@
 /** Reads one cluster and all related objects once. */
 
+import * as v from 'valibot';
 import { EVENT } from '../../adapters/controller-runtime/events/build-event-object.ts';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
@@ -16,30 +17,38 @@ import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readClaim, readStatefulSet } from '../../resources/read/parse-kubernetes-objects.ts';
 import { readRestore } from '../../resources/read/parse-restore-resource.ts';
 import { readEvent } from '../../resources/read/read-event.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import { parseJson } from '../../runtime/parse-json.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { listAll, tryList, tryReadLog } from '../checked-api.ts';
 import { findClusterByName } from './find-clusters.ts';
 import { findOperators } from './find-operators.ts';
-import { listAll } from './list-all.ts';
-import type { InspectedCluster, Observation, TimelineEntry } from './observed-cluster-state.ts';
-import { readDecisions } from './parse-agent-log-decisions.ts';
-import { probeMembers } from './probe-members.ts';
+import type {
+  EtcdLogWarning,
+  Examination,
+  InspectedCluster,
+  InspectedStorageClass,
+  Observation,
+  TimelineEntry,
+} from './observed-cluster-state.ts';
+import { partsOf } from './parse-cluster-and-pods.ts';
+import { probeMembers } from './query-agents.ts';
 
 /** An agent logs little except changes of its decision. */
-const LOG_LINES = 200;
+const AGENT_LOG_LINES = 200;
 
 /** @throws CtlError if `find` finds no cluster with this name */
 export async function observeCluster(
-  access: Access,
+  context: CommandContext,
   name: string,
-  signal: AbortSignal,
   find = findClusterByName,
 ): Promise<Observation> {
-  const inspected = await find(access, name, signal);
+  const { signal } = context;
+  const inspected = await find(context, name);
   const { release } = inspected;
   const unseen =
     release?.agentsUnread === undefined ? [] : [`the status of the agents: ${release.agentsUnread}`];
   const list = async (type: ResourceType, labelSelector?: string): Promise<readonly LiveObject[]> => {
-    const listed = await listAll(access.api, type, { namespace: access.namespace, labelSelector }, signal);
+    const listed = await listAll(context.api, type, { namespace: context.namespace, labelSelector }, signal);
     if (listed.kind !== 'done') {
       unseen.push(`${type.plural}: ${failureText(listed)}`);
       return [];
@@ -47,29 +56,28 @@ export async function observeCluster(
     return listed.value;
   };
   const [set, claims, events, backups, restores, operators] = await Promise.all([
-    access.api.read(STATEFUL_SET, { namespace: access.namespace, name }, signal),
+    context.api.read(STATEFUL_SET, { namespace: context.namespace, name }, signal),
     list(CLAIM, `${CLUSTER_LABEL}=${name}`),
     list(EVENT),
     release ? [] : list(ETCD_BACKUP),
     release ? [] : list(ETCD_RESTORE),
-    release ? [] : findOperators(access.api, signal),
+    release ? [] : findOperators(context.api, signal),
   ]);
   const own = {
     backups: backups.map(readBackup).filter(({ spec }) => spec.clusterName === name),
     restores: restores.map(readRestore).filter(({ spec }) => spec.clusterName === name && !isRehearsal(spec)),
   };
   const [decisions, probes] = await Promise.all([
-    decisionsOf(access, inspected, unseen, signal),
-    release ? {} : probeMembers(access, inspected.pods ?? [], signal),
+    decisionsOf(context, inspected, unseen),
+    release ? {} : probeMembers(context, inspected.pods ?? []),
   ]);
-  const parts = { cluster: name, claims: pvcNamePrefix(name), etcdContainer: ETCD_CONTAINER };
   const subjects = subjectsOf(name, [...own.backups, ...own.restores, ...(release?.jobs ?? [])]);
   return {
     ...inspected,
     ...own,
     atMs: Date.now(),
     replicas: set.kind === 'done' ? readStatefulSet(set.value)?.replicas : undefined,
-    claims: claims.flatMap((claim) => readClaim(claim, parts) ?? []),
+    claims: claims.flatMap((claim) => readClaim(claim, partsOf(name)) ?? []),
     recentEvents: [...decisions, ...events.flatMap((event) => timelineEntryOf(event, subjects))].toSorted(
       (a, b) => a.atMs - b.atMs,
     ),
@@ -80,14 +88,13 @@ export async function observeCluster(
 }
 
 async function decisionsOf(
-  { transport, namespace }: Access,
+  { transport, namespace, signal }: CommandContext,
   { pods = [] }: InspectedCluster,
   unseen: string[],
-  signal: AbortSignal,
 ): Promise<readonly TimelineEntry[]> {
   const logs = await Promise.all(
     pods.map(async ({ name: pod }) => {
-      const query = { namespace, pod, container: AGENT_CONTAINER, lines: LOG_LINES };
+      const query = { namespace, pod, container: AGENT_CONTAINER, lines: AGENT_LOG_LINES };
       const log = await readPodLog(transport, query, signal);
       if (log.kind === 'done') {
         return readDecisions(pod, log.value);
@@ -100,10 +107,6 @@ async function decisionsOf(
     }),
   );
   return logs.flat();
-}
-
-function pvcNamePrefix(name: string): string {
-  return claimNameOf(name, 0).replace(/-0$/, '');
 }
 
 /** Returns the names of all objects whose Events concern this cluster. */
@@ -120,4 +123,117 @@ function timelineEntryOf(event: LiveObject, subjects: ReadonlySet<string>): read
   }
   const { atMs, by, reason, message, isWarning, about } = parsed;
   return [{ atMs, by, reason, message, isWarning, subject: about.name }];
+}
+
+/** pino's numeric level for warnings. */
+const WARNING = 40;
+
+const agentLineSchema = v.object({
+  time: v.string(),
+  level: v.number(),
+  reason: v.optional(v.string()),
+  decision: v.optional(v.string()),
+  msg: v.string(),
+});
+
+/** Returns the decisions and warnings in an agent's log. An agent logs a decision only when the decision changes. */
+export function readDecisions(pod: string, log: string): readonly TimelineEntry[] {
+  return log.split('\n').flatMap((line) => {
+    const parsed = v.safeParse(agentLineSchema, parseJson(line));
+    if (!parsed.success || (parsed.output.decision === undefined && parsed.output.level < WARNING)) {
+      return [];
+    }
+    const { time, level, reason, msg: message } = parsed.output;
+    return {
+      atMs: Date.parse(time),
+      by: 'agent',
+      subject: pod,
+      reason: reason ?? 'Warning',
+      message,
+      isWarning: level >= WARNING,
+    };
+  });
+}
+
+const STORAGE_CLASS: ResourceType = {
+  apiVersion: 'storage.k8s.io/v1',
+  kind: 'StorageClass',
+  plural: 'storageclasses',
+};
+const NETWORK_POLICY: ResourceType = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  plural: 'networkpolicies',
+};
+
+/** A busy etcd logs a few lines per second. */
+const ETCD_LOG_LINES = 500;
+
+/** @throws CtlError in the same cases as `observeCluster` */
+export async function examineCluster(context: CommandContext, name: string): Promise<Examination> {
+  const [observation, classes, policies = []] = await Promise.all([
+    observeCluster(context, name),
+    tryList(context, STORAGE_CLASS, {}),
+    tryList(context, NETWORK_POLICY, { namespace: context.namespace }),
+  ]);
+  const logs = await Promise.all(
+    (observation.pods ?? []).map(async ({ name: pod }) =>
+      readEtcdLogWarnings(pod, await tryReadLog(context, pod, ETCD_CONTAINER, ETCD_LOG_LINES)),
+    ),
+  );
+  return {
+    ...observation,
+    complaints: logs.flat(),
+    storageClasses: classes?.map(readClass),
+    closingPolicies: policies.filter(isDenyAll).map(({ metadata }) => metadata.name),
+  };
+}
+
+const etcdLineSchema = v.object({
+  level: v.picklist(['warn', 'error', 'fatal']),
+  ts: v.string(),
+  msg: v.string(),
+  error: v.optional(v.string(), ''),
+});
+
+/** Returns the warnings and errors in an etcd log. Other fields of a line are dropped, because some contain keys. */
+export function readEtcdLogWarnings(member: string, log: string): readonly EtcdLogWarning[] {
+  return log.split('\n').flatMap((line) => {
+    const parsed = v.safeParse(etcdLineSchema, parseJson(line));
+    return parsed.success
+      ? { member, atMs: Date.parse(parsed.output.ts), message: parsed.output.msg, error: parsed.output.error }
+      : [];
+  });
+}
+
+const DEFAULT_CLASS = 'storageclass.kubernetes.io/is-default-class';
+
+function readClass({ metadata, allowVolumeExpansion }: LiveObject): InspectedStorageClass {
+  return {
+    name: metadata.name,
+    isDefault: metadata.annotations?.[DEFAULT_CLASS] === 'true',
+    canGrow: allowVolumeExpansion === true,
+  };
+}
+
+const policySchema = v.object({
+  spec: v.object({
+    podSelector: v.object({
+      matchLabels: v.optional(v.object({})),
+      matchExpressions: v.optional(v.array(v.unknown())),
+    }),
+    policyTypes: v.optional(v.array(v.string()), ['Ingress']),
+    ingress: v.optional(v.array(v.unknown()), []),
+  }),
+});
+
+/** Returns whether a NetworkPolicy selects all Pods and allows no ingress. */
+function isDenyAll(object: LiveObject): boolean {
+  const parsed = v.safeParse(policySchema, object);
+  if (!parsed.success) {
+    return false;
+  }
+  const { podSelector, policyTypes, ingress } = parsed.output.spec;
+  const isForAll = podSelector.matchLabels === undefined && podSelector.matchExpressions === undefined;
+  return isForAll && policyTypes.includes('Ingress') && ingress.length === 0;
 }

@@ -1,61 +1,55 @@
 /** Runs etcdctl against a cluster. */
+
 import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { runCommand } from '../../runtime/run-external-command.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import { POD } from '../../adapters/kube/resource-type.ts';
+import { TLS_PATH } from '../../resources/container-paths.ts';
+import { CONTAINER_SECURITY } from '../../resources/container-spec-types.ts';
+import { ETCD_CONTAINER } from '../../resources/etcd-container.ts';
+import { objectNamesOf } from '../../resources/object-names.ts';
+import { POD_SECURITY } from '../../resources/pod-security.ts';
+import { mountedSecretOf } from '../../resources/tls-mode.ts';
+import type { CommandContext } from '../checked-api.ts';
+import { requirePermission } from '../checked-api.ts';
 import type { InspectedCluster, InspectedPod } from '../inspect/observed-cluster-state.ts';
+import { kubectlFlags, kubectlMissingError, POD_EXEC, runKubectl } from '../kubectl.ts';
 import { CtlError } from '../plugin-error.ts';
-import { requirePermission } from '../require-permission.ts';
-import { etcdctlArguments, requiresAuthentication } from './etcdctl-arguments.ts';
 
 export type Etcdctl = {
   /** Runs etcdctl on this terminal and returns its exit code. `input` selects its stdin. */
-  run(args: readonly string[], input: 'inherit' | 'ignore', signal: AbortSignal): Promise<number>;
+  run(args: readonly string[], input: 'inherit' | 'ignore'): Promise<number>;
   /**
    * Runs etcdctl and returns its output. `endpoints` defaults to all serving members.
    *
    * @throws CtlError if etcdctl fails
    */
-  capture(args: readonly string[], signal: AbortSignal, endpoints?: readonly string[]): Promise<string>;
+  capture(args: readonly string[], endpoints?: readonly string[]): Promise<string>;
 };
 
 /** Longer than the defragmentation of the largest database. */
 const COMMAND_MS_MAX = 15 * 60_000;
 
 /** @throws CtlError if no member is running, or the user lacks the permission to run etcdctl */
-export async function openEtcdctl(
-  access: Access,
-  inspected: InspectedCluster,
-  signal: AbortSignal,
-): Promise<Etcdctl> {
+export async function openEtcdctl(context: CommandContext, inspected: InspectedCluster): Promise<Etcdctl> {
   const pod = choosePod(inspected);
-  const resource = requiresAuthentication(inspected) ? 'pods' : 'pods/exec';
-  await requirePermission(access, { verb: 'create', group: '', resource }, signal);
+  await requirePermission(context, 'create', requiresAuthentication(inspected) ? POD : POD_EXEC);
   const all = servingUrls(inspected);
-  const flags = kubectlFlags(access);
-  const argumentsOf = (args: readonly string[], endpoints = all): readonly string[] => [
-    ...flags,
-    ...etcdctlArguments(inspected, pod, endpoints, args),
-  ];
   return {
-    run: async (args, input, callSignal) => {
-      const child = spawn('kubectl', argumentsOf(args), {
+    run: async (args, input) => {
+      const command = [...kubectlFlags(context), ...etcdctlArguments(inspected, pod, all, args)];
+      const child = spawn('kubectl', command, {
         stdio: [input, 'inherit', 'inherit'],
-        signal: callSignal,
+        signal: context.signal,
       });
       const [code] = await once(child, 'exit').catch((error: unknown) => {
-        throw callSignal.aborted ? error : kubectlMissingError();
+        throw context.signal.aborted ? error : kubectlMissingError();
       });
       return typeof code === 'number' ? code : 1;
     },
-    capture: async (args, callSignal, endpoints) => {
-      const command = {
-        file: 'kubectl',
-        args: argumentsOf(args, endpoints),
-        environment: process.env,
-        timeoutMs: COMMAND_MS_MAX,
-      };
-      const result = await runCommand(command, callSignal);
+    capture: async (args, endpoints = all) => {
+      const command = etcdctlArguments(inspected, pod, endpoints, args);
+      const result = await runKubectl(context, command, COMMAND_MS_MAX);
       if (result.kind === 'not-started') {
         throw kubectlMissingError();
       }
@@ -66,15 +60,6 @@ export async function openEtcdctl(
       return result.output;
     },
   };
-}
-
-/** Returns flags that point kubectl to the same server and namespace, even if its default namespace has changed. */
-export function kubectlFlags({ connectOptions, namespace }: Access): readonly string[] {
-  return [
-    ...(connectOptions.kubeconfig === undefined ? [] : [`--kubeconfig=${connectOptions.kubeconfig}`]),
-    ...(connectOptions.context === undefined ? [] : [`--context=${connectOptions.context}`]),
-    `--namespace=${namespace}`,
-  ];
 }
 
 function choosePod({ cluster, pods = [] }: InspectedCluster): InspectedPod {
@@ -97,9 +82,77 @@ function servingUrls({ cluster, pods = [] }: InspectedCluster): readonly string[
   return (ready.length > 0 ? ready : rows).map(({ clientURL = '' }) => clientURL);
 }
 
-export function kubectlMissingError(): CtlError {
-  return new CtlError(
-    'KUBECTL_MISSING',
-    'kubectl is required to run commands in Pods, but was not found on the PATH. Install kubectl.',
-  );
+/**
+ * Builds the kubectl arguments that run etcdctl. Normally etcdctl runs in a member's container, which has the binary
+ * and a certificate that is also valid for clients. If etcd requires authentication, etcdctl runs in a separate Pod
+ * that authenticates as root with the agents' certificate, so that no password appears on a command line or in audit
+ * logs. `endpoints` are the client URLs of members.
+ */
+export function etcdctlArguments(
+  { cluster }: Pick<InspectedCluster, 'cluster'>,
+  pod: InspectedPod,
+  endpoints: readonly string[],
+  args: readonly string[],
+): readonly string[] {
+  const directory = `${TLS_PATH}/client`;
+  const tls =
+    pod.tls.client === 'plain'
+      ? []
+      : [`--cacert=${directory}/ca.crt`, `--cert=${directory}/tls.crt`, `--key=${directory}/tls.key`];
+  const urls =
+    pod.tls.client === 'optional' ? endpoints.map((url) => url.replace(/^http:/, 'https:')) : endpoints;
+  const command = ['etcdctl', `--endpoints=${urls.join(',')}`, ...tls, ...args];
+  return requiresAuthentication({ cluster })
+    ? separatePodArguments({ cluster }, pod, directory, command)
+    : ['exec', '-i', pod.name, '-c', ETCD_CONTAINER, '--', ...command];
+}
+
+/** Returns whether authentication is enabled, or is about to be enabled. */
+function requiresAuthentication({ cluster }: Pick<InspectedCluster, 'cluster'>): boolean {
+  const auth = cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
+  return cluster.spec.security?.auth?.enabled === true || auth?.status === 'True';
+}
+
+/** The length of the random name suffix that keeps concurrent runs from colliding. */
+const SUFFIX_BYTES = 3;
+
+function separatePodArguments(
+  { cluster }: Pick<InspectedCluster, 'cluster'>,
+  { image = '', tls }: InspectedPod,
+  directory: string,
+  command: readonly string[],
+): readonly string[] {
+  const names = objectNamesOf(cluster.metadata.name);
+  const name = `${names.cluster}-etcdctl-${randomBytes(SUFFIX_BYTES).toString('hex')}`;
+  const container = {
+    name,
+    image,
+    command,
+    stdin: true,
+    stdinOnce: true,
+    securityContext: CONTAINER_SECURITY,
+    volumeMounts: [{ name: 'tls', mountPath: directory, readOnly: true }],
+  };
+  const filesOf = (secret: string, ...keys: readonly string[]) => ({
+    secret: { name: mountedSecretOf(secret, tls), items: keys.map((key) => ({ key, path: key })) },
+  });
+  const sources = [filesOf(names.agentSecret, 'tls.crt', 'tls.key'), filesOf(names.serverSecret, 'ca.crt')];
+  const spec = {
+    restartPolicy: 'Never',
+    automountServiceAccountToken: false,
+    securityContext: POD_SECURITY,
+    containers: [container],
+    volumes: [{ name: 'tls', projected: { sources, defaultMode: 0o440 } }],
+  };
+  const overrides = JSON.stringify({ apiVersion: 'v1', spec });
+  return [
+    'run',
+    name,
+    `--image=${image}`,
+    '--restart=Never',
+    '--rm',
+    '-i',
+    '--quiet',
+    `--overrides=${overrides}`,
+  ];
 }

@@ -16,12 +16,13 @@ import { mergeTemplate, NO_SPEC_FOR_TAKEOVER } from '../../resources/restore/clu
 import { pickOf } from '../../resources/restore/restore-job-config.ts';
 import { resultText } from '../../runtime/terminal/print-result.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { compactTimestampOf } from '../output/compact-timestamp.ts';
 import { catalogText } from '../output/format-backup-list.ts';
 import { CtlError } from '../plugin-error.ts';
 import type { RestorePlan } from './restore-plan.ts';
-import { resolveStoreAccess, type StoreAccessOptions } from './store-access.ts';
+import type { StoreAccessOptions } from './store-access.ts';
+import { resolveStoreAccess } from './store-access.ts';
 
 export type FromStoreOptions = StoreAccessOptions & {
   readonly backup?: string;
@@ -39,13 +40,12 @@ export type FromStoreOptions = StoreAccessOptions & {
 type Found = NonNullable<Awaited<ReturnType<typeof inspectBackup>>>;
 
 export async function planRestoreFromStore(
-  access: Access,
+  context: CommandContext,
   name: string,
   options: FromStoreOptions,
-  signal: AbortSignal,
 ): Promise<RestorePlan> {
-  const { namespace } = access;
-  const { source, settings, key, secret } = await resolveStoreAccess(access, name, options, signal);
+  const { namespace, signal } = context;
+  const { source, settings, key, secret } = await resolveStoreAccess(context, name, options);
   const store = await openStore(settings);
   await using _closing = { [Symbol.asyncDispose]: () => store.close() };
   const path =

@@ -1,5 +1,3 @@
-/** Gives this machine and the restore Job access to the same bucket, with the same credentials and key. */
-
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { parseStoreUrl } from '../../adapters/backup-store/parse-store-url.ts';
@@ -10,16 +8,16 @@ import {
   encryptionKeyOf,
   requireSecrets,
   type Secrets,
-} from '../../jobs/job-runtime/read-mounted-secrets.ts';
-import { storeSettingsOf } from '../../jobs/job-runtime/store-settings.ts';
+  storeSettingsOf,
+} from '../../jobs/job-runtime/open-job-store.ts';
 import { type SecretSource, secretSourcesOf } from '../../resources/backup/credential-mount-paths.ts';
 import { nameEndingWith } from '../../resources/backup/run-name.ts';
 import type { StoreConfig } from '../../resources/backup/store-config.ts';
 import { opaqueSecret } from '../../resources/connection-secret.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { errorText } from '../../runtime/error-text.ts';
+import type { CommandContext } from '../checked-api.ts';
 import { checkedApi } from '../checked-api.ts';
-import type { Access } from '../connect-to-kubernetes.ts';
 import { CtlError } from '../plugin-error.ts';
 
 export type StoreAccessOptions = {
@@ -30,12 +28,14 @@ export type StoreAccessOptions = {
   readonly keyFile?: string;
 };
 
-/** `secret` must be created before the restore. It has the credentials and the key that no existing Secret has. */
+/**
+ * Gives this machine and the restore Job access to the same bucket, with the same credentials and key. `secret` must be
+ * created before the restore. It has the credentials and the key that no existing Secret has.
+ */
 export async function resolveStoreAccess(
-  access: Access,
+  context: CommandContext,
   cluster: string,
   options: StoreAccessOptions,
-  signal: AbortSignal,
 ) {
   const { env } = process;
   const bucket = parseStoreUrl(options.from, env);
@@ -46,7 +46,7 @@ export async function resolveStoreAccess(
     );
   }
   const usesEnvironment = (options.credentialsSecret ?? options.serviceAccount) === undefined;
-  const { ca, caSecret } = await findCa(access, bucket, options.credentialsSecret, signal);
+  const { ca, caSecret } = await findCa(context, bucket, options.credentialsSecret);
   const given = withoutEmpty({
     ...(usesEnvironment && (await credentialsOf(bucket))),
     'ca.crt': ca,
@@ -59,7 +59,7 @@ export async function resolveStoreAccess(
   const store = storeOf(bucket, usesEnvironment ? own : options.credentialsSecret, caSecret ?? (ca && own));
   const encryption = keySecret === undefined ? undefined : { keySecret: { name: keySecret } };
   const existing = secretSourcesOf(store, encryption).filter(({ secret }) => secret !== own);
-  const values: Secrets = { ...given, ...(await readValues(access, existing, signal)) };
+  const values: Secrets = { ...given, ...(await readValues(context, existing)) };
   return {
     source: { ...store, ...(encryption && { encryption }) },
     // With a ServiceAccount, this machine uses its own credentials.
@@ -71,7 +71,7 @@ export async function resolveStoreAccess(
     secret:
       Object.keys(given).length === 0
         ? undefined
-        : opaqueSecret({ name: own, namespace: access.namespace, labels: {} }, given),
+        : opaqueSecret({ name: own, namespace: context.namespace, labels: {} }, given),
   };
 }
 
@@ -79,10 +79,9 @@ type Bucket = Exclude<StoreSettings, { readonly kind: 'folder' }>;
 
 /** Returns the CA of a private S3 endpoint, or the name of the existing Secret that has it. */
 async function findCa(
-  access: Access,
+  context: CommandContext,
   { kind, endpoint }: Bucket,
   secret: string | undefined,
-  signal: AbortSignal,
 ): Promise<{ readonly ca?: string | undefined; readonly caSecret?: string }> {
   if (kind !== 's3' || !endpoint?.startsWith('https:')) {
     return {};
@@ -90,7 +89,7 @@ async function findCa(
   if (secret === undefined) {
     return { ca: await readText(process.env['AWS_CA_BUNDLE']) };
   }
-  return (await findSecret(access, secret, signal))?.has('ca.crt') ? { caSecret: secret } : {};
+  return (await findSecret(context, secret))?.has('ca.crt') ? { caSecret: secret } : {};
 }
 
 async function credentialsOf(bucket: Bucket): Promise<Secrets> {
@@ -143,14 +142,10 @@ function storeOf(bucket: Bucket, credentials: string | undefined, caSecret: stri
   }
 }
 
-async function readValues(
-  access: Access,
-  sources: readonly SecretSource[],
-  signal: AbortSignal,
-): Promise<Secrets> {
+async function readValues(context: CommandContext, sources: readonly SecretSource[]): Promise<Secrets> {
   const values: Record<string, string> = {};
   for (const [name, group] of Map.groupBy(sources, ({ secret }) => secret)) {
-    const secret = await findSecret(access, name, signal);
+    const secret = await findSecret(context, name);
     for (const { file, keys } of group) {
       Object.assign(
         values,
@@ -163,8 +158,8 @@ async function readValues(
   return values;
 }
 
-async function findSecret(access: Access, name: string, signal: AbortSignal) {
-  const secret = await checkedApi(access, signal).find(SECRET, { namespace: access.namespace, name });
+async function findSecret(context: CommandContext, name: string) {
+  const secret = await checkedApi(context).find(SECRET, { namespace: context.namespace, name });
   return secret && dataIn(secret);
 }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { describe, it, type TestContext } from 'node:test';
 import { connect } from '../../../src/plugin/connect-to-kubernetes.ts';
-import { followRestore } from '../../../src/plugin/operations/show-restore-progress.ts';
+import { followRestore } from '../../../src/plugin/operations/follow-progress.ts';
 import { serveHttp } from '../../support/http-origin.ts';
 import { kubeconfigOf } from '../../support/kubeconfig-fixture.ts';
 
@@ -19,7 +19,7 @@ async function follow(t: TestContext, phases: string[]): Promise<readonly [numbe
   const access = await connect({ kubeconfig: await kubeconfigOf(t, origin) });
   t.after(() => access.close());
   const out = new PassThrough();
-  return [await followRestore(access, 'one', t.signal, out), String(out.read())];
+  return [await followRestore({ ...access, signal: t.signal }, 'one', out), String(out.read())];
 }
 
 describe('followRestore', { concurrency: true }, () => {
