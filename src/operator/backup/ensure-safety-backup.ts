@@ -14,7 +14,7 @@ import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts
 import { readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type SafetyBackupStatus, safetyBackupStatusOf } from './safety-backup-status.ts';
 
-export type SafetyBackupDeps = {
+type SafetyBackupDeps = {
   readonly reader: Pick<ObjectReader, 'read' | 'list'>;
   readonly records: Pick<RecordClient, 'create'>;
 };

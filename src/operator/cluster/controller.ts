@@ -24,6 +24,7 @@ import {
   type ClusterPlanOutcome,
 } from './reconcile/apply-plan.ts';
 import { renewCertificates } from './reconcile/reconcile-certificates.ts';
+import type { StepsOutcome } from './reconcile/run-reconcile-steps.ts';
 import { CONTINUE } from './reconcile/run-reconcile-steps.ts';
 import { LAST_STEP, tearDownCluster } from './reconcile/teardown.ts';
 import {
@@ -135,10 +136,8 @@ async function reconcileDeletion(
   observed: ClusterObservation,
   signal: AbortSignal,
 ): Promise<WorkResult> {
-  const { reader, writer, records } = deps;
   const announce = announcerOf(deps.report, observed);
-  const context = { observed, reader, writer, records, announce };
-  const ended = await tearDownCluster(context, signal);
+  const ended = await tearDownCluster({ ...deps, observed, announce }, signal);
   // After the last step, the name may belong to a new cluster. A status update by name would be written to the new
   // cluster, even if the update has the old UID (Kubernetes 1.34).
   if (ended.end.kind !== 'continue' && ended.step !== LAST_STEP) {
@@ -179,7 +178,7 @@ function resultsOf({ tls, auth, end }: ClusterPlanOutcome): Partial<Reconciled> 
 function workResultOf(
   { logger }: ReconcileDeps,
   cluster: string,
-  { step, end }: Pick<ClusterPlanOutcome, 'step' | 'end'>,
+  { step, end }: StepsOutcome,
   againAfterMs: number,
 ): WorkResult {
   switch (end.kind) {

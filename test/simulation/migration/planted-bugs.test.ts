@@ -43,7 +43,7 @@ const BUGS: readonly (PlantedBug & { readonly simulator: 'agents' | 'operator' }
   },
   {
     name: 'a cluster is deleted without leaving the source',
-    edit: ['operator/cluster/reconcile/teardown.ts', '  leaveSourceBeforeDeletion,\n', ''],
+    edit: ['operator/cluster/reconcile/teardown.ts', "  ['migration', leaveSourceBeforeDeletion],\n", ''],
     breaks: 'sourceReachesQuorum',
     simulator: 'operator',
   },

@@ -26,7 +26,7 @@ import type { MigrationRecord } from '../../../model/migration/migration-record.
 import { nextMigrationStep } from '../../../model/migration/migration-state-machine.ts';
 import { notJoined } from '../../../model/migration/migration-waits.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { tlsGoalOf } from './plan-tls.ts';
+import { isSameMode, tlsGoalOf } from './plan-tls.ts';
 import { FAULT_TOLERANT_VOTERS_MIN } from './replace-pods-while-degraded.ts';
 
 /** Returns whether the Pods must be prepared for a migration, including one whose record is about to be created. */
@@ -208,10 +208,8 @@ function checkFromAllPods(
 
 /** Returns whether the Pod was created for the current spec, whose changes can be newer than the Pod template. */
 function isCurrent({ statefulSet, cluster }: ObservedCluster, pod: ObservedPod): boolean {
-  const goal = tlsGoalOf(cluster.spec.security);
   const minor = parseEtcdVersion(cluster.spec.version ?? DEFAULT_ETCD_VERSION)?.minor;
-  const matchesSpec =
-    pod.version?.minor === minor && pod.tls.client === goal.client && pod.tls.peer === goal.peer;
+  const matchesSpec = pod.version?.minor === minor && isSameMode(pod.tls, tlsGoalOf(cluster.spec.security));
   return !pod.deleting && pod.revision === statefulSet?.updateRevision && matchesSpec;
 }
 

@@ -62,7 +62,7 @@ function isRollback(modes: readonly TlsMode[], template: TlsMode, next: TlsMode)
   );
 }
 
-function isSameMode(one: TlsMode, other: TlsMode): boolean {
+export function isSameMode(one: TlsMode, other: TlsMode): boolean {
   return one.client === other.client && one.peer === other.peer;
 }
 

@@ -1,7 +1,6 @@
 /** Writes the next state of a live migration. The agents make the membership changes that each state calls for. */
 
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
-import type { ObjectWriter, RecordClient } from '../../../adapters/kube/object-client-interface.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
 import { migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import type { FormationRecord } from '../../../model/cluster-formation-record.ts';
@@ -12,52 +11,41 @@ import { MIGRATION_KEY } from '../../../model/migration/migration-record.ts';
 import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
 import { CONFIG_MAP } from '../../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
-import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../../backup/safety-backup-status.ts';
-import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { planMigration, podsToStopForLostData } from '../plan/plan-migration.ts';
-import type { ReconcileStepResult, Step } from './run-reconcile-steps.ts';
-import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
-
-export type MigrationContext = SafetyBackupDeps & {
-  readonly observed: ClusterObservation;
-  readonly writer: Pick<ObjectWriter, 'apply' | 'remove'>;
-  readonly records: Pick<RecordClient, 'update'>;
-};
+import type { ReconcileStepResult, Step, StepContext } from './run-reconcile-steps.ts';
+import { CONTINUE, deleteObject, runForEach, unlessChanged, waitFor } from './run-reconcile-steps.ts';
 
 /** Backups are not watched for a cluster, and an abort can end by a timeout. */
 const POLL_MS = 2_000;
 
-export const advanceMigration: Step<MigrationContext> = {
-  name: 'migration',
-  run: async (context, signal) => {
-    const { observed, writer } = context;
-    for (const { name, uid } of podsToStopForLostData(observed)) {
-      const removed = await writer.remove(POD, { namespace: observed.namespace, name }, { uid }, signal);
-      const end = unlessChanged(`the deletion of Pod ${name}`, removed);
-      if (end.kind !== 'continue') {
-        return end;
-      }
-    }
-    const isBackingUp =
-      migrationOfCluster(observed)?.state === 'BackingUp' &&
-      observed.cluster.metadata.deletionTimestamp === undefined;
-    const step = planMigration(observed, isBackingUp ? await backUpSource(context, signal) : undefined);
-    if (step === undefined || step.kind === 'wait') {
-      const { reason, message } = step?.kind === 'wait' ? step.awaited : { reason: undefined, message: '' };
-      const isPolled = reason === 'BackingUp' || reason === 'BackupMissing' || reason === 'MembersLeaving';
-      return isPolled
-        ? { kind: 'wait', why: message, afterMs: POLL_MS, awaited: { reason, message } }
-        : CONTINUE;
-    }
+export const advanceMigration: Step = async (context, signal) => {
+  const { observed } = context;
+  const stopped = await runForEach(podsToStopForLostData(observed), ({ name, uid }) =>
+    deleteObject(context, POD, { name, uid }, signal),
+  );
+  if (stopped.kind !== 'continue') {
+    return stopped;
+  }
+  const isBackingUp =
+    migrationOfCluster(observed)?.state === 'BackingUp' &&
+    observed.cluster.metadata.deletionTimestamp === undefined;
+  const step = planMigration(observed, isBackingUp ? await backUpSource(context, signal) : undefined);
+  if (step === undefined) {
+    return CONTINUE;
+  }
+  if (step.kind !== 'wait') {
     return writeMigration(context, step, signal);
-  },
+  }
+  const { reason, message } = step.awaited;
+  const isPolled = reason === 'BackingUp' || reason === 'BackupMissing' || reason === 'MembersLeaving';
+  return isPolled ? waitFor(reason, message, POLL_MS) : CONTINUE;
 };
 
 /** Writes the entry by compare-and-swap. `edit` can change the metadata of the ConfigMap in the same write. */
 export async function writeMigration(
-  { observed: { record, namespace, name }, reader, records }: MigrationContext,
+  { observed: { record, namespace, name }, reader, records }: StepContext,
   step: { readonly migration: MigrationRecord; readonly formation: FormationRecord },
   signal: AbortSignal,
   edit = (live: LiveObject): LiveObject => live,
@@ -81,10 +69,7 @@ export async function writeMigration(
 }
 
 /** Starts the backup of the source, and returns what the migration waits for. A failed backup is never skipped. */
-async function backUpSource(
-  context: MigrationContext,
-  signal: AbortSignal,
-): Promise<MigrationWait | undefined> {
+async function backUpSource(context: StepContext, signal: AbortSignal): Promise<MigrationWait | undefined> {
   const { namespace, name: cluster, uid, nowMs } = context.observed;
   const { skipBackup, backupName: templateName } = context.observed.cluster.spec.migration ?? {};
   if (skipBackup === true) {

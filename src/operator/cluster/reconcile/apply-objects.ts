@@ -1,4 +1,3 @@
-import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import type { AppliedObject } from '../../../resources/applied-object-types.ts';
 import { clusterObjects, surplusObjects } from '../../../resources/cluster-objects.ts';
@@ -11,12 +10,13 @@ import { timestampOf } from '../../../runtime/timestamp.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
 import { volumesToDelete } from '../plan/volumes-to-delete-after-scale-down.ts';
 import { nameTaken } from './object-name-conflict.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import type { ReconcileContext, ReconcileStep, StepContext } from './run-reconcile-steps.ts';
 import {
   blockedBy,
   CONTINUE,
   failed,
   type ReconcileStepResult,
+  runForEach,
   unlessChanged,
 } from './run-reconcile-steps.ts';
 
@@ -24,34 +24,26 @@ import {
 const DELETION_SEEN_MS = 5_000;
 
 /** Applies every object of the cluster. The StatefulSet is applied last, with the planned size. */
-export const applyObjects: ReconcileStep = {
-  name: 'objects',
-  run: async (context, signal) => {
-    const { observed, plan, resolved } = context;
-    const { replicas } = plan.size;
-    const options = {
-      replicas,
-      claimTemplates: observed.claimTemplates,
-      volumesToDelete: volumesToDelete(observed, replicas),
-      triedAt: triedAtOf(observed),
-    };
-    const objects = clusterObjects(resolved, options);
-    const needed = objects.slice(0, -1).filter(({ kind }) => kind !== CRON_JOB.kind);
-    const results = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
-    const stopped = results.find((end) => end.kind !== 'continue');
-    const set = objects.at(-1);
-    return stopped ?? (set === undefined ? CONTINUE : await applyOne(context, set, signal));
-  },
+export const applyObjects: ReconcileStep = async (context, signal) => {
+  const { observed, plan, resolved } = context;
+  const { replicas } = plan.size;
+  const options = {
+    replicas,
+    claimTemplates: observed.claimTemplates,
+    volumesToDelete: volumesToDelete(observed, replicas),
+    triedAt: triedAtOf(observed),
+  };
+  const objects = clusterObjects(resolved, options);
+  const needed = objects.slice(0, -1).filter(({ kind }) => kind !== CRON_JOB.kind);
+  const results = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
+  const stopped = results.find((end) => end.kind !== 'continue');
+  const set = objects.at(-1);
+  return stopped ?? (set === undefined ? CONTINUE : await applyOne(context, set, signal));
 };
 
 /** Applies the defragmentation CronJob. This is a separate step so that no other step depends on it. */
-export const applyDefragSchedule: ReconcileStep = {
-  name: 'defrag',
-  run: async (context, signal) =>
-    isDefragScheduled(context.resolved)
-      ? applyOne(context, defragCronJob(context.resolved), signal)
-      : CONTINUE,
-};
+export const applyDefragSchedule: ReconcileStep = async (context, signal) =>
+  isDefragScheduled(context.resolved) ? applyOne(context, defragCronJob(context.resolved), signal) : CONTINUE;
 
 /**
  * After a quota is raised, the StatefulSet controller can take 15 minutes to notice, because it retries Pod creation
@@ -77,12 +69,16 @@ async function applyOne(
 ): Promise<ReconcileStepResult> {
   const { observed, applied, reader } = context;
   const live = observed.markOf(object);
-  const taken =
-    live === undefined ? await checkNameAvailable(reader, observed.name, object, signal) : undefined;
-  if (taken !== undefined) {
-    return taken;
-  }
-  if (live !== undefined && applied.wasEdited(observed.key, object, live)) {
+  if (live === undefined) {
+    const { namespace, name } = object.metadata;
+    const found = await reader.read(appliedKindOf(object), { namespace, name }, signal);
+    if (found.kind !== 'done' && found.kind !== 'not-found') {
+      return failed(titleOf(object), found);
+    }
+    if (found.kind === 'done' && !isManagedForCluster(found.value, observed.name)) {
+      return blockedBy(nameTaken(titleOf(object)));
+    }
+  } else if (applied.wasEdited(observed.key, object, live)) {
     const end = await waitIfClusterDeleting(context, signal);
     if (end.kind !== 'continue') {
       return end;
@@ -113,51 +109,23 @@ async function waitIfClusterDeleting(
     : { kind: 'wait', why: 'the cluster is being deleted', afterMs: DELETION_SEEN_MS };
 }
 
-/**
- * Returns undefined if the name is free or the object belongs to this cluster, otherwise a result that stops the step.
- */
-async function checkNameAvailable(
-  reader: Pick<ObjectReader, 'read'>,
-  cluster: string,
-  object: AppliedObject,
-  signal: AbortSignal,
-): Promise<ReconcileStepResult | undefined> {
-  const { namespace, name } = object.metadata;
-  const found = await reader.read(appliedKindOf(object), { namespace, name }, signal);
-  switch (found.kind) {
-    case 'not-found':
-      return undefined;
-    case 'done':
-      return isManagedForCluster(found.value, cluster) ? undefined : blockedBy(nameTaken(titleOf(object)));
-    default:
-      return failed(titleOf(object), found);
-  }
-}
-
 function titleOf({ kind, metadata }: AppliedObject): string {
   return `${kind} ${metadata.name}`;
 }
 
 /** Deletes objects that an earlier spec needed and the current spec does not. */
-export const removeSurplus: ReconcileStep = {
-  name: 'surplus',
-  run: async (context, signal) => {
-    for (const object of surplusObjects(context.resolved)) {
-      const end =
-        context.observed.markOf(object) === undefined ? CONTINUE : await remove(context, object, signal);
-      if (end.kind !== 'continue') {
-        return end;
-      }
-    }
-    return CONTINUE;
-  },
+export const removeSurplus: ReconcileStep = (context, signal) => {
+  const existing = surplusObjects(context.resolved).filter(
+    (object) => context.observed.markOf(object) !== undefined,
+  );
+  return runForEach(existing, (object) => remove(context, object, signal));
 };
 
 /**
  * Deletes an object after reading it again to check its owner. Labels can be copied, and a user's own object must stay.
  */
 async function remove(
-  { observed, reader, writer }: Pick<ReconcileContext, 'observed' | 'reader' | 'writer'>,
+  { observed, reader, writer }: StepContext,
   object: AppliedObject,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {

@@ -1,17 +1,10 @@
 /** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
 
-import type {
-  ObjectReader,
-  ObjectWriter,
-  RecordClient,
-} from '../../../adapters/kube/object-client-interface.ts';
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../../resources/resolve-spec.ts';
 import { specForVersion } from '../../../resources/spec-for-version.ts';
 import type { ConnectionReconciler } from '../../connection/connection-reconciler.ts';
-import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { OwnWrites } from '../observe/track-uncached-writes.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import { bytesWhileGrowing } from '../plan/volume-growth.ts';
@@ -24,7 +17,7 @@ import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
 import { checkNewVolume } from './check-new-volume.ts';
 import { checkSigningKey } from './check-signing-key.ts';
 import { createMemberPvcs } from './create-pvcs.ts';
-import { deleteVolumes } from './delete-volumes.ts';
+import { deleteScaledVolumes } from './delete-volumes.ts';
 import { ensureClusterFinalizer } from './ensure-finalizer.ts';
 import { ensureRecord } from './ensure-formation-config-map.ts';
 import { growVolumes } from './grow-volumes.ts';
@@ -37,67 +30,58 @@ import {
   reconcileClusterCertificates,
 } from './reconcile-certificates.ts';
 import { reconcileConnections } from './reconcile-connections.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
 import { recordAppliedIndexes } from './record-applied-indexes.ts';
 import { correctStorage } from './recreate-storage-before-first-start.ts';
-import { replaceLostVolumes } from './replace-lost-volumes.ts';
+import { replaceLostVolume } from './replace-lost-volumes.ts';
 import { replaceClaimTemplate, replaceVolumes } from './replace-volumes.ts';
 import { rollOut } from './rollout.ts';
+import type { NamedStep, ReconcileContext, StepsOutcome } from './run-reconcile-steps.ts';
 import { blockedBy, type ReconcileStepResult, runSteps } from './run-reconcile-steps.ts';
 import { beginRecovery } from './start-quorum-loss-recovery.ts';
 
-export type ApplyClusterPlanDeps = {
+export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 'resolved'> & {
   readonly settings: ResourceSettings;
-  readonly reader: Pick<ObjectReader, 'read' | 'list'>;
-  readonly writer: ObjectWriter;
-  readonly records: RecordClient;
-  readonly applied: AppliedObjects;
-  readonly own: OwnWrites;
-  readonly announce: ReconcileContext['announce'];
   readonly encryption: ReconcileCertificatesDeps;
   readonly auth: ReconcileAuthDeps;
   readonly connections: ConnectionReconciler;
 };
 
-export type ClusterPlanOutcome = {
+export type ClusterPlanOutcome = StepsOutcome & {
   /** Undefined if the reconcile stopped before this step. */
   readonly tls?: ClusterTlsOutcome;
   readonly auth?: ClusterAuthOutcome;
   /** When the connection Secrets are due for a check. */
   readonly connectionsAgainAtMs?: number | undefined;
-  /** The step at which the reconcile stopped. `end` is its result. */
-  readonly step: string;
-  readonly end: ReconcileStepResult;
 };
 
 /**
  * The order ensures that every object finds its dependencies, and that agents find a formation record. Volume expansion
  * and the defragmentation schedule come last, because they may fail permanently.
  */
-const STEPS: readonly ReconcileStep[] = [
-  ensureClusterFinalizer,
-  ensureRecord,
-  awaitRestore,
-  beginRecovery,
-  applyOldDataDecision,
-  freezeForRestore,
-  checkSigningKey,
-  correctStorage,
-  replaceClaimTemplate,
-  createMemberPvcs,
-  backUpBeforeUpgrade,
-  applyObjects,
-  removeSurplus,
-  rollOut,
-  reconcileMigrationOwner,
-  advanceMigration,
-  deleteVolumes,
-  protectPvcsFromPruning,
-  replaceLostVolumes,
-  replaceVolumes,
-  growVolumes,
-  confirmNewVolumes,
-  applyDefragSchedule,
+const STEPS: readonly NamedStep<ReconcileContext>[] = [
+  ['claim', ensureClusterFinalizer],
+  ['formation-record', ensureRecord],
+  ['restore', awaitRestore],
+  ['recovery', beginRecovery],
+  ['old-data', applyOldDataDecision],
+  ['restore', freezeForRestore],
+  ['signing-key', checkSigningKey],
+  ['storage', correctStorage],
+  ['claim-template', replaceClaimTemplate],
+  ['claims', createMemberPvcs],
+  ['backup-before-upgrade', backUpBeforeUpgrade],
+  ['objects', applyObjects],
+  ['surplus', removeSurplus],
+  ['roll-out', rollOut], // prose-check: allow
+  ['migration-owner', reconcileMigrationOwner],
+  ['migration', advanceMigration],
+  ['scaled-volumes', deleteScaledVolumes],
+  ['claims-kept', protectPvcsFromPruning],
+  ['lost-nodes', replaceLostVolume],
+  ['replace-volumes', replaceVolumes],
+  ['volumes', growVolumes],
+  ['new-volumes', confirmNewVolumes],
+  ['defrag', applyDefragSchedule],
 ];
 
 /** Runs the steps. Each step does what is possible now, and the next reconcile does the rest. */
@@ -136,8 +120,8 @@ export async function applyClusterPlan(
   const context: ReconcileContext = { ...deps, observed, plan, resolved };
   const result = await runSteps(STEPS, context, signal);
   // These run regardless of the result of the steps, because etcd may be serving anyway.
-  const recorded = await runSteps([recordAppliedIndexes], context, signal);
-  const checked = await runSteps([checkNewVolume], context, signal);
+  const recorded = await runSteps([['applied-indexes', recordAppliedIndexes]], context, signal);
+  const checked = await runSteps([['volume-check', checkNewVolume]], context, signal);
   const auth = await reconcileClusterAuth(deps.auth, observed, version, signal);
   const { end, againAtMs } = await reconcileConnections(deps, context, { tls, auth }, signal);
   const stopped = [result, recorded, { step: 'connection-secrets', end }].find(

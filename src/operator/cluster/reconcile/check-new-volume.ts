@@ -21,10 +21,11 @@ import { readNewestWarning } from '../observe/read-warning-events.ts';
 import { currentVolumeCheckOf, volumeCheckSubjectOf } from '../plan/find-outdated-volumes.ts';
 import { planVolumeReplacement } from '../plan/plan-volume-replacement.ts';
 import { nameTaken } from './object-name-conflict.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import type { ReconcileContext, ReconcileStep, StepContext } from './run-reconcile-steps.ts';
 import {
   blockedBy,
   CONTINUE,
+  deleteObject,
   failed,
   type ReconcileStepResult,
   unlessChanged,
@@ -37,24 +38,21 @@ const PROVISIONING_MS = 60_000;
 /** An apply as the operator's own field manager could remove other fields of the PVC. */
 const FIELD_MANAGER = 'quorate-volume-check';
 
-export const checkNewVolume: ReconcileStep = {
-  name: 'volume-check',
-  run: async (context, signal) => {
-    const { observed } = context;
-    const { statefulSet, volumeCheck } = observed;
-    // The check stays valid while the StatefulSet is re-created.
-    if (statefulSet === undefined || statefulSet.deleting) {
-      return CONTINUE;
-    }
-    const kind = isFrozenForRestore(observed) ? 'none' : planVolumeReplacement(observed).kind;
-    if (volumeCheck !== undefined && (kind === 'none' || currentVolumeCheckOf(observed) === undefined)) {
-      return removeCheck(context, volumeCheck, signal);
-    }
-    if (kind !== 'check') {
-      return CONTINUE;
-    }
-    return volumeCheck === undefined ? createClaim(context, signal) : runJob(context, volumeCheck, signal);
-  },
+export const checkNewVolume: ReconcileStep = async (context, signal) => {
+  const { observed } = context;
+  const { statefulSet, volumeCheck } = observed;
+  // The check stays valid while the StatefulSet is re-created.
+  if (statefulSet === undefined || statefulSet.deleting) {
+    return CONTINUE;
+  }
+  const kind = isFrozenForRestore(observed) ? 'none' : planVolumeReplacement(observed).kind;
+  if (volumeCheck !== undefined && (kind === 'none' || currentVolumeCheckOf(observed) === undefined)) {
+    return removeCheck(context, volumeCheck, signal);
+  }
+  if (kind !== 'check') {
+    return CONTINUE;
+  }
+  return volumeCheck === undefined ? createClaim(context, signal) : runJob(context, volumeCheck, signal);
 };
 
 async function createClaim(
@@ -148,26 +146,16 @@ async function removeCheck(
   { name, uid }: ObservedVolumeCheck,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
-  const { observed, reader, writer } = context;
-  const place = { namespace: observed.namespace, name };
-  const job = await reader.read(JOB, place, signal);
+  const { observed, reader } = context;
+  const job = await reader.read(JOB, { namespace: observed.namespace, name }, signal);
   const end =
     job.kind === 'done' && isManagedForCluster(job.value, observed.name)
       ? await removeJob(context, job.value, signal)
       : unlessChanged(`Job ${name}`, job);
-  return end.kind === 'continue'
-    ? unlessChanged(
-        `the deletion of PersistentVolumeClaim ${name}`,
-        await writer.remove(CLAIM, place, { uid }, signal),
-      )
-    : end;
+  return end.kind === 'continue' ? deleteObject(context, CLAIM, { name, uid }, signal) : end;
 }
 
-async function removeJob(
-  { writer }: ReconcileContext,
-  { metadata: { namespace, name, uid } }: LiveObject,
-  signal: AbortSignal,
-): Promise<ReconcileStepResult> {
-  const removed = await writer.remove(JOB, { namespace, name }, { uid, propagation: 'Background' }, signal);
-  return unlessChanged(`the deletion of Job ${name}`, removed);
+function removeJob(context: StepContext, job: LiveObject, signal: AbortSignal): Promise<ReconcileStepResult> {
+  const { name, uid } = job.metadata;
+  return deleteObject(context, JOB, { name, uid, propagation: 'Background' }, signal);
 }

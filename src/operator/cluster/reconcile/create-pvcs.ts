@@ -1,7 +1,8 @@
+import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import { claimTemplateOf } from '../../../resources/claim-template.ts';
 import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { claimNameOf } from '../../../resources/object-names.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import type { ReconcileContext, ReconcileStep } from './run-reconcile-steps.ts';
 import { CONTINUE } from './run-reconcile-steps.ts';
 
 /**
@@ -13,12 +14,13 @@ import { CONTINUE } from './run-reconcile-steps.ts';
  * Errors, such as an exceeded quota, are ignored: the controller gets the same errors and reports them on the
  * StatefulSet.
  */
-export const createMemberPvcs: ReconcileStep = {
-  name: 'claims',
-  run: async (context, signal) => {
-    await Promise.all(missingPvcNames(context).map((name) => createPvc(context, name, signal)));
-    return CONTINUE;
-  },
+export const createMemberPvcs: ReconcileStep = async (context, signal) => {
+  const { name, statefulSet, claims } = context.observed;
+  const missing = ordinalsOf(context.plan.size.replicas)
+    .slice(statefulSet?.replicas ?? 0)
+    .filter((ordinal) => claims.every((claim) => claim.ordinal !== ordinal));
+  await Promise.all(missing.map((ordinal) => createPvc(context, claimNameOf(name, ordinal), signal)));
+  return CONTINUE;
 };
 
 /** Creates a member's PVC from the current spec, unless the members have no PVCs. */
@@ -32,15 +34,4 @@ export async function createPvc(
     const metadata = { ...template.metadata, name, namespace: observed.namespace };
     await records.create(CLAIM, { ...template, metadata }, signal);
   }
-}
-
-/** Returns the names of the missing PVCs of Pods that do not exist yet. */
-function missingPvcNames({ observed, plan }: ReconcileContext): readonly string[] {
-  const { name, statefulSet, claims } = observed;
-  const known = new Set(claims.map((claim) => claim.name));
-  const names: string[] = [];
-  for (let ordinal = statefulSet?.replicas ?? 0; ordinal < plan.size.replicas; ordinal++) {
-    names.push(claimNameOf(name, ordinal));
-  }
-  return names.filter((claim) => !known.has(claim));
 }

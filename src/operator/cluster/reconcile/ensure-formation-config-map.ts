@@ -17,7 +17,7 @@ import { maxLearnersFor } from './ensure-finalizer.ts';
 import { findOldVolumes } from './find-preexisting-pvcs.ts';
 import { waitForSimilarPvcs } from './find-similar-pvcs.ts';
 import { nameTaken } from './object-name-conflict.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import type { ReconcileContext, ReconcileStep } from './run-reconcile-steps.ts';
 import { blockedBy, CONTINUE, failed, type ReconcileStepResult } from './run-reconcile-steps.ts';
 
 /** A record disappears when a user deletes it or restores an older backup. Both take a while to fix. */
@@ -25,35 +25,32 @@ const RECORD_LOST_MS = 60_000;
 /** Garbage collection takes seconds, and each removed object triggers a reconcile. */
 const STALE_RECORD_MS = 10_000;
 
-export const ensureRecord: ReconcileStep = {
-  name: 'formation-record',
-  run: async (context, signal) => {
-    const { observed, records, resolved } = context;
-    if (observed.record.kind !== 'absent') {
-      return CONTINUE;
-    }
-    const old = await findOldVolumes(context, signal);
-    if ('kind' in old) {
-      return old;
-    }
-    const record = recordToCreate(context, old.names);
-    if (record === undefined) {
-      const why =
-        'the formation record is missing (the ConfigMap that states whether the cluster was ever created), and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
-      return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
-    }
-    const similar = record.phase === 'Formed' ? CONTINUE : await waitForSimilarPvcs(context, signal);
-    if (similar.kind !== 'continue') {
-      return similar;
-    }
-    const object = formationConfigMap(resolved, record, migrationEntryOf(observed, record));
-    const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
-    const exists = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
-    if (exists) {
-      return checkExistingRecord(context, object, signal);
-    }
-    return outcome.kind === 'done' ? CONTINUE : failed('the formation ConfigMap', outcome);
-  },
+export const ensureRecord: ReconcileStep = async (context, signal) => {
+  const { observed, records, resolved } = context;
+  if (observed.record.kind !== 'absent') {
+    return CONTINUE;
+  }
+  const old = await findOldVolumes(context, signal);
+  if ('kind' in old) {
+    return old;
+  }
+  const record = recordToCreate(context, old.names);
+  if (record === undefined) {
+    const why =
+      'the formation record is missing (the ConfigMap that states whether the cluster was ever created), and no cluster ID is known. The cluster may already have data, so no member starts until you re-create the record manually';
+    return { kind: 'wait', why, afterMs: RECORD_LOST_MS };
+  }
+  const similar = record.phase === 'Formed' ? CONTINUE : await waitForSimilarPvcs(context, signal);
+  if (similar.kind !== 'continue') {
+    return similar;
+  }
+  const object = formationConfigMap(resolved, record, migrationEntryOf(observed, record));
+  const outcome = await records.create(CONFIG_MAP, { ...object }, signal);
+  const exists = outcome.kind === 'conflict' && outcome.reason === 'AlreadyExists';
+  if (exists) {
+    return checkExistingRecord(context, object, signal);
+  }
+  return outcome.kind === 'done' ? CONTINUE : failed('the formation ConfigMap', outcome);
 };
 
 /**
@@ -136,4 +133,23 @@ function recordToCreate(
     return { ...base, phase: 'Blocked', reason: 'ForeignData', message };
   }
   return statefulSet === undefined ? { ...base, phase: 'Unformed' } : undefined;
+}
+
+/**
+ * Replaces the record that was observed, and adds `entries` to the other keys of its ConfigMap. A conflict means that an
+ * agent or a user has written in the meantime, and the next reconcile decides again.
+ */
+export async function replaceRecord(
+  { observed, records, resolved }: ReconcileContext,
+  { record, resourceVersion }: { readonly record: FormationRecord; readonly resourceVersion: string },
+  entries: Readonly<Record<string, string>> | undefined,
+  signal: AbortSignal,
+): Promise<ReconcileStepResult> {
+  const notes = observed.record.kind === 'present' ? observed.record.notes : undefined;
+  const object = formationConfigMap(resolved, record, { ...notes, ...entries });
+  const metadata = { ...object.metadata, resourceVersion };
+  const outcome = await records.update(CONFIG_MAP, { ...object, metadata }, signal);
+  return outcome.kind === 'done' || outcome.kind === 'conflict'
+    ? CONTINUE
+    : failed('the formation ConfigMap', outcome);
 }

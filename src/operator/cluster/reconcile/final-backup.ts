@@ -3,7 +3,6 @@
  */
 
 import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
-import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_BACKUP } from '../../../api/custom-resource-kinds.ts';
 import { isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
@@ -12,7 +11,6 @@ import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { readBackup } from '../../../resources/read/parse-backup-resource.ts';
 import { errorText } from '../../../runtime/error-text.ts';
 import { sentenceOf } from '../../backup/diagnose-stuck-backup-pods.ts';
-import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
 import type { SafetyBackupStatus } from '../../backup/safety-backup-status.ts';
 import {
@@ -20,73 +18,53 @@ import {
   SAFETY_BACKUP_MS_MAX,
   safetyBackupStatusOf,
 } from '../../backup/safety-backup-status.ts';
-import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { Announce } from '../plan/reconcile-result.ts';
-import type { Step } from './run-reconcile-steps.ts';
-import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
-
-type FinalBackupContext = SafetyBackupDeps & {
-  readonly observed: ClusterObservation;
-  readonly writer: ObjectWriter;
-  readonly announce: Announce;
-};
+import type { Step, StepContext } from './run-reconcile-steps.ts';
+import { CONTINUE, deleteObject, runForEach } from './run-reconcile-steps.ts';
 
 const POLL_MS = 2_000;
 
 /** Waits for the final backup. If it fails or cannot be taken, the deletion continues with a Warning. */
-export const awaitFinalBackup: Step<FinalBackupContext> = {
-  name: 'last-backup',
-  run: failOnError(async (context, signal) => {
-    const { observed, announce } = context;
-    const { cluster, name, nowMs } = observed;
-    const backup = await finalBackup(context, signal);
-    if (backup === undefined || backup.kind === 'complete') {
-      return CONTINUE;
-    }
-    const deletedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
-    if (backup.kind === 'under-way' && nowMs - deletedAtMs < SAFETY_BACKUP_MS_MAX) {
-      return { kind: 'wait', why: 'waiting for the final backup', afterMs: POLL_MS };
-    }
-    const why = backup.kind === 'given-up' ? backup.why : 'the backup did not complete in time';
-    const volumes = isEphemeral(observed) ? '' : ' The volumes are retained.';
-    announce('WithoutBackup', `Deleting ${name} without a final backup: ${sentenceOf(why)}${volumes}`);
+export const awaitFinalBackup: Step = failOnError(async (context, signal) => {
+  const { observed, announce } = context;
+  const { cluster, name, nowMs } = observed;
+  const backup = await finalBackup(context, signal);
+  if (backup === undefined || backup.kind === 'complete') {
     return CONTINUE;
-  }),
-};
+  }
+  const deletedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
+  if (backup.kind === 'under-way' && nowMs - deletedAtMs < SAFETY_BACKUP_MS_MAX) {
+    return { kind: 'wait', why: 'waiting for the final backup', afterMs: POLL_MS };
+  }
+  const why = backup.kind === 'given-up' ? backup.why : 'the backup did not complete in time';
+  const volumes = isEphemeral(observed) ? '' : ' The volumes are retained.';
+  announce('WithoutBackup', `Deleting ${name} without a final backup: ${sentenceOf(why)}${volumes}`);
+  return CONTINUE;
+});
 
 /** With a final backup, the StatefulSet retains the volumes, and they are deleted here only if that backup has completed. */
-export const deleteBackedUpVolumes: Step<FinalBackupContext> = {
-  name: 'volumes',
-  run: failOnError(async (context, signal) => {
-    const { cluster, claims, namespace } = context.observed;
-    if (
-      cluster.spec.storage?.retentionPolicy?.whenDeleted !== 'Delete' ||
-      (await finalBackup(context, signal))?.kind !== 'complete'
-    ) {
-      return CONTINUE;
-    }
-    for (const { name, uid } of claims.filter(({ deleting }) => !deleting)) {
-      const end = unlessChanged(
-        `PersistentVolumeClaim ${name}`,
-        await context.writer.remove(CLAIM, { namespace, name }, { uid }, signal),
-      );
-      if (end.kind !== 'continue') {
-        return end;
-      }
-    }
+export const deleteBackedUpVolumes: Step = failOnError(async (context, signal) => {
+  const { cluster, claims } = context.observed;
+  if (
+    cluster.spec.storage?.retentionPolicy?.whenDeleted !== 'Delete' ||
+    (await finalBackup(context, signal))?.kind !== 'complete'
+  ) {
     return CONTINUE;
-  }),
-};
+  }
+  return runForEach(
+    claims.filter(({ deleting }) => !deleting),
+    ({ name, uid }) => deleteObject(context, CLAIM, { name, uid }, signal, `PersistentVolumeClaim ${name}`),
+  );
+});
 
 /** Turns a failed request for the backup into a failed step, so that the deletion is reported and retried. */
-function failOnError(run: Step<FinalBackupContext>['run']): Step<FinalBackupContext>['run'] {
+function failOnError(run: Step): Step {
   return (context, signal) =>
     run(context, signal).catch((error: unknown) => ({ kind: 'failed', why: errorText(error) }));
 }
 
 /** Returns the state of the final backup, or undefined if the spec requests none or the cluster never had data. */
 async function finalBackup(
-  context: FinalBackupContext,
+  context: StepContext,
   signal: AbortSignal,
 ): Promise<SafetyBackupStatus | undefined> {
   const { statefulSet, cluster, namespace, name, uid, nowMs } = context.observed;

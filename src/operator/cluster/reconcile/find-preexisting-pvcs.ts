@@ -8,7 +8,7 @@ import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { selectorLabelsOf } from '../../../resources/labels.ts';
 import { claimNameOf } from '../../../resources/object-names.ts';
 import { toCachedPart } from '../observe/trim-objects-for-cache.ts';
-import type { ReconcileContext } from './reconcile-step-context.ts';
+import type { ReconcileContext } from './run-reconcile-steps.ts';
 import { failed, type ReconcileStepResult } from './run-reconcile-steps.ts';
 
 type OldVolumes = { readonly names: readonly string[] };

@@ -7,9 +7,8 @@ import { ordinalOfPodName } from '../../../model/member-names-and-urls.ts';
 import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../../resources/labels.ts';
 import { DATA_VOLUME } from '../../../resources/object-names.ts';
-import type { ReconcileContext } from './reconcile-step-context.ts';
-import type { ReconcileStepResult } from './run-reconcile-steps.ts';
-import { CONTINUE, failed } from './run-reconcile-steps.ts';
+import type { ReconcileContext, ReconcileStepResult } from './run-reconcile-steps.ts';
+import { CONTINUE, failed, waitFor } from './run-reconcile-steps.ts';
 
 /** The page size that kubectl uses. */
 const PVCS_PER_PAGE = 500;
@@ -38,12 +37,7 @@ export async function waitForSimilarPvcs(
   }
   const flags = similar.toSorted().map((pvc) => `--pvc ${pvc}`);
   const message = `The PVCs ${similar.join(', ')} look like the data of an etcd cluster named ${name}, so no empty cluster is created. To use their data, stop that cluster and run \`kubectl etcd --namespace ${namespace} adopt ${name} ${flags.join(' ')}\`. To start empty and leave these PVCs unchanged, run \`kubectl --namespace ${namespace} annotate etcdcluster ${name} ${DISCARD_ANNOTATION}=true\`.`;
-  return {
-    kind: 'wait',
-    why: message,
-    afterMs: POLL_MS,
-    awaited: { reason: 'SimilarVolumesFound', message },
-  };
+  return waitFor('SimilarVolumesFound', message, POLL_MS);
 }
 
 /** Matches the PVC names of StatefulSets, and the names of operators that create Pods with a random suffix. */

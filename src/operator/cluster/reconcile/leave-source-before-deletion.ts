@@ -12,67 +12,62 @@ import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { migrateCommandOf, migrationStatusOf } from '../plan/describe-migration.ts';
 import { isFrozenForMigration, migrationSizeOf } from '../plan/plan-migration.ts';
 import type { Announce } from '../plan/reconcile-result.ts';
-import { advanceMigration, type MigrationContext } from './advance-migration.ts';
+import { advanceMigration } from './advance-migration.ts';
 import type { Step } from './run-reconcile-steps.ts';
-import { CONTINUE, runSteps, unlessChanged } from './run-reconcile-steps.ts';
+import { CONTINUE, runForEach, type StepContext, unlessChanged, waitFor } from './run-reconcile-steps.ts';
 
 const NAMESPACE: ResourceType = { apiVersion: 'v1', kind: 'Namespace', plural: 'namespaces' };
 /** The namespace is not watched, and an abort can end by a timeout. */
 const POLL_MS = 2_000;
 
-export const leaveSourceBeforeDeletion: Step<MigrationContext & { readonly announce: Announce }> = {
-  name: 'migration',
-  run: async (context, signal) => {
-    const { observed, announce } = context;
-    const { metadata, status: written } = observed.cluster;
-    // Without the formation record, this is the last status.
-    const status = migrationStatusOf(observed, {});
-    if (status === undefined || formationOf(observed) === 'Blocked' || hasEnded(observed, status)) {
-      // The status must say so too, because the record is deleted before the finalizer is removed.
-      return status === undefined || written?.migration?.state === status.state
-        ? CONTINUE
-        : { kind: 'wait', why: 'reporting the end of the migration', afterMs: POLL_MS };
-    }
-    if (metadata.annotations?.[ABANDON_SOURCE_ANNOTATION] === 'true') {
-      announce(
-        'SourceNotLeft',
-        `The cluster is deleted, but its members may still be listed in the source. ${removalAdvice(observed)}`,
-      );
-      return CONTINUE;
-    }
-    if (await isSourceDeletedToo(context, status, signal)) {
-      return CONTINUE;
-    }
-    const { end } = await runSteps([restoreSize, advanceMigration], context, signal);
-    const message = `The deletion is pending. ${whyPending(observed, status)}`;
-    return end.kind === 'failed'
-      ? end
-      : { kind: 'wait', why: message, afterMs: POLL_MS, awaited: { reason: 'Deleting', message } };
-  },
+export const leaveSourceBeforeDeletion: Step<StepContext & { readonly announce: Announce }> = async (
+  context,
+  signal,
+) => {
+  const { observed, announce } = context;
+  const { metadata, status: written } = observed.cluster;
+  // Without the formation record, this is the last status.
+  const status = migrationStatusOf(observed, {});
+  if (status === undefined || formationOf(observed) === 'Blocked' || hasEnded(observed, status)) {
+    // The status must say so too, because the record is deleted before the finalizer is removed.
+    return status === undefined || written?.migration?.state === status.state
+      ? CONTINUE
+      : { kind: 'wait', why: 'reporting the end of the migration', afterMs: POLL_MS };
+  }
+  if (metadata.annotations?.[ABANDON_SOURCE_ANNOTATION] === 'true') {
+    announce(
+      'SourceNotLeft',
+      `The cluster is deleted, but its members may still be listed in the source. ${removalAdvice(observed)}`,
+    );
+    return CONTINUE;
+  }
+  if (await isSourceDeletedToo(context, status, signal)) {
+    return CONTINUE;
+  }
+  const end = await runForEach([restoreSize, advanceMigration], (step) => step(context, signal));
+  const message = `The deletion is pending. ${whyPending(observed, status)}`;
+  return end.kind === 'failed' ? end : waitFor('Deleting', message, POLL_MS);
 };
 
 /** Nothing else is applied during a deletion, but the members must run in order to leave. */
-const restoreSize: Step<MigrationContext> = {
-  name: 'size',
-  run: async ({ observed, writer }, signal) => {
-    const { namespace, name, statefulSet } = observed;
-    const replicas = migrationSizeOf(observed);
-    if (!isFrozenForMigration(observed) || statefulSet === undefined || statefulSet.replicas >= replicas) {
-      return CONTINUE;
-    }
-    const { apiVersion, kind } = STATEFUL_SET;
-    const object = {
-      apiVersion,
-      kind,
-      metadata: { namespace, name, uid: statefulSet.uid },
-      spec: { replicas },
-    };
-    // A separate field manager leaves all other fields in place.
-    return unlessChanged(
-      'the StatefulSet',
-      await writer.apply(STATEFUL_SET, object, signal, 'quorate-migration'),
-    );
-  },
+const restoreSize: Step = async ({ observed, writer }, signal) => {
+  const { namespace, name, statefulSet } = observed;
+  const replicas = migrationSizeOf(observed);
+  if (!isFrozenForMigration(observed) || statefulSet === undefined || statefulSet.replicas >= replicas) {
+    return CONTINUE;
+  }
+  const { apiVersion, kind } = STATEFUL_SET;
+  const object = {
+    apiVersion,
+    kind,
+    metadata: { namespace, name, uid: statefulSet.uid },
+    spec: { replicas },
+  };
+  // A separate field manager leaves all other fields in place.
+  return unlessChanged(
+    'the StatefulSet',
+    await writer.apply(STATEFUL_SET, object, signal, 'quorate-migration'),
+  );
 };
 
 function hasEnded({ record }: ClusterObservation, { state, reason }: MigrationStatus): boolean {
@@ -83,7 +78,7 @@ function hasEnded({ record }: ClusterObservation, { state, reason }: MigrationSt
 
 /** Returns whether all members of the source are Pods in this namespace, and the namespace is being deleted. */
 async function isSourceDeletedToo(
-  { observed: { namespace }, reader }: MigrationContext,
+  { observed: { namespace }, reader }: StepContext,
   { sourceMembers = [] }: MigrationStatus,
   signal: AbortSignal,
 ): Promise<boolean> {

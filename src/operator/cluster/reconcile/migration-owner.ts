@@ -11,9 +11,13 @@ import { alternateSecretName, objectNamesOf } from '../../../resources/object-na
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { writeMigration } from './advance-migration.ts';
 import { nameTaken } from './object-name-conflict.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
-import type { ReconcileStepResult } from './run-reconcile-steps.ts';
-import { blockedBy, CONTINUE, failed, unlessChanged } from './run-reconcile-steps.ts';
+import type {
+  ReconcileContext,
+  ReconcileStep,
+  ReconcileStepResult,
+  StepContext,
+} from './run-reconcile-steps.ts';
+import { blockedBy, CONTINUE, deleteObject, failed } from './run-reconcile-steps.ts';
 
 /** Each write triggers a reconcile. The migration does not advance before that. */
 const AWAIT_WRITE: ReconcileStepResult = {
@@ -28,27 +32,24 @@ export function migrationOwnerUidOf({ name, markOf }: ClusterObservation): strin
 }
 
 /** The applied objects get the owner from their builders. This step adds it to those that are written only once. */
-export const reconcileMigrationOwner: ReconcileStep = {
-  name: 'migration-owner',
-  run: async (context, signal) => {
-    const { observed, resolved } = context;
-    const migration = migrationOfCluster(observed);
-    const uid = migrationOwnerUidOf(observed);
-    if (migration === undefined || observed.record.kind !== 'present') {
-      return observed.record.kind === 'present' ? removeMigrationOwner(context, 'Orphan', signal) : CONTINUE;
-    }
-    if (uid === undefined) {
-      return createOwner(context, signal);
-    }
-    if (migration.ownerUid === uid) {
-      return CONTINUE;
-    }
-    const owner = migrationOwnerReferenceOf(resolved.names, uid);
-    const held = await addOwnerToSecrets(context, owner, signal);
-    const step = { migration: { ...migration, ownerUid: uid }, formation: observed.record.record };
-    const end = held ?? (await writeMigration(context, step, signal, (live) => withOwner(live, owner)));
-    return end.kind === 'continue' ? AWAIT_WRITE : end;
-  },
+export const reconcileMigrationOwner: ReconcileStep = async (context, signal) => {
+  const { observed, resolved } = context;
+  const migration = migrationOfCluster(observed);
+  const uid = migrationOwnerUidOf(observed);
+  if (migration === undefined || observed.record.kind !== 'present') {
+    return observed.record.kind === 'present' ? removeMigrationOwner(context, 'Orphan', signal) : CONTINUE;
+  }
+  if (uid === undefined) {
+    return createOwner(context, signal);
+  }
+  if (migration.ownerUid === uid) {
+    return CONTINUE;
+  }
+  const owner = migrationOwnerReferenceOf(resolved.names, uid);
+  const held = await addOwnerToSecrets(context, owner, signal);
+  const step = { migration: { ...migration, ownerUid: uid }, formation: observed.record.record };
+  const end = held ?? (await writeMigration(context, step, signal, (live) => withOwner(live, owner)));
+  return end.kind === 'continue' ? AWAIT_WRITE : end;
 };
 
 async function createOwner(
@@ -94,16 +95,13 @@ function withOwner(object: LiveObject, owner: OwnerReference): LiveObject {
 
 /** With `Orphan`, the objects stay even if the EtcdCluster does not own them, as after its re-creation. */
 export async function removeMigrationOwner(
-  { observed, writer }: Pick<ReconcileContext, 'observed' | 'writer'>,
+  context: StepContext,
   propagation: 'Orphan' | 'Background',
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
-  const uid = migrationOwnerUidOf(observed);
-  const place = { namespace: observed.namespace, name: objectNamesOf(observed.name).migrationOwner };
+  const uid = migrationOwnerUidOf(context.observed);
+  const name = objectNamesOf(context.observed.name).migrationOwner;
   return uid === undefined
     ? CONTINUE
-    : unlessChanged(
-        `ConfigMap ${place.name}`,
-        await writer.remove(CONFIG_MAP, place, { uid, propagation }, signal),
-      );
+    : deleteObject(context, CONFIG_MAP, { name, uid, propagation }, signal, `ConfigMap ${name}`);
 }

@@ -8,8 +8,7 @@ import type { ConnectionSecretsRequest } from '../../connection/write-connection
 import { certificateProblem } from './describe-tls-secret-failure.ts';
 import type { ClusterAuthOutcome } from './reconcile-auth.ts';
 import type { ClusterTlsOutcome, ReconcileCertificatesDeps } from './reconcile-certificates.ts';
-import type { ReconcileContext } from './reconcile-step-context.ts';
-import type { ReconcileStepResult } from './run-reconcile-steps.ts';
+import type { ReconcileContext, ReconcileStepResult } from './run-reconcile-steps.ts';
 import { blockedBy, CONTINUE } from './run-reconcile-steps.ts';
 
 type ReconcileConnectionsDeps = {

@@ -3,8 +3,14 @@ import { CLAIM, STATEFUL_SET } from '../../../resources/kubernetes-resource-kind
 import type { ObservedClaim } from '../../../resources/read/observed-cluster.ts';
 import { toCachedPart } from '../observe/trim-objects-for-cache.ts';
 import { planStorageCorrection } from '../plan/storage-change-before-first-start.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
-import { CONTINUE, failed, type ReconcileStepResult, unlessChanged } from './run-reconcile-steps.ts';
+import type { ReconcileStep, StepContext } from './run-reconcile-steps.ts';
+import {
+  CONTINUE,
+  deleteObject,
+  failed,
+  type ReconcileStepResult,
+  runForEach,
+} from './run-reconcile-steps.ts';
 
 /** Pods that never ran etcd terminate immediately, and each removed object triggers a reconcile. */
 const REMOVED_MS = 10_000;
@@ -21,43 +27,33 @@ const AWAITED: ReconcileStepResult = {
 };
 
 /** Deletes the StatefulSet and the PVCs that were never bound, if the spec requests different storage. */
-export const correctStorage: ReconcileStep = {
-  name: 'storage',
-  run: async (context, signal) => {
-    const { observed, writer, resolved } = context;
-    const plan = planStorageCorrection(observed, observed.claimTemplates, claimTemplateOf(resolved));
-    const { statefulSet, namespace, name } = observed;
-    if (plan.kind === 'none') {
-      return CONTINUE;
-    }
-    if (plan.kind === 'remove-set') {
-      const options = { uid: statefulSet?.uid, propagation: 'Foreground' } as const;
-      const end: ReconcileStepResult =
-        statefulSet?.deleting === true
-          ? CONTINUE
-          : unlessChanged(
-              'the deletion of the StatefulSet',
-              await writer.remove(STATEFUL_SET, { namespace, name }, options, signal),
-            );
-      return end.kind === 'continue' ? AWAITED : end;
-    }
-    for (const claim of plan.claims.filter(({ deleting }) => !deleting)) {
-      const end = await removeUnused(context, claim, signal);
-      if (end.kind !== 'continue') {
-        return end;
-      }
-    }
-    return AWAITED;
-  },
+export const correctStorage: ReconcileStep = async (context, signal) => {
+  const { observed, resolved } = context;
+  const plan = planStorageCorrection(observed, observed.claimTemplates, claimTemplateOf(resolved));
+  const { statefulSet, name } = observed;
+  if (plan.kind === 'none') {
+    return CONTINUE;
+  }
+  if (plan.kind === 'remove-claims') {
+    const remaining = plan.claims.filter(({ deleting }) => !deleting);
+    const end = await runForEach(remaining, (claim) => removeUnused(context, claim, signal));
+    return end.kind === 'continue' ? AWAITED : end;
+  }
+  const set = { name, uid: statefulSet?.uid, propagation: 'Foreground' } as const;
+  const end = statefulSet?.deleting
+    ? CONTINUE
+    : await deleteObject(context, STATEFUL_SET, set, signal, 'the deletion of the StatefulSet');
+  return end.kind === 'continue' ? AWAITED : end;
 };
 
 /** Reads the PVC again and deletes it only at that resourceVersion, because a volume may be about to be bound to it. */
 async function removeUnused(
-  { observed: { namespace, name: cluster }, reader, writer }: ReconcileContext,
+  context: StepContext,
   { name, uid }: ObservedClaim,
   signal: AbortSignal,
 ): Promise<ReconcileStepResult> {
-  const found = await reader.read(CLAIM, { namespace, name }, signal);
+  const { namespace, name: cluster } = context.observed;
+  const found = await context.reader.read(CLAIM, { namespace, name }, signal);
   if (found.kind !== 'done') {
     return found.kind === 'not-found' ? CONTINUE : failed(`PersistentVolumeClaim ${name}`, found);
   }
@@ -66,6 +62,5 @@ async function removeUnused(
     return CONTINUE;
   }
   const { resourceVersion } = found.value.metadata;
-  const outcome = await writer.remove(CLAIM, { namespace, name }, { uid, resourceVersion }, signal);
-  return unlessChanged(`the deletion of PersistentVolumeClaim ${name}`, outcome);
+  return deleteObject(context, CLAIM, { name, uid, resourceVersion }, signal);
 }

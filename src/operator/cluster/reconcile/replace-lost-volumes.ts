@@ -6,17 +6,11 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
 import { isOutOfService, nodeOfVolume } from '../observe/local-volume-node.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import { type StrandedMember, strandedMembers } from '../plan/find-unschedulable-members.ts';
-import type { ReconcileContext, ReconcileStep } from './reconcile-step-context.ts';
+import type { ReconcileContext } from './run-reconcile-steps.ts';
 import { CONTINUE, type ReconcileStepResult, unlessChanged } from './run-reconcile-steps.ts';
 
 /** How long to wait for a deleted Node to return. A kubelet that registers its node again does so within seconds. */
 const NODE_MISSING_MS = 60_000;
-
-/**
- * Abandons a local volume whose node was declared lost, by the out-of-service taint or by deleting the Node. The member
- * gets a new volume on another node and rejoins as a new member.
- */
-export const replaceLostVolumes: ReconcileStep = { name: 'lost-nodes', run: replaceLostVolume };
 
 type Context = {
   readonly observed: ObservedCluster & Pick<ClusterObservation, 'namespace'>;
@@ -25,7 +19,11 @@ type Context = {
   readonly announce: ReconcileContext['announce'];
 };
 
-/** Replaces at most one volume, so that the next reconcile checks again whether a quorum is serving. */
+/**
+ * Abandons a local volume whose node was declared lost, by the out-of-service taint or by deleting the Node. The member
+ * gets a new volume on another node and rejoins as a new member. At most one volume is replaced, so that the next
+ * reconcile checks again whether a quorum is serving.
+ */
 export async function replaceLostVolume(context: Context, signal: AbortSignal): Promise<ReconcileStepResult> {
   const { observed, writer, announce } = context;
   const { namespace } = observed;
@@ -34,16 +32,11 @@ export async function replaceLostVolume(context: Context, signal: AbortSignal): 
     if (lost === undefined) {
       continue;
     }
-    const { claim, pod } = member;
-    const { uid, resourceVersion } = lost.claim.metadata;
-    const removed = await writer.remove(
-      CLAIM,
-      { namespace, name: claim.name },
-      { uid, resourceVersion },
-      signal,
-    );
+    const { pod } = member;
+    const { name, uid, resourceVersion } = lost.claim.metadata;
+    const removed = await writer.remove(CLAIM, { namespace, name }, { uid, resourceVersion }, signal);
     if (removed.kind !== 'done') {
-      return unlessChanged(`the deletion of PersistentVolumeClaim ${claim.name}`, removed);
+      return unlessChanged(`the deletion of PersistentVolumeClaim ${name}`, removed);
     }
     announce(
       'VolumeGivenUp',

@@ -2,9 +2,22 @@
 
 import type { Failure, Outcome } from '../../../adapters/kube/api-call-outcome.ts';
 import { failureText, isNamespaceTerminating } from '../../../adapters/kube/api-call-outcome.ts';
+import type {
+  ObjectReader,
+  ObjectWriter,
+  RecordClient,
+  RemoveOptions,
+} from '../../../adapters/kube/object-client-interface.ts';
+import type { ResourceType } from '../../../adapters/kube/resource-type.ts';
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
+import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
+import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { OwnWrites } from '../observe/track-uncached-writes.ts';
+import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import type { Announce } from '../plan/reconcile-result.ts';
 
 export type ReconcileStepResult =
   | { readonly kind: 'continue' }
@@ -19,29 +32,81 @@ export type ReconcileStepResult =
   /** Retried with backoff. `problem` is shown in the status, because it may require manual intervention. */
   | { readonly kind: 'failed'; readonly why: string; readonly problem?: Problem<ConditionReason> };
 
-export type Step<T> = {
-  readonly name: string;
-  readonly run: (context: T, signal: AbortSignal) => Promise<ReconcileStepResult>;
+/** The input of every step, including those of a deletion. The observation dates from before the first step. */
+export type StepContext = {
+  readonly observed: ClusterObservation;
+  readonly reader: Pick<ObjectReader, 'read' | 'list'>;
+  readonly writer: ObjectWriter;
+  readonly records: RecordClient;
+  readonly announce: Announce;
 };
+
+/** The input of the steps that apply a plan. */
+export type ReconcileContext = StepContext & {
+  readonly plan: ClusterPlan;
+  readonly resolved: ResolvedSpec;
+  readonly applied: AppliedObjects;
+  readonly own: OwnWrites;
+};
+
+export type Step<T = StepContext> = (context: T, signal: AbortSignal) => Promise<ReconcileStepResult>;
+export type ReconcileStep = Step<ReconcileContext>;
+/** A step, with the name under which its waits and failures are logged. */
+export type NamedStep<T = StepContext> = readonly [name: string, run: Step<T>];
+
+/** The name and the result of the step at which a list of steps stopped. */
+export type StepsOutcome = { readonly step: string; readonly end: ReconcileStepResult };
 
 export const CONTINUE: ReconcileStepResult = { kind: 'continue' };
 
-/**
- * Runs `steps` in order until one returns something other than `continue`. Returns the name and the result of that
- * step.
- */
+/** Runs `steps` in order until one returns something other than `continue`. */
 export async function runSteps<T>(
-  steps: readonly Step<T>[],
+  steps: readonly NamedStep<T>[],
   context: T,
   signal: AbortSignal,
-): Promise<{ readonly step: string; readonly end: ReconcileStepResult }> {
-  for (const step of steps) {
-    const end = await step.run(context, signal);
+): Promise<StepsOutcome> {
+  for (const [step, run] of steps) {
+    const end = await run(context, signal);
     if (end.kind !== 'continue') {
-      return { step: step.name, end };
+      return { step, end };
     }
   }
   return { step: '', end: CONTINUE };
+}
+
+/** Calls `act` for one item after another, until it returns something other than `continue`. */
+export async function runForEach<T>(
+  items: readonly T[],
+  act: (item: T) => Promise<ReconcileStepResult>,
+): Promise<ReconcileStepResult> {
+  for (const item of items) {
+    const end = await act(item);
+    if (end.kind !== 'continue') {
+      return end;
+    }
+  }
+  return CONTINUE;
+}
+
+/** Deletes an object in the cluster's namespace. `what` replaces the noun phrase that a failure is reported with. */
+export async function deleteObject(
+  { observed: { namespace }, writer }: DeletionContext,
+  type: ResourceType,
+  { name, ...options }: RemoveOptions & { readonly name: string },
+  signal: AbortSignal,
+  what = `the deletion of ${type.kind} ${name}`,
+): Promise<ReconcileStepResult> {
+  return unlessChanged(what, await writer.remove(type, { namespace, name }, options, signal));
+}
+
+type DeletionContext = {
+  readonly observed: Pick<ClusterObservation, 'namespace'>;
+  readonly writer: Pick<ObjectWriter, 'remove'>;
+};
+
+/** Makes the later steps wait, and shows the reason in the status. */
+export function waitFor(reason: ConditionReason, message: string, afterMs: number): ReconcileStepResult {
+  return { kind: 'wait', why: message, afterMs, awaited: { reason, message } };
 }
 
 /**

@@ -13,47 +13,44 @@ import { chooseSurvivor } from '../../../model/surviving-member.ts';
 import { ownerReferenceOf } from '../../../resources/object-metadata.ts';
 import { hasFinished, recoveryNameOf } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import type { ReconcileStep } from './reconcile-step-context.ts';
+import type { ReconcileStep } from './run-reconcile-steps.ts';
 import { blockedBy, CONTINUE, failed } from './run-reconcile-steps.ts';
 
-export const beginRecovery: ReconcileStep = {
-  name: 'recovery',
-  run: async ({ observed, records }, signal) => {
-    const { namespace, name, uid, record, schedules = [] } = observed;
-    const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
-    const recovery = recoveryToRun(observed, formed?.generation);
-    if (recovery === undefined || formed === undefined || recovery.generation !== formed.generation + 1) {
-      return CONTINUE;
-    }
-    const restore = recoveryNameOf(name, recovery.generation, recovery.attempt);
-    if (hasFinished(observed, restore)) {
-      return CONTINUE;
-    }
-    const spec = restoreSpecOf(
-      { clusterName: name, clusterID: formed.clusterId },
-      recovery,
-      schedules[0]?.name,
-    );
-    if (spec === undefined) {
-      const message = `Cannot recover from a backup: ${name} has no backup schedule, and spec.recovery.backupName is not set. Set it to the name of an EtcdBackup, or set spec.recovery.from to Survivor.`;
-      return blockedBy({ reason: 'SpecInvalid', message });
-    }
-    const { apiVersion, kind } = ETCD_RESTORE;
-    const metadata = {
-      name: restore,
-      namespace,
-      // The finalizer is set at creation, so that every deletion is recorded as a cancellation.
-      finalizers: [RESTORE_FINALIZER],
-      // The restore is deleted with the cluster, because a later cluster of this name starts counting generations
-      // again.
-      ownerReferences: [ownerReferenceOf(name, uid)],
-    };
-    const object = { apiVersion, kind, metadata, spec };
-    const created = await records.create(ETCD_RESTORE, object, signal);
-    return created.kind === 'done' || created.kind === 'conflict'
-      ? CONTINUE
-      : failed(`EtcdRestore ${metadata.name}`, created);
-  },
+export const beginRecovery: ReconcileStep = async ({ observed, records }, signal) => {
+  const { namespace, name, uid, record, schedules = [] } = observed;
+  const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
+  const recovery = recoveryToRun(observed, formed?.generation);
+  if (recovery === undefined || formed === undefined || recovery.generation !== formed.generation + 1) {
+    return CONTINUE;
+  }
+  const restore = recoveryNameOf(name, recovery.generation, recovery.attempt);
+  if (hasFinished(observed, restore)) {
+    return CONTINUE;
+  }
+  const spec = restoreSpecOf(
+    { clusterName: name, clusterID: formed.clusterId },
+    recovery,
+    schedules[0]?.name,
+  );
+  if (spec === undefined) {
+    const message = `Cannot recover from a backup: ${name} has no backup schedule, and spec.recovery.backupName is not set. Set it to the name of an EtcdBackup, or set spec.recovery.from to Survivor.`;
+    return blockedBy({ reason: 'SpecInvalid', message });
+  }
+  const { apiVersion, kind } = ETCD_RESTORE;
+  const metadata = {
+    name: restore,
+    namespace,
+    // The finalizer is set at creation, so that every deletion is recorded as a cancellation.
+    finalizers: [RESTORE_FINALIZER],
+    // The restore is deleted with the cluster, because a later cluster of this name starts counting generations
+    // again.
+    ownerReferences: [ownerReferenceOf(name, uid)],
+  };
+  const object = { apiVersion, kind, metadata, spec };
+  const created = await records.create(ETCD_RESTORE, object, signal);
+  return created.kind === 'done' || created.kind === 'conflict'
+    ? CONTINUE
+    : failed(`EtcdRestore ${metadata.name}`, created);
 };
 
 /** Returns the recovery that the user requested, or the one that completes an adoption. */

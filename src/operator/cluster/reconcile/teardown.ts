@@ -3,20 +3,18 @@
  * deletion with `--cascade=orphan` retains all objects and removes only the finalizer.
  */
 
-import type { ObjectWriter, RecordClient } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
 import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
-import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
-import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { Announce } from '../plan/reconcile-result.ts';
 import { FINALIZER } from './ensure-finalizer.ts';
 import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
 import { leaveSourceBeforeDeletion } from './leave-source-before-deletion.ts';
 import { migrationOwnerUidOf, removeMigrationOwner } from './migration-owner.ts';
+import type { NamedStep, StepContext, StepsOutcome } from './run-reconcile-steps.ts';
 import {
   CONTINUE,
+  deleteObject,
   failed,
   type ReconcileStepResult,
   runSteps,
@@ -24,111 +22,90 @@ import {
   unlessChanged,
 } from './run-reconcile-steps.ts';
 
-type TeardownContext = SafetyBackupDeps & {
-  readonly observed: ClusterObservation;
-  readonly writer: ObjectWriter;
-  readonly records: Pick<RecordClient, 'update'>;
-  readonly announce: Announce;
-};
-
 /** After this step has run, or may have run, the cluster may no longer exist. */
 export const LAST_STEP = 'finalizer';
 
 /** Pods terminate within their grace period, and each removed Pod triggers a reconcile. */
 const POD_TERMINATION_MS = 30_000;
 
-const removeSet: Step<TeardownContext> = {
-  name: 'statefulset',
-  run: async ({ observed, writer }, signal) => {
-    const { statefulSet } = observed;
-    if (statefulSet === undefined || statefulSet.deleting) {
-      return CONTINUE;
-    }
-    const place = { namespace: observed.namespace, name: observed.name };
-    // Without Pods, Kubernetes does not update the owners of the volumes when the retention policy changes.
-    const retainsVolumes =
-      statefulSet.replicas === 0 &&
-      observed.pods.length === 0 &&
-      observed.cluster.spec.backupBeforeDelete !== undefined;
-    const options = { uid: statefulSet.uid, propagation: retainsVolumes ? 'Orphan' : 'Foreground' } as const;
-    const outcome = await writer.remove(STATEFUL_SET, place, options, signal);
-    return unlessChanged('the StatefulSet', outcome);
-  },
+const removeSet: Step = async (context, signal) => {
+  const { statefulSet, name, pods, cluster } = context.observed;
+  if (statefulSet === undefined || statefulSet.deleting) {
+    return CONTINUE;
+  }
+
+  // Without Pods, Kubernetes does not update the owners of the volumes when the retention policy changes.
+  const retainsVolumes =
+    statefulSet.replicas === 0 && pods.length === 0 && cluster.spec.backupBeforeDelete !== undefined;
+  const propagation = retainsVolumes ? 'Orphan' : 'Foreground';
+  return deleteObject(
+    context,
+    STATEFUL_SET,
+    { name, uid: statefulSet.uid, propagation },
+    signal,
+    'the StatefulSet',
+  );
 };
 
-const awaitPods: Step<TeardownContext> = {
-  name: 'pods',
-  run: async ({ observed }) => {
-    const { pods, statefulSet } = observed;
-    return pods.length === 0 && statefulSet === undefined
-      ? CONTINUE
-      : {
-          kind: 'wait',
-          why: `waiting for ${pods.map((pod) => pod.name).join(', ') || 'the StatefulSet'} to terminate`,
-          afterMs: POD_TERMINATION_MS,
-        };
-  },
+const awaitPods: Step = async ({ observed }) => {
+  const { pods, statefulSet } = observed;
+  return pods.length === 0 && statefulSet === undefined
+    ? CONTINUE
+    : {
+        kind: 'wait',
+        why: `waiting for ${pods.map((pod) => pod.name).join(', ') || 'the StatefulSet'} to terminate`,
+        afterMs: POD_TERMINATION_MS,
+      };
 };
 
 /**
  * Deletes the formation record explicitly. A new cluster of the same name must not find this record, and could be
  * created before the garbage collector removes it.
  */
-const removeRecord: Step<TeardownContext> = {
-  name: 'formation-record',
-  run: async ({ observed, writer }, signal) => {
-    const key = keyOfRecord(observed.name);
-    const live = observed.markOf(key);
-    if (live === undefined) {
-      return CONTINUE;
-    }
-    const place = { namespace: observed.namespace, name: key.metadata.name };
-    const outcome = await writer.remove(CONFIG_MAP, place, { uid: live.uid }, signal);
-    return unlessChanged('the formation ConfigMap', outcome);
-  },
+const removeRecord: Step = async (context, signal) => {
+  const key = keyOfRecord(context.observed.name);
+  const uid = context.observed.markOf(key)?.uid;
+  const { name } = key.metadata;
+  return uid === undefined
+    ? CONTINUE
+    : deleteObject(context, CONFIG_MAP, { name, uid }, signal, 'the formation ConfigMap');
 };
 
 /**
  * Removes the finalizer. The remaining objects are owned by the cluster and are garbage-collected with it. Volumes are
  * retained or deleted according to the StatefulSet's retention policy.
  */
-const removeFinalizer: Step<TeardownContext> = {
-  name: LAST_STEP,
-  run: async ({ observed, writer }, signal) => {
-    const { name, namespace, uid, cluster } = observed;
-    const { finalizers = [] } = cluster.metadata;
-    if (!finalizers.includes(FINALIZER)) {
-      return CONTINUE;
-    }
-    const outcome = await writer.removeFinalizer(
-      ETCD_CLUSTER,
-      { name, namespace, uid, finalizers },
-      FINALIZER,
-      signal,
-    );
-    return unlessChanged('the finalizer', outcome);
-  },
+const removeFinalizer: Step = async ({ observed, writer }, signal) => {
+  const { name, namespace, uid, cluster } = observed;
+  const { finalizers = [] } = cluster.metadata;
+  if (!finalizers.includes(FINALIZER)) {
+    return CONTINUE;
+  }
+  const outcome = await writer.removeFinalizer(
+    ETCD_CLUSTER,
+    { name, namespace, uid, finalizers },
+    FINALIZER,
+    signal,
+  );
+  return unlessChanged('the finalizer', outcome);
 };
 
-const TEARDOWN_STEPS: readonly Step<TeardownContext>[] = [
-  awaitFinalBackup,
-  leaveSourceBeforeDeletion,
-  removeSet,
-  awaitPods,
-  deleteBackedUpVolumes,
-  removeRecord,
-  { name: 'migration-owner', run: (context, signal) => removeMigrationOwner(context, 'Background', signal) },
-  removeFinalizer,
+const TEARDOWN_STEPS: readonly NamedStep[] = [
+  ['last-backup', awaitFinalBackup],
+  ['migration', leaveSourceBeforeDeletion],
+  ['statefulset', removeSet],
+  ['pods', awaitPods],
+  ['volumes', deleteBackedUpVolumes],
+  ['formation-record', removeRecord],
+  ['migration-owner', (context, signal) => removeMigrationOwner(context, 'Background', signal)],
+  [LAST_STEP, removeFinalizer],
 ];
 
 /** Runs the teardown steps that are possible now. Returns the name and the result of the step that stopped. */
-export async function tearDownCluster(
-  context: TeardownContext,
-  signal: AbortSignal,
-): Promise<{ readonly step: string; readonly end: ReconcileStepResult }> {
+export async function tearDownCluster(context: StepContext, signal: AbortSignal): Promise<StepsOutcome> {
   const isOrphaned = await checkOrphaned(context, signal);
   return typeof isOrphaned === 'boolean'
-    ? runSteps(isOrphaned ? [removeFinalizer] : TEARDOWN_STEPS, context, signal)
+    ? runSteps(isOrphaned ? [[LAST_STEP, removeFinalizer]] : TEARDOWN_STEPS, context, signal)
     : { step: 'orphans', end: isOrphaned };
 }
 
@@ -142,7 +119,7 @@ const ORPHANED_MS = 10_000;
  * until the garbage collector has finished, and changes nothing before then.
  */
 async function checkOrphaned(
-  { observed, reader }: TeardownContext,
+  { observed, reader }: StepContext,
   signal: AbortSignal,
 ): Promise<boolean | ReconcileStepResult> {
   const { cluster, statefulSet, namespace, name } = observed;

@@ -25,7 +25,7 @@ it('replaces no Pod if another Pod has left since the plan was made', async (t) 
       },
     };
     // The context has only the fields that this step uses.
-    await rollOut.run(context as never, t.signal);
+    await rollOut(context as never, t.signal);
     assert.deepEqual(removed, hasLeft ? [] : ['demo-1']);
   }
 });

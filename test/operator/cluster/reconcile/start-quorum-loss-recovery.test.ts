@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { RecoverySpec } from '../../../../src/api/types/etcd-cluster.ts';
 import { RESTORE_RULES } from '../../../../src/api/validation/restore-rules.ts';
 import { findViolatedRule } from '../../../../src/api/validation/rule-definition.ts';
-import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/reconcile-step-context.ts';
+import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/run-reconcile-steps.ts';
 import { beginRecovery } from '../../../../src/operator/cluster/reconcile/start-quorum-loss-recovery.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
@@ -27,7 +27,7 @@ async function runStep(t: TestContext, recovery: RecoverySpec | undefined, sched
       },
     },
   } as unknown as ReconcileContext;
-  const end = await beginRecovery.run(context, t.signal);
+  const end = await beginRecovery(context, t.signal);
   return { end, created };
 }
 

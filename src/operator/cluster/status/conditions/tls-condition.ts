@@ -3,7 +3,7 @@
 import { objectNamesOf } from '../../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type TlsMode, tlsModeText } from '../../../../resources/tls-mode.ts';
-import { tlsGoalOf } from '../../plan/plan-tls.ts';
+import { isSameMode, tlsGoalOf } from '../../plan/plan-tls.ts';
 import type { Reconciled, TlsResult } from '../../plan/reconcile-result.ts';
 import { expiryVerdict } from './certificate-expiry.ts';
 import type { Verdict } from './format-status-conditions.ts';
@@ -22,7 +22,7 @@ export function tlsVerdict(
   }
   const goal = tlsGoalOf(observed.cluster.spec.security);
   const now = mode ?? PLAIN;
-  if (now.client !== goal.client || now.peer !== goal.peer) {
+  if (!isSameMode(now, goal)) {
     if (mode === undefined) {
       const message = `No members exist yet. They will start in TLS mode ${tlsModeText(goal)}.`;
       return { status: 'False', reason: 'TLSUnderWay', message };
