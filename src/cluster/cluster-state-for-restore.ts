@@ -15,6 +15,7 @@ import { hasQuorum } from './members/has-quorum.ts';
 import { mayHaveVoted, membershipOf } from './members/last-known-member-list.ts';
 import { freshStatus, isHealthyVoter, lastStatus, mayServe, raftNumber } from './members/member-health.ts';
 import { survivorsOf } from './members/quorum-loss-survivors.ts';
+import { findCondition } from './status-conditions.ts';
 
 /** The members of a migration's source are not observed, so a restart looks like a lost quorum at first. */
 const SOURCE_DOWN_MS = 60_000;
@@ -50,7 +51,7 @@ export function clusterFactsOf(observed: ObservedCluster): ClusterFacts {
 
 /** A restore takes the new members' votes from the source, so it runs only if the shared cluster has already failed. */
 function mayReplaceSource(observed: ObservedCluster, migration: MigrationRecord): boolean {
-  const available = observed.cluster.status?.conditions?.find(({ type }) => type === 'Available');
+  const available = findCondition(observed.cluster.status, 'Available');
   const downMs =
     available?.status === 'False' ? observed.nowMs - Date.parse(available.lastTransitionTime) : 0;
   const hasFailed =

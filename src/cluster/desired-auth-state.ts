@@ -3,6 +3,7 @@ import type { ConditionReason } from '../api/condition-reasons.ts';
 import type { Condition } from '../api/types/kubernetes.ts';
 import type { ObservedCluster } from '../resources/read/observed-cluster.ts';
 import { clusterIdOf, formationOf, generationOf } from './members/cluster-formation-state.ts';
+import { findCondition } from './status-conditions.ts';
 
 const OFF: ConditionReason = 'AuthDisabled';
 
@@ -40,7 +41,7 @@ export function lastAuthCondition(observed: ObservedCluster): Condition | undefi
     (generationOf(observed) ?? 1) > 1 || (record.kind === 'present' && record.restore !== undefined);
   return isRestored && cluster.status?.clusterID !== clusterIdOf(observed)
     ? undefined
-    : cluster.status?.conditions?.find(({ type }) => type === 'AuthReady');
+    : findCondition(cluster.status, 'AuthReady');
 }
 
 /** Returns whether authentication was checked for the current cluster ID and matches the spec. */

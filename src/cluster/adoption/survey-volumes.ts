@@ -45,7 +45,7 @@ export function surveyOf(observed: ObservedCluster): Survey {
   for (const ordinal of ordinals) {
     const name = podNameOf(observed.cluster.metadata.name, ordinal);
     const pod = observed.pods.find((each) => each.ordinal === ordinal);
-    const status = pod === undefined ? undefined : freshStatus(observed, pod);
+    const status = freshStatus(observed, pod);
     if (status === undefined || status.etcd.state !== 'at-gate') {
       isComplete = false;
       const isUnbound = claims.some((claim) => claim.ordinal === ordinal && !claim.hasVolume);

@@ -6,18 +6,17 @@ import { withoutSourceMark } from '../../model/migration/source-members.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 import { serviceOf } from './find-unhealthy-members.ts';
-import { listedMemberOf } from './last-known-member-list.ts';
-import { freshStatus, reportsServing } from './member-health.ts';
+import { isLearner, listedMemberOf } from './last-known-member-list.ts';
+import { freshStatuses, reportsServing } from './member-health.ts';
 
 /** Returns undefined if no agent has a confirmed list, or if two lists differ and so one of them is outdated. */
 export function confirmedMembersOf(observed: ObservedCluster): readonly ConfirmedMember[] | undefined {
-  const lists = observed.pods.flatMap((pod) => {
-    const status = freshStatus(observed, pod);
-    return status !== undefined && isConfirmed(observed, status) ? [status.members] : [];
-  });
+  const lists = freshStatuses(observed).flatMap((status) =>
+    isConfirmed(observed, status) ? [status.members] : [],
+  );
   const keys = lists.map((list) =>
     list
-      .map(({ id, role }) => `${id} ${isLearner(role)}`)
+      .map((member) => `${member.id} ${isLearner(member)}`)
       .toSorted()
       .join(),
   );
@@ -35,16 +34,11 @@ export function confirmedMembersOf(observed: ObservedCluster): readonly Confirme
       peerUrl: peerURL,
       clientUrl: clientURL,
       ordinal: serviceOf(peerURL) === undefined || peerURL.includes(ownHosts) ? ordinal : undefined,
-      isLearner: isLearner(member.role),
+      isLearner: isLearner(member),
       isLeader: reports.some(({ role }) => role === 'Leader'),
       responds: probes.length === 0 ? undefined : probes.includes(true),
     };
   });
-}
-
-/** A member that has never started has not voted. */
-function isLearner(role: AgentStatus['members'][number]['role']): boolean {
-  return role === 'Learner' || role === 'Unstarted';
 }
 
 /** An agent of an earlier release does not say so, but makes these decisions only with a confirmed list. */

@@ -4,9 +4,10 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import { quorumOf } from '../../model/member.ts';
 import { isNoQuorumReason } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
+import { findCondition } from '../status-conditions.ts';
 import { generationOf } from './cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from './last-known-member-list.ts';
-import { freshStatus, isAgentUnresponsive, waitsWithoutData } from './member-health.ts';
+import { freshStatus, freshStatuses, isAgentUnresponsive, waitsWithoutData } from './member-health.ts';
 
 /** Starting voters find each other within seconds. After this time, quorum is considered lost. */
 const START_MS_MAX = 30_000;
@@ -14,9 +15,7 @@ const START_MS_MAX = 30_000;
 /** Returns the recent agent reports, except those about a later generation than the formation record's. */
 export function currentReports(observed: ObservedCluster): readonly AgentStatus[] {
   const generation = generationOf(observed) ?? 1;
-  return observed.pods
-    .flatMap((pod) => freshStatus(observed, pod) ?? [])
-    .filter((status) => (status.generation ?? generation) <= generation);
+  return freshStatuses(observed).filter((status) => (status.generation ?? generation) <= generation);
 }
 
 /** Returns an agent report that shows a lost quorum, unless the members may only be starting. */
@@ -49,7 +48,7 @@ export function quorumStartupDeadlineMs(observed: ObservedCluster): number | und
 
 /** Returns whether a member without a quorum may only be waiting for other members that are also starting. */
 function isStarting(observed: ObservedCluster, { etcd, decision }: AgentStatus): boolean {
-  const before = observed.cluster.status?.conditions?.find(({ type }) => type === 'QuorumLost');
+  const before = findCondition(observed.cluster.status, 'QuorumLost');
   const served = before?.reason === ('QuorumServes' satisfies ConditionReason);
   const waitsForPeers = !served || observed.pods.some((pod) => isRestarting(observed, pod));
   const isStart = etcd.state !== 'running' || (before?.status !== 'True' && waitsForPeers);

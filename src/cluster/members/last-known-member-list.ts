@@ -4,7 +4,7 @@ import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
 import { clusterIdOf, generationOf } from './cluster-formation-state.ts';
-import { freshStatus, lastStatus, raftNumber, reportsServing } from './member-health.ts';
+import { agentReportsServing, lastStatus, raftNumber } from './member-health.ts';
 
 export type ListedMember = {
   /** The name of the member's Pod, or the member's name in the list. */
@@ -47,12 +47,14 @@ export function mayVote({ role }: ListedMember): boolean {
   return role !== 'Learner';
 }
 
-/**
- * Returns whether the member may have voted. A member that never started has not voted, and is not a voter either,
- * because agents add only learners.
- */
+/** Returns whether a member is a learner. Agents add only learners, so a member that never started is a learner too. */
+export function isLearner(member: { readonly role?: MemberRole | undefined } | undefined): boolean {
+  return member?.role === 'Learner' || member?.role === 'Unstarted';
+}
+
+/** Returns whether the member may have voted, which a member that never started has not. */
 export function mayHaveVoted(member: ListedMember): boolean {
-  return mayVote(member) && member.role !== 'Unstarted';
+  return !isLearner(member);
 }
 
 /** Returns whether the member list has a member with this name that may be a voter. */
@@ -91,7 +93,7 @@ function bestReport(observed: ObservedCluster): Report | undefined {
     ) {
       return [];
     }
-    const serves = freshStatus(observed, pod) !== undefined && reportsServing(observed, status);
+    const serves = agentReportsServing(observed, pod);
     const applied = serves ? (raftNumber(status.etcd.raftAppliedIndex) ?? 0n) : 0n;
     return [{ status, serves, applied, reportedAtMs: pod.agent.reportedAtMs }];
   });
@@ -123,18 +125,9 @@ export function listedMemberOf(observed: ObservedCluster, member: AgentStatusMem
 }
 
 function fromStatus(observed: ObservedCluster, row: MemberStatus): readonly ListedMember[] {
-  return row.id === undefined
-    ? []
-    : [
-        {
-          name: row.name,
-          ordinal: ordinalOfPodName(observed.cluster.metadata.name, row.name),
-          id: row.id,
-          peerURL: row.peerURL ?? '',
-          clientURL: row.clientURL ?? '',
-          role: row.role,
-        },
-      ];
+  const { name, id, peerURL = '', clientURL = '', role } = row;
+  const ordinal = ordinalOfPodName(observed.cluster.metadata.name, name);
+  return id === undefined ? [] : [{ name, ordinal, id, peerURL, clientURL, role }];
 }
 
 /**

@@ -4,7 +4,7 @@ import {
   isNoQuorumReason,
   isRestoreRollbackReason,
 } from '../../resources/diagnosis/classify-agent-reasons.ts';
-import type { AgentReport, ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
+import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { FIRST_ANSWER_MS_MAX } from '../../resources/read/observed-cluster.ts';
 import { clusterIdOf, generationOf } from './cluster-formation-state.ts';
 
@@ -18,25 +18,24 @@ const NODE_NOTICED_MS_MAX = 90_000;
 
 type At = Pick<ObservedCluster, 'nowMs'>;
 
-/** Returns the agent's status if it is recent enough to rely on. */
-export function freshStatus({ nowMs }: At, pod: ObservedPod): AgentStatus | undefined {
-  const { agent } = pod;
-  return agent.kind === 'heard' && agent.reachable && nowMs - agent.reportedAtMs <= REPORT_MS_MAX
-    ? statusIfFromPod(pod, agent)
+/** Returns the agent's status if the Pod exists and the status is recent enough to rely on. */
+export function freshStatus({ nowMs }: At, pod: ObservedPod | undefined): AgentStatus | undefined {
+  return pod?.agent.kind === 'heard' && pod.agent.reachable && nowMs - pod.agent.reportedAtMs <= REPORT_MS_MAX
+    ? lastStatus(pod)
     : undefined;
 }
 
-/** Returns the agent's last status, regardless of its age. */
-export function lastStatus(pod: ObservedPod): AgentStatus | undefined {
-  return pod.agent.kind === 'heard' ? statusIfFromPod(pod, pod.agent) : undefined;
+/** Returns the recent statuses of all agents. */
+export function freshStatuses(observed: ObservedCluster): readonly AgentStatus[] {
+  return observed.pods.flatMap((pod) => freshStatus(observed, pod) ?? []);
 }
 
-/** Returns the status only if it comes from this Pod, because the IP address may have been reassigned. */
-function statusIfFromPod(
-  pod: ObservedPod,
-  { status }: Extract<AgentReport, { kind: 'heard' }>,
-): AgentStatus | undefined {
-  return status.podUid === pod.uid ? status : undefined;
+/**
+ * Returns the agent's last status, regardless of its age. A status from another Pod is ignored, because the IP address
+ * may have been reassigned.
+ */
+export function lastStatus({ agent, uid }: ObservedPod): AgentStatus | undefined {
+  return agent.kind === 'heard' && agent.status.podUid === uid ? agent.status : undefined;
 }
 
 /** Returns whether the agent was polled and did not respond. */
@@ -60,15 +59,18 @@ export function reportsServing(observed: ObservedCluster, status: AgentStatus): 
   );
 }
 
+/** Like `reportsServing`, for the recent status of this Pod's agent. */
+export function agentReportsServing(observed: ObservedCluster, pod: ObservedPod): boolean {
+  const status = freshStatus(observed, pod);
+  return status !== undefined && reportsServing(observed, status);
+}
+
 /**
  * Returns whether any member is serving, according to its readiness probe (a quorum read) or to its agent, which
  * reports sooner.
  */
 export function isAnyMemberServing(observed: ObservedCluster, byKubelet: typeof mayServe): boolean {
-  return observed.pods.some((pod) => {
-    const status = freshStatus(observed, pod);
-    return byKubelet(observed, pod) || (status !== undefined && reportsServing(observed, status));
-  });
+  return observed.pods.some((pod) => byKubelet(observed, pod) || agentReportsServing(observed, pod));
 }
 
 /**
@@ -105,9 +107,9 @@ export function readinessDoubtedUntilMs(observed: ObservedCluster, pod: Observed
   if (!pod.ready || !isAgentUnresponsive(observed, pod) || unresponsiveSinceMs === undefined) {
     return undefined;
   }
-  const voters = observed.pods
-    .flatMap((each) => freshStatus(observed, each) ?? [])
-    .filter((status) => status.etcd.state === 'running' && !reportsNotServing(observed, status));
+  const voters = freshStatuses(observed).filter(
+    (status) => status.etcd.state === 'running' && !reportsNotServing(observed, status),
+  );
   const lacksQuorum = voters.length > 0 && voters.every(({ decision }) => isNoQuorumReason(decision.reason));
   const untilMs = unresponsiveSinceMs + NODE_NOTICED_MS_MAX;
   return lacksQuorum && observed.nowMs < untilMs ? untilMs : undefined;
@@ -139,13 +141,8 @@ function isInOtherCluster(observed: ObservedCluster, { etcd }: AgentStatus): boo
 
 /** Returns whether both the Pod's readiness and the agent's report show that the member is a serving voter. */
 export function isHealthyVoter(observed: ObservedCluster, pod: ObservedPod): boolean {
-  const status = freshStatus(observed, pod);
-  return (
-    status !== undefined &&
-    servesClients(observed, pod) &&
-    reportsServing(observed, status) &&
-    status.decision.stage === 'serving'
-  );
+  const isServing = servesClients(observed, pod) && agentReportsServing(observed, pod);
+  return isServing && freshStatus(observed, pod)?.decision.stage === 'serving';
 }
 
 /** Returns why a Pod's member is not a healthy voter, as a clause or a reason. */
@@ -173,11 +170,10 @@ export function whyUnhealthy(observed: ObservedCluster, pod: ObservedPod): strin
  */
 export function leaderIdOf(observed: ObservedCluster): string | undefined {
   let best: { readonly id: string; readonly term: bigint } | undefined;
-  for (const pod of observed.pods) {
-    const status = freshStatus(observed, pod);
-    const id = status?.etcd.leaderId ?? undefined;
-    if (status?.etcd.state === 'running' && id !== undefined && !isInOtherCluster(observed, status)) {
-      const term = raftNumber(status.etcd.raftTerm) ?? 0n;
+  for (const status of freshStatuses(observed)) {
+    const { state, leaderId: id, raftTerm } = status.etcd;
+    if (state === 'running' && id !== null && !isInOtherCluster(observed, status)) {
+      const term = raftNumber(raftTerm) ?? 0n;
       best = best === undefined || term > best.term ? { id, term } : best;
     }
   }

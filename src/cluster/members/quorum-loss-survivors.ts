@@ -1,5 +1,6 @@
 /** The surviving members of a cluster that has lost quorum. */
 
+import type { AgentStatus } from '../../model/agent-status.ts';
 import { rolledBackFrom } from '../../model/applied-index-record.ts';
 import type { LogEnd } from '../../model/last-wal-entry.ts';
 import type { Survivor } from '../../model/surviving-member.ts';
@@ -32,12 +33,7 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
   });
 }
 
-type ReportedEntry =
-  | { readonly term: string; readonly index: string }
-  | { readonly unreadable: string }
-  | undefined;
-
-export function logEndOf(entry: ReportedEntry): LogEnd | undefined {
+export function logEndOf(entry: AgentStatus['lastEntry']): LogEnd | undefined {
   if (entry === undefined || 'unreadable' in entry) {
     return entry;
   }

@@ -6,6 +6,7 @@ import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-clie
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { findCondition } from '../../cluster/status-conditions.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -66,7 +67,7 @@ export async function writeStatus(
     return;
   }
   for (const { type, status: conditionStatus, reason, message } of status.conditions ?? []) {
-    const before = backup.status.conditions?.find((each) => each.type === type);
+    const before = findCondition(backup.status, type);
     const isProblem =
       type === 'Ready'
         ? conditionStatus === 'False' && reason !== 'ClusterMissing'

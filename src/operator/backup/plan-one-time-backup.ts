@@ -2,11 +2,10 @@
 
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { timeSpanMs } from '../../api/parse-duration.ts';
-import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
-import { timestampOf } from '../../runtime/timestamp.ts';
 import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
 import { failedAttemptOf } from './last-backup-failure-cause.ts';
 import type { CachedJob } from './parse-jobs-and-deployments.ts';
@@ -90,12 +89,11 @@ export function planReport(
   phase: BackupPhase,
   { reason, message }: BackupProblem,
 ): BackupPlan {
-  const current = status.conditions?.find(({ type }) => type === 'Ready');
+  const current = findCondition(status, 'Ready');
   if (status.phase === phase && current?.reason === reason && current.message === message) {
     return { kind: 'wait' };
   }
-  const ready = { type: 'Ready', status: 'False' } as const;
-  const lastTransitionTime = transitionTime(status.conditions, ready, timestampOf(nowMs));
-  const condition = { ...ready, reason, message, observedGeneration: generation, lastTransitionTime };
+  const ready = { type: 'Ready', status: 'False', reason, message } as const;
+  const condition = stampCondition({ generation, status }, ready, nowMs);
   return { kind: 'report', status: { phase, conditions: [condition], observedGeneration: generation } };
 }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
-import { transitionTime } from '../../api/transition-time.ts';
+import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
 import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
@@ -16,7 +16,6 @@ import { isPaused } from '../../resources/backup/resolved-backup-spec.ts';
 import { drillCronJob, drillNameOf } from '../../resources/backup/restore-test-job.ts';
 import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
-import { timestampOf } from '../../runtime/timestamp.ts';
 import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
 import { POLL, throwUnlessChanged, writeStatus } from './controller-dependencies.ts';
@@ -197,8 +196,8 @@ async function expireArchiveStatus(
   { report }: ScheduleCache,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, namespace, uid, resourceVersion, generation, spec, status } = backup;
-  const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
+  const { name, namespace, uid, resourceVersion, spec, status } = backup;
+  const archiving = findCondition(status, 'Archiving');
   const nowMs = nowMsOf(deps);
   const verdict: BackupProblem =
     cluster !== undefined && isPaused({ backup, cluster })
@@ -221,12 +220,8 @@ async function expireArchiveStatus(
     return;
   }
   const { lagSeconds: _lag, ...archive } = status.archive ?? {};
-  const stopped = { type: 'Archiving', status: 'False' } as const;
-  const lastTransitionTime = transitionTime(status.conditions, stopped, timestampOf(nowMs));
-  const expired = {
-    archive,
-    conditions: [{ ...stopped, ...verdict, observedGeneration: generation, lastTransitionTime }],
-  };
+  const stopped = stampCondition(backup, { type: 'Archiving', status: 'False', ...verdict }, nowMs);
+  const expired = { archive, conditions: [stopped] };
   const object = {
     metadata: { name, namespace, uid, resourceVersion },
     ...(spec.continuous === undefined ? {} : { status: expired }),

@@ -6,6 +6,7 @@
 import type { BackupProblem, BackupReason } from '../../api/backup-reasons.ts';
 import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import { parseCronLine } from '../../api/validation/cron-line.ts';
+import { findCondition } from '../../cluster/status-conditions.ts';
 import { maxLagMsOf } from '../../resources/backup/backup-job.ts';
 import { ARCHIVE_REPORT_MS } from '../../resources/backup/backup-job-config.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
@@ -110,7 +111,7 @@ function backupProblem(facts: ScheduleFacts): BackupProblem | undefined {
 
 function drillProblem(facts: ScheduleFacts, schedule: string): BackupProblem | undefined {
   const { status, spec, sinceMs, lastSuccessMs } = facts;
-  const verified = status.conditions?.find(({ type }) => type === 'Verified');
+  const verified = findCondition(status, 'Verified');
   if (verified?.status === 'False') {
     return { reason: 'RestoreTestFailed', message: `The restore test failed: ${verified.message}` };
   }
@@ -173,7 +174,7 @@ function taskProblem(
 
 function archiveProblem(facts: ScheduleFacts, maxLagMs: number): BackupProblem | undefined {
   const { status, archivePod, archiveSilentMs, nowMs } = facts;
-  const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
+  const archiving = findCondition(status, 'Archiving');
   if (archivePod !== undefined) {
     return archivePod;
   }

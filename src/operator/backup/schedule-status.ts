@@ -3,10 +3,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { IGNORE_PREDECESSOR_ANNOTATION } from '../../api/annotations.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
-import { transitionTime } from '../../api/transition-time.ts';
 import type { BackupCatalog } from '../../api/types/backup-catalog.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
+import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -41,13 +41,8 @@ export function lastSuccessMsOf(backup: CachedBackup, cluster: Cluster | undefin
 
 /** Returns the sentences that point to the backups of an earlier cluster of this name, unless the user ignores them. */
 export function predecessorText(backup: CachedBackup, cluster: Cluster | undefined): string | undefined {
-  const {
-    name,
-    namespace,
-    spec,
-    status: { catalog },
-    ignoredPredecessor,
-  } = backup;
+  const { name, namespace, spec, ignoredPredecessor } = backup;
+  const { catalog } = backup.status;
   const id = catalog?.clusterUID === cluster?.uid ? catalog?.predecessor : undefined;
   const historyOf = (id: string | undefined) => catalog?.histories.find((history) => history.id === id);
   const { clusterUID, latest } = historyOf(id) ?? {};
@@ -75,17 +70,13 @@ export function scheduleStatusOf(
   const { status, generation } = backup;
   const lastSuccessMs = lastSuccessMsOf(backup, cluster);
   const predecessor = predecessorText(backup, cluster);
-  const condition = (type: string, verdict: BackupProblem & Pick<Condition, 'status'>): Condition => ({
-    type,
-    ...verdict,
-    message: verdict.message.slice(0, MESSAGE_CHARS_MAX),
-    observedGeneration: generation,
-    lastTransitionTime: transitionTime(
-      status.conditions,
-      { type, status: verdict.status },
-      timestampOf(nowMs),
-    ),
-  });
+  const condition = (type: string, verdict: BackupProblem & Pick<Condition, 'status'>): Condition =>
+    stampCondition(backup, { type, ...verdict, message: verdict.message.slice(0, MESSAGE_CHARS_MAX) }, nowMs);
+  const ready =
+    problem === undefined
+      ? healthyVerdict(backup, cluster, lastSuccessMs)
+      : { ...problem, status: 'False' as const };
+  const found = { status: 'True', reason: 'PredecessorBackups' } as const;
   const snapshotMs = msOf(currentCatalog(backup, cluster)?.lastBackupTime) || (lastSuccessMs ?? 0);
   const recoveryMs = Math.max(
     snapshotMs,
@@ -102,21 +93,10 @@ export function scheduleStatusOf(
     ...(lastSuccessMs === undefined ? {} : { lastSuccessfulTime: timestampOf(lastSuccessMs) }),
     ...(recoveryMs === 0 ? {} : { recoveryPoint: timestampOf(recoveryMs) }),
     conditions: [
-      condition(
-        'Ready',
-        problem === undefined
-          ? healthyVerdict(backup, cluster, lastSuccessMs)
-          : { ...problem, status: 'False' },
-      ),
+      condition('Ready', ready),
       ...(predecessor === undefined
         ? []
-        : [
-            condition('PredecessorFound', {
-              status: 'True',
-              reason: 'PredecessorBackups',
-              message: predecessor,
-            }),
-          ]),
+        : [condition('PredecessorFound', { ...found, message: predecessor })]),
     ],
   };
 }
@@ -154,9 +134,7 @@ export function isWritten(status: EtcdBackupStatus, next: EtcdBackupStatus): boo
     each.phase,
     each.observedGeneration,
     each.recoveryPoint,
-    ...['Ready', 'PredecessorFound'].map((type) =>
-      each.conditions?.find((condition) => condition.type === type),
-    ),
+    ...['Ready', 'PredecessorFound'].map((type) => findCondition(each, type)),
   ];
   return (
     isDeepStrictEqual(own(status), own(next)) &&

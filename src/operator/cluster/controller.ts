@@ -17,7 +17,7 @@ import type { Warnings } from './observe/read-warning-events.ts';
 import { followAgents } from './observe/select-agents-to-poll.ts';
 import { type ClusterPlan, planCluster } from './plan/cluster-plan.ts';
 import { strandedMembers } from './plan/find-unschedulable-members.ts';
-import type { Reconciled } from './plan/reconcile-result.ts';
+import type { Announce, Reconciled } from './plan/reconcile-result.ts';
 import {
   type ApplyClusterPlanDeps,
   applyClusterPlan,
@@ -27,10 +27,11 @@ import { renewCertificates } from './reconcile/reconcile-certificates.ts';
 import type { StepsOutcome } from './reconcile/run-reconcile-steps.ts';
 import { CONTINUE } from './reconcile/run-reconcile-steps.ts';
 import { LAST_STEP, tearDownCluster } from './reconcile/teardown.ts';
+import { authEvents } from './status/events/auth-events.ts';
+import { event } from './status/events/cluster-events.ts';
 import {
-  announcerOf,
   type ClusterReportDeps,
-  reportAuthChanges,
+  recordEvents,
   reportClusterState,
 } from './status/publish-status-events-metrics.ts';
 
@@ -82,12 +83,12 @@ async function reconcileSpec(
   const { key, namespace } = observed;
   const unbuildable = whyUnbuildable(observed, deps.settings);
   const plan = planCluster(observed, unbuildable);
-  const announce = announcerOf(deps.report, observed);
+  const announce = announcerOf(deps, observed);
   const outcome: ClusterPlanOutcome =
     plan.blocked === undefined
       ? await applyClusterPlan({ ...deps, announce }, observed, plan, signal)
       : await renewCertificatesOnly(deps, observed, plan, signal);
-  reportAuthChanges(deps.report, observed, outcome.auth?.changes ?? []);
+  recordEvents(deps.report, observed, authEvents(outcome.auth?.changes ?? []));
   const suspects = findStuckObjects(observed);
   const lookup = await deps.warnings.lookUp(key, namespace, suspects.stuck, signal);
   // Observe again, because the reconcile may have changed objects.
@@ -136,7 +137,7 @@ async function reconcileDeletion(
   observed: ClusterObservation,
   signal: AbortSignal,
 ): Promise<WorkResult> {
-  const announce = announcerOf(deps.report, observed);
+  const announce = announcerOf(deps, observed);
   const ended = await tearDownCluster({ ...deps, observed, announce }, signal);
   // After the last step, the name may belong to a new cluster. A status update by name would be written to the new
   // cluster, even if the update has the old UID (Kubernetes 1.34).
@@ -203,4 +204,9 @@ function forget(deps: ReconcileDeps, key: string): void {
   deps.connections.forget(key);
   deps.warnings.forget(key);
   deps.report.metrics.forgetCluster(namespace, name);
+}
+
+/** Returns the function with which reconcile steps record Events about this cluster. */
+function announcerOf({ report }: ReconcileDeps, observed: ClusterObservation): Announce {
+  return (reason, message) => recordEvents(report, observed, [event(reason, message)]);
 }

@@ -1,7 +1,7 @@
 /** Derives the status of an EtcdRestore from the restore record. No decision depends on this status. */
 
-import { transitionTime } from '../../api/transition-time.ts';
 import type { EtcdRestoreStatus, RestorePhase } from '../../api/types/etcd-restore.ts';
+import { stampCondition } from '../../cluster/status-conditions.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { admit } from '../../model/restore/accept-or-reject-request.ts';
 import type { RestoreFacts } from '../../model/restore/state-machine-types.ts';
@@ -77,21 +77,21 @@ export function statusOf(
   nowMs: number,
 ): EtcdRestoreStatus {
   const { phase, reason, message, active, data, rehearsal } = desired;
-  const now = timestampOf(nowMs);
+
   const ready = { type: 'Ready', status: phase === 'Completed' ? 'True' : 'False' } as const;
-  const lastTransitionTime = transitionTime(status.conditions, ready, now);
+
   const startTime = active === undefined ? status.startTime : timestampOf(Date.parse(active.startedAt));
   const isRestored = phase === 'Completed' && spec.dryRun !== true;
   return {
     phase,
-    conditions: [{ ...ready, reason, message, observedGeneration: generation, lastTransitionTime }],
+    conditions: [stampCondition({ generation, status }, { ...ready, reason, message }, nowMs)],
     observedGeneration: generation,
     ...(active === undefined ? {} : { state: active.state }),
     ...(startTime === undefined ? {} : { startTime }),
     ...(data === undefined ? {} : { restoredRevision: data.revision, restoredSize: data.bytes }),
     ...(data?.clusterId === undefined || spec.dryRun === true ? {} : { clusterID: data.clusterId }),
     ...(rehearsal === undefined ? {} : { rehearsal }),
-    ...(isRestored ? { restoredCluster: spec.clusterName, completionTime: now } : {}),
+    ...(isRestored ? { restoredCluster: spec.clusterName, completionTime: timestampOf(nowMs) } : {}),
   };
 }
 

@@ -8,7 +8,7 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
 import { isFrozenForMigration, migrationSizeOf } from './plan-migration.ts';
 import { planSize } from './plan-replica-count.ts';
 import { planRollout, type RolloutPlan } from './plan-rollout.ts';
-import { isSameVersion, isVersionRolling, planVersion, type VersionPlan } from './plan-version.ts';
+import { isVersionRolling, planVersion, type VersionPlan, versionToReplace } from './plan-version.ts';
 import { whyBlocked } from './why-reconcile-is-blocked.ts';
 
 export type ClusterPlan = {
@@ -36,8 +36,7 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
     const size = { replicas: migrationSizeOf(observed) };
     return { blocked, size, version: unchangedVersion(observed, version), rollout };
   }
-  const template = observed.statefulSet?.templateVersion;
-  const isRevised = template !== undefined && !isSameVersion(template, version.version);
+  const isRevised = versionToReplace(observed, version) !== undefined;
   return {
     blocked,
     size: planSize(observed, isVersionRolling(observed)),

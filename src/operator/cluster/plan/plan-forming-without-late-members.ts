@@ -4,7 +4,8 @@
  * cluster holds no earlier data.
  */
 
-import { freshStatus } from '../../../cluster/members/member-health.ts';
+import { isEphemeral } from '../../../cluster/desired-spec.ts';
+import { freshStatus, freshStatuses } from '../../../cluster/members/member-health.ts';
 import type { UnformedRecord } from '../../../model/cluster-formation-record.ts';
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedClaim, ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -49,30 +50,22 @@ export function planNewVolumes(observed: ObservedCluster): NewVolumesPlan {
 
 /** Returns the earliest wall-clock time at which an agent started waiting for the other members to report. */
 function waitingSinceMs(observed: ObservedCluster): number | undefined {
-  const waiting = observed.pods.flatMap((pod) => {
-    const decision = freshStatus(observed, pod)?.decision;
-    return decision?.reason === 'VolumeUnheard' ? [Date.parse(decision.since)] : [];
-  });
+  const waiting = freshStatuses(observed).flatMap(({ decision }) =>
+    decision.reason === 'VolumeUnheard' ? Date.parse(decision.since) : [],
+  );
   return waiting.length === 0 ? undefined : Math.min(...waiting);
 }
 
 function newWithoutReport(observed: ObservedCluster): readonly string[] {
   const { cluster, statefulSet, pods, claims } = observed;
-  const isEphemeral = cluster.spec.storage?.medium === 'Ephemeral';
+
   return ordinalsOf(statefulSet?.replicas ?? 0)
     .filter((ordinal) => {
       const pod = pods.find((each) => each.ordinal === ordinal);
-      const status = pod === undefined ? undefined : freshStatus(observed, pod);
-      return status?.isEmpty !== true && status?.hasData !== true;
+      const claim = claims.find((each) => each.ordinal === ordinal);
+      const { isEmpty, hasData } = freshStatus(observed, pod) ?? {};
+      return !isEmpty && !hasData && (isEphemeral(observed) || wasCreatedFor(claim, cluster));
     })
-    .filter(
-      (ordinal) =>
-        isEphemeral ||
-        wasCreatedFor(
-          claims.find((claim) => claim.ordinal === ordinal),
-          cluster,
-        ),
-    )
     .map((ordinal) => podNameOf(cluster.metadata.name, ordinal));
 }
 

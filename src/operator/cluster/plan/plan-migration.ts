@@ -7,7 +7,7 @@ import { formationOf, migrationOfCluster } from '../../../cluster/members/cluste
 import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
 import { podReport } from '../../../cluster/members/describe-pod-state.ts';
 import { whyPodsAreMissing } from '../../../cluster/members/explain-missing-pods.ts';
-import { freshStatus, isHealthyVoter } from '../../../cluster/members/member-health.ts';
+import { freshStatus, freshStatuses, isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../../model/disk-space-budget.ts';
@@ -87,10 +87,7 @@ function inputOf(
     isDeleting: cluster.metadata.deletionTimestamp !== undefined,
     members: pods.map((pod, ordinal) => newMemberOf(observed, pod, ordinal)),
     listed: confirmedMembersOf(observed),
-    revision: Math.max(
-      0,
-      ...observed.pods.map((pod) => Number(freshStatus(observed, pod)?.etcd.revision ?? 0)),
-    ),
+    revision: Math.max(0, ...freshStatuses(observed).map(({ etcd }) => Number(etcd.revision ?? 0))),
     minor: statefulSet?.templateVersion?.minor ?? 0,
     source: checkFromAllPods(observed, pods, endpoints),
   };
@@ -131,7 +128,7 @@ export function whyMigrationKeepsPod(observed: ObservedCluster, pod: ObservedPod
 
 function newMemberOf(observed: ObservedCluster, pod: ObservedPod | undefined, ordinal: number): NewMember {
   const name = podNameOf(observed.cluster.metadata.name, ordinal);
-  const status = pod && freshStatus(observed, pod);
+  const status = freshStatus(observed, pod);
   const hasData = status?.hasData === true && status.isRemoved !== true;
   return {
     name,

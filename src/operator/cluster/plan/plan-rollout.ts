@@ -5,7 +5,13 @@ import {
   serviceOf,
 } from '../../../cluster/members/find-unhealthy-members.ts';
 import { isListedVoter } from '../../../cluster/members/last-known-member-list.ts';
-import { freshStatus, isMember, lastStatus, leaderIdOf } from '../../../cluster/members/member-health.ts';
+import {
+  freshStatus,
+  freshStatuses,
+  isMember,
+  lastStatus,
+  leaderIdOf,
+} from '../../../cluster/members/member-health.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
@@ -89,12 +95,13 @@ function whyNotNext(observed: ObservedCluster, due: readonly ObservedPod[]): str
   if (isTooSmallToRoll(observed)) {
     return `the rollout is blocked because a cluster this small would lose its ephemeral data when a Pod is replaced. Set spec.size to ${FAULT_TOLERANT_VOTERS_MIN} first`;
   }
-  const decisions = observed.pods.flatMap((pod) => freshStatus(observed, pod)?.decision ?? []);
-  const differs = decisions.find(({ reason }) => isDataMismatchReason(reason));
+  const statuses = freshStatuses(observed);
+  const differs = statuses.find(({ decision }) => isDataMismatchReason(decision.reason))?.decision;
   if (differs !== undefined) {
     return `the rollout is blocked because the members have inconsistent data (${differs.reason})`;
   }
-  return reportedLeaders(observed).size > 1 ? 'waiting for the members to agree on a leader' : undefined;
+  const leaders = new Set(statuses.flatMap(({ etcd }) => etcd.leaderId ?? []));
+  return leaders.size > 1 ? 'waiting for the members to agree on a leader' : undefined;
 }
 
 /**
@@ -125,10 +132,6 @@ const REGISTERING_REASONS: ReadonlySet<string> = new Set<Reason>([
   'NotListed',
   'LeaderDisagrees',
 ]);
-
-function reportedLeaders(observed: ObservedCluster): ReadonlySet<string | null> {
-  return new Set(observed.pods.flatMap((pod) => freshStatus(observed, pod)?.etcd.leaderId ?? []));
-}
 
 /** Sorts followers by descending ordinal, with the leader last. */
 function followersFirst(observed: ObservedCluster, pods: readonly ObservedPod[]): readonly ObservedPod[] {

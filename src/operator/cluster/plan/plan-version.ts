@@ -110,7 +110,16 @@ export function isVersionRolling({ statefulSet, pods }: ObservedCluster): boolea
   );
 }
 
-export function isSameVersion(a: EtcdVersion, b: EtcdVersion): boolean {
+/** Returns the template's version if the plan changes it. */
+export function versionToReplace(
+  { statefulSet }: ObservedCluster,
+  plan: VersionPlan,
+): EtcdVersion | undefined {
+  const template = statefulSet?.templateVersion;
+  return template === undefined || isSameVersion(template, plan.version) ? undefined : template;
+}
+
+function isSameVersion(a: EtcdVersion, b: EtcdVersion): boolean {
   return a.minor === b.minor && a.patch === b.patch;
 }
 

@@ -15,7 +15,7 @@ import {
   isSettled,
 } from '../../../cluster/members/find-unhealthy-members.ts';
 import { hasQuorum } from '../../../cluster/members/has-quorum.ts';
-import { freshStatus, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
+import { freshStatus, freshStatuses, isMember, leaderIdOf } from '../../../cluster/members/member-health.ts';
 import { quotaFitting, VOLUME_BYTES_MIN } from '../../../model/disk-space-budget.ts';
 import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import { isDataMismatchReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
@@ -154,7 +154,7 @@ function whyNotNow(
   if (gaps.length > 0) {
     return { kind: 'waiting', clause: `waiting for ${formatHealthGaps(gaps)}` };
   }
-  const reports = observed.pods.flatMap((pod) => freshStatus(observed, pod) ?? []);
+  const reports = freshStatuses(observed);
   if (reports.some(({ decision, etcd }) => isDataMismatchReason(decision.reason) || etcd.errors.length > 0)) {
     return {
       kind: 'unsafe',

@@ -13,7 +13,8 @@ import {
   mayHaveVoted,
   membershipOf,
 } from '../../../cluster/members/last-known-member-list.ts';
-import { freshStatus, reportsServing } from '../../../cluster/members/member-health.ts';
+import { agentReportsServing, freshStatus, reportsServing } from '../../../cluster/members/member-health.ts';
+import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 
 /** With fewer voters, the cluster cannot accept writes while one of them restarts. */
@@ -78,7 +79,7 @@ function recoveryDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number
   ) {
     return undefined;
   }
-  const available = observed.cluster.status?.conditions?.find(({ type }) => type === 'Available');
+  const available = findCondition(observed.cluster.status, 'Available');
   const unavailableSince = available?.status === 'False' ? available.lastTransitionTime : undefined;
   // While members cannot elect a leader, their decisions keep changing, so prefer the time of the Available condition.
   return Date.parse(unavailableSince ?? status.decision.since) + DOWN_MS;
@@ -98,8 +99,7 @@ function isIdle(observed: ObservedCluster, pod: ObservedPod): boolean {
  * replacement.
  */
 function isBroken(observed: ObservedCluster, pod: ObservedPod): boolean {
-  const status = freshStatus(observed, pod);
-  const seemsToServe = pod.ready || (status !== undefined && reportsServing(observed, status));
+  const seemsToServe = pod.ready || agentReportsServing(observed, pod);
   return pod.problem !== undefined || !seemsToServe || hasStalePeerUrl(observed, pod);
 }
 

@@ -12,7 +12,7 @@ import { restoreInEffect } from '../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isRollingOut } from '../plan/plan-rollout.ts';
-import { isSameVersion, isVersionRolling } from '../plan/plan-version.ts';
+import { isVersionRolling, versionToReplace } from '../plan/plan-version.ts';
 import { planVolumeReplacement } from '../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
@@ -78,11 +78,8 @@ function isRunning(findings: readonly Finding[]): boolean {
 
 /** Returns whether Pods are being replaced to get the current template. */
 function isUpgrading(observed: ObservedCluster, { version, rollout }: ClusterPlan): boolean {
-  const template = observed.statefulSet?.templateVersion;
   return (
-    isRollingOut(rollout) ||
-    isVersionRolling(observed) ||
-    (template !== undefined && !isSameVersion(template, version.version))
+    isRollingOut(rollout) || isVersionRolling(observed) || versionToReplace(observed, version) !== undefined
   );
 }
 

@@ -19,6 +19,7 @@ import { timestampOf } from '../../../runtime/timestamp.ts';
 import { migrationStatusOf } from '../plan/describe-migration.ts';
 import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterPhase } from './cluster-phase.ts';
+import { lastBackupMsOf } from './conditions/backup-condition.ts';
 import { servingPods } from './conditions/evaluate-all-conditions.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
 import { conditionsOf, type Finding, worstMessage } from './conditions/format-status-conditions.ts';
@@ -45,10 +46,7 @@ export function clusterStatus(
   const { running, version } = plan.version;
   const message = messageOf(observed, plan, findings);
   const migration = migrationStatusOf(observed, plan);
-  const lastBackupMs = Math.max(
-    0,
-    ...(observed.schedules ?? []).map(({ lastSuccessMs = 0 }) => lastSuccessMs),
-  );
+  const lastBackupMs = lastBackupMsOf(observed);
   return {
     phase: clusterPhase(observed, plan, findings),
     size: desiredSizeOf(observed),

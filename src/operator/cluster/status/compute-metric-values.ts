@@ -2,7 +2,8 @@
 import type { EtcdClusterStatus, MemberStatus } from '../../../api/types/cluster-status.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
 import { isStuck } from '../../../cluster/members/describe-pod-state.ts';
-import { freshStatus, isAgentUnresponsive } from '../../../cluster/members/member-health.ts';
+import { isLearner } from '../../../cluster/members/last-known-member-list.ts';
+import { freshStatus, freshStatuses, isAgentUnresponsive } from '../../../cluster/members/member-health.ts';
 import { quorumOf } from '../../../model/member.ts';
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
@@ -77,11 +78,6 @@ export function isHibernatedOrDeleting(observed: Pick<ObservedCluster, 'cluster'
   return desiredSizeOf(observed) === 0 || observed.cluster.metadata.deletionTimestamp !== undefined;
 }
 
-/** Returns whether a member is a learner. Agents add only learners, so a member that never started is a learner too. */
-function isLearner({ role }: MemberStatus): boolean {
-  return role === 'Learner' || role === 'Unstarted';
-}
-
 function membersOf(observed: ObservedCluster, rows: readonly MemberStatus[]): readonly MemberStats[] {
   const desired = ordinalsOf(desiredSizeOf(observed)).map((ordinal) =>
     podNameOf(observed.cluster.metadata.name, ordinal),
@@ -90,10 +86,10 @@ function membersOf(observed: ObservedCluster, rows: readonly MemberStatus[]): re
   return [...names].map((name) => {
     const row = rows.find((each) => each.name === name);
     const pod = observed.pods.find((each) => each.name === name);
-    const isResponding = pod !== undefined && freshStatus(observed, pod) !== undefined;
+    const isResponding = freshStatus(observed, pod) !== undefined;
     return {
       name,
-      isLearner: row !== undefined && isLearner(row),
+      isLearner: isLearner(row),
       serves: row?.ready === true,
       agentAnswers:
         isResponding || (pod !== undefined && isAgentUnresponsive(observed, pod) ? false : undefined),
@@ -102,9 +98,9 @@ function membersOf(observed: ObservedCluster, rows: readonly MemberStatus[]): re
 }
 
 function fullestDatabase(observed: ObservedCluster): DatabaseStats | undefined {
-  return observed.pods
-    .flatMap((pod): readonly DatabaseStats[] => {
-      const { state, dbSizeBytes, dbSizeInUseBytes, quotaBytes } = freshStatus(observed, pod)?.etcd ?? {};
+  return freshStatuses(observed)
+    .flatMap(({ etcd }): readonly DatabaseStats[] => {
+      const { state, dbSizeBytes, dbSizeInUseBytes, quotaBytes } = etcd;
       return state !== 'running' || dbSizeBytes === undefined || dbSizeInUseBytes === undefined || !quotaBytes
         ? []
         : [{ sizeBytes: dbSizeBytes, inUseBytes: dbSizeInUseBytes, quotaBytes }];

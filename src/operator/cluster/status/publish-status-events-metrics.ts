@@ -4,19 +4,17 @@ import type { EventRecorder } from '../../../adapters/controller-runtime/events/
 import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
 import type { ObjectWriter } from '../../../adapters/kube/object-client-interface.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
-import type { AuthChange } from '../../../model/etcd-auth.ts';
 import { selectorTextOf } from '../../../resources/labels.ts';
 import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedSchedule } from '../../../resources/read/observed-cluster.ts';
 import type { Expiry } from '../../tls/expiry.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/track-uncached-writes.ts';
-import type { Announce, Reconciled } from '../plan/reconcile-result.ts';
+import type { Reconciled } from '../plan/reconcile-result.ts';
 import { clusterStatus } from './cluster-status.ts';
 import { type ClusterStats, computeClusterStats, isHibernatedOrDeleting } from './compute-metric-values.ts';
 import { findingsOf } from './conditions/evaluate-all-conditions.ts';
-import { authEvents } from './events/auth-events.ts';
-import { type ClusterEvent, clusterEvents, event } from './events/cluster-events.ts';
+import { type ClusterEvent, clusterEvents } from './events/cluster-events.ts';
 import { statusChange } from './throttle-status-writes.ts';
 
 /** The size and health gauges of one cluster. */
@@ -85,20 +83,12 @@ export async function reportClusterState(
     return { kind: 'failed', why: `failed to update the status: ${failureText(outcome)}` };
   }
   deps.own.recordStatus(key, outcome.value, change.status, observed.nowMs);
-  record(deps, observed, clusterEvents(before, change.status));
+  recordEvents(deps, observed, clusterEvents(before, change.status));
   return { kind: 'reported', againAfterMs: undefined };
 }
 
-/** Records Events for the etcd users and roles that were just changed. */
-export function reportAuthChanges(
-  deps: Pick<ClusterReportDeps, 'events'>,
-  observed: ClusterObservation,
-  changes: readonly AuthChange[],
-): void {
-  record(deps, observed, authEvents(changes));
-}
-
-function record(
+/** Records Events about the cluster. */
+export function recordEvents(
   { events }: Pick<ClusterReportDeps, 'events'>,
   { cluster: { apiVersion, kind }, namespace, name, uid }: ClusterObservation,
   pending: readonly ClusterEvent[],
@@ -106,9 +96,4 @@ function record(
   for (const each of pending) {
     events.record({ apiVersion, kind, namespace, name, uid }, each);
   }
-}
-
-/** Returns the function with which reconcile steps record Events about this cluster. */
-export function announcerOf(deps: Pick<ClusterReportDeps, 'events'>, observed: ClusterObservation): Announce {
-  return (reason, message) => record(deps, observed, [event(reason, message)]);
 }

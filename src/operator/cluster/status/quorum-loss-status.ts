@@ -69,7 +69,7 @@ function lostMember(observed: ObservedCluster, name: string): LostMember {
 
 function hasEmptyVolume(observed: ObservedCluster, name: string): boolean {
   const pod = observed.pods.find((each) => each.name === name);
-  const status = pod === undefined ? undefined : freshStatus(observed, pod);
+  const status = freshStatus(observed, pod);
   return status !== undefined && status.data === null && !status.hasData && status.isEmpty !== false;
 }
 

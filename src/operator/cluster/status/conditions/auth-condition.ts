@@ -6,6 +6,7 @@ import type { ObservedCluster } from '../../../../resources/read/observed-cluste
 import { isMigrating } from '../../plan/plan-migration.ts';
 import type { AuthResult } from '../../plan/reconcile-result.ts';
 import type { Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 
 type AuthVerdict = Verdict & {
   /** Whether authentication matches the spec. */
@@ -37,7 +38,7 @@ function verdictOf(result: AuthResult, observed: ObservedCluster): Verdict {
     case 'unfinished':
       return inProgress('Updating users and roles to match the spec.');
     case 'delayed':
-      return { status: 'False', reason: 'AuthDelayed', message: delayedText(result.why, observed) };
+      return verdict('False', 'AuthDelayed', delayedText(result.why, observed));
     case 'blocked':
       return { status: 'False', ...result.problem };
   }
@@ -47,32 +48,26 @@ function isFinalState(result: AuthResult): boolean {
   return result.kind === 'off' || (result.kind === 'on' && onVerdict(result).reason === ON);
 }
 
-const DISABLED: Verdict = {
-  status: 'False',
-  reason: 'AuthDisabled',
-  message:
-    'Authentication is not enabled in spec.security.auth. Every client that can connect to etcd has full access.',
-};
+const DISABLED: Verdict = verdict(
+  'False',
+  'AuthDisabled',
+  'Authentication is not enabled in spec.security.auth. Every client that can connect to etcd has full access.',
+);
 
 function onVerdict({ problems, rootHasNoPassword }: Extract<AuthResult, { kind: 'on' }>): Verdict {
   const [first] = problems;
   if (first !== undefined) {
     const reason = problems.find((each) => each.reason === 'SecretMissing')?.reason ?? first.reason;
     const message = `${problems.map((each) => each.message).join('; ')}. All other users and roles match the spec, and no user is removed because of this problem.`;
-    return { status: 'False', reason, message };
+    return verdict('False', reason, message);
   }
   return rootHasNoPassword
-    ? {
-        status: 'False',
-        reason: 'RootWithoutPassword',
-        message:
-          'The etcd user root was created without a password, so root can authenticate only by certificate. etcd cannot add a password to such a user. To use the password from the spec, disable authentication, delete the user root, and enable authentication again.',
-      }
-    : {
-        status: 'True',
-        reason: ON,
-        message: 'Authentication is enabled. Users and roles matched the spec at the last check.',
-      };
+    ? verdict(
+        'False',
+        'RootWithoutPassword',
+        'The etcd user root was created without a password, so root can authenticate only by certificate. etcd cannot add a password to such a user. To use the password from the spec, disable authentication, delete the user root, and enable authentication again.',
+      )
+    : verdict('True', ON, 'Authentication is enabled. Users and roles matched the spec at the last check.');
 }
 
 function delayedText(why: string, observed: ObservedCluster): string {
@@ -82,7 +77,7 @@ function delayedText(why: string, observed: ObservedCluster): string {
 }
 
 function inProgress(message: string): Verdict {
-  return { status: 'False', reason: 'AuthUnderWay', message };
+  return verdict('False', 'AuthUnderWay', message);
 }
 
 function verdictWithoutResult(observed: ObservedCluster): AuthVerdict {

@@ -3,6 +3,7 @@ import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import type { Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 
 /**
  * Returns the BackupReady verdict: whether the scheduled backups are on time. Returns undefined if there is no
@@ -12,22 +13,18 @@ export function backupVerdict({ schedules = [] }: ObservedCluster): Verdict | un
   const late = schedules.find((schedule) => schedule.late !== undefined);
   if (late !== undefined) {
     const message = `EtcdBackup ${late.name}: ${late.late?.slice(0, CAUSE_CHARS_MAX)} For details, run: kubectl describe etcdbackup ${late.name}`;
-    return { status: 'False', reason: 'BackupLate', message };
+    return verdict('False', 'BackupLate', message);
   }
   const [newest] = schedules
     .flatMap(({ name, lastSuccessMs }) => (lastSuccessMs === undefined ? [] : { name, lastSuccessMs }))
     .toSorted((a, b) => b.lastSuccessMs - a.lastSuccessMs);
   if (newest !== undefined) {
     const message = `EtcdBackup ${newest.name} completed the latest backup at ${timestampOf(newest.lastSuccessMs)}.`;
-    return { status: 'True', reason: 'BackupsOnTime', message };
+    return verdict('True', 'BackupsOnTime', message);
   }
   const [first] = schedules;
   return (
-    first && {
-      status: 'Unknown',
-      reason: 'BackupAwaited',
-      message: `EtcdBackup ${first.name} has not completed a backup yet.`,
-    }
+    first && verdict('Unknown', 'BackupAwaited', `EtcdBackup ${first.name} has not completed a backup yet.`)
   );
 }
 
@@ -37,7 +34,7 @@ const CAUSE_CHARS_MAX = 800;
 /** Returns a verdict only if a schedule has found backups of an earlier cluster with this name. */
 export function predecessorVerdict({ schedules = [] }: ObservedCluster): Verdict | undefined {
   const message = schedules.find(({ predecessor }) => predecessor !== undefined)?.predecessor;
-  return message === undefined ? undefined : { status: 'True', reason: 'PredecessorBackups', message };
+  return message === undefined ? undefined : verdict('True', 'PredecessorBackups', message);
 }
 
 /** Returns a verdict only if a restore has replaced this cluster. */
@@ -53,5 +50,10 @@ export function supersededVerdict({ takeover, cluster, pods }: ObservedCluster):
       : 'This cluster can still accept writes, so move its clients to the new cluster.',
     `To keep using this cluster instead, run: kubectl -n ${namespace} annotate --overwrite etcdcluster ${name} ${REVOKE_TAKEOVER_ANNOTATION}=${takeover.time}`,
   ].join(' ');
-  return { status: 'True', reason: 'TakenOver', message };
+  return verdict('True', 'TakenOver', message);
+}
+
+/** Returns when any schedule last completed a backup, or 0 if none has. */
+export function lastBackupMsOf({ schedules = [] }: ObservedCluster): number {
+  return Math.max(0, ...schedules.map(({ lastSuccessMs = 0 }) => lastSuccessMs));
 }

@@ -2,6 +2,7 @@ import type { TlsSpec } from '../../../../api/types/security-spec.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import type { Expiry } from '../../../tls/expiry.ts';
 import type { Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 
 const DAY_MS = 86_400_000;
 /** An expiry is reported once at each of these thresholds. Certificates that are renewed on time never reach them. */
@@ -31,16 +32,16 @@ export function expiryVerdict(
   const until = timestampOf(first.notAfterMs);
   if (leftMs < 0) {
     const message = `${what} expired on ${until} and is no longer accepted. ${remedy}`;
-    return { status: 'False', reason: 'CertificateExpired', message };
+    return verdict('False', 'CertificateExpired', message);
   }
   const days = WARNING_DAYS.find((each) => leftMs < each * DAY_MS);
   return days === undefined
     ? undefined
-    : {
-        status: 'True',
-        reason: 'CertificateExpiring',
-        message: `${what} expires on ${until}, in less than ${days === 1 ? 'a day' : `${days} days`}. ${remedy}`,
-      };
+    : verdict(
+        'True',
+        'CertificateExpiring',
+        `${what} expires on ${until}, in less than ${days === 1 ? 'a day' : `${days} days`}. ${remedy}`,
+      );
 }
 
 const REMEDY =

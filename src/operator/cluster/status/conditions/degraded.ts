@@ -5,9 +5,9 @@ import { podReport } from '../../../../cluster/members/describe-pod-state.ts';
 import { whyPodsAreMissing } from '../../../../cluster/members/explain-missing-pods.ts';
 import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
 import {
+  agentReportsServing,
   freshStatus,
   isAgentUnresponsive,
-  reportsServing,
   servesClients,
   whyUnhealthy,
 } from '../../../../cluster/members/member-health.ts';
@@ -19,20 +19,22 @@ import {
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { isMigrating } from '../../plan/plan-migration.ts';
 import { recordRemedy } from './failed-phase-cause.ts';
-import type { Finding } from './format-status-conditions.ts';
+import type { Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 
-type Part = Pick<Finding, 'reason' | 'message'>;
+type Part = Pick<Verdict, 'reason' | 'message'>;
 
 /**
  * Returns the Degraded condition: whether any part of a formed cluster is missing or broken. The reason is that of the
  * most severe problem, and the message lists all problems.
  */
-export function degradedCondition(observed: ObservedCluster): Finding {
+export function degradedCondition(observed: ObservedCluster): Verdict {
   if (formationOf(observed) !== 'Formed' || desiredSizeOf(observed) === 0) {
-    return toFinding('False', {
-      reason: 'NotRunning',
-      message: 'No members are expected to be serving, because the cluster is hibernated or not formed yet.',
-    });
+    return verdict(
+      'False',
+      'NotRunning',
+      'No members are expected to be serving, because the cluster is hibernated or not formed yet.',
+    );
   }
   const parts = [
     ...agentProblems(observed, isDataMismatchReason),
@@ -44,18 +46,11 @@ export function degradedCondition(observed: ObservedCluster): Finding {
   const [worst] = parts;
   if (worst !== undefined) {
     const message = parts.map((part) => part.message).join(' ');
-    return toFinding('True', { reason: worst.reason, message });
+    return verdict('True', worst.reason, message);
   }
   return membershipOf(observed).source === 'none'
-    ? toFinding('Unknown', {
-        reason: 'MembersUnknown',
-        message: 'No agent has reported the member list yet.',
-      })
-    : toFinding('False', { reason: 'AllVotersServe', message: 'All voting members are serving.' });
-}
-
-function toFinding(status: Finding['status'], part: Part): Finding {
-  return { type: 'Degraded', status, ...part };
+    ? verdict('Unknown', 'MembersUnknown', 'No agent has reported the member list yet.')
+    : verdict('False', 'AllVotersServe', 'All voting members are serving.');
 }
 
 function agentProblems(observed: ObservedCluster, matters: (reason: string) => boolean): readonly Part[] {
@@ -93,16 +88,16 @@ function votersUnhealthy(observed: ObservedCluster): readonly Part[] {
   );
   const unhealthy = voters.flatMap(({ name }) => {
     const pod = observed.pods.find((each) => each.name === name);
-    return pod !== undefined && serves(observed, pod) ? [] : [whyDown(observed, name, pod)];
+    if (pod === undefined) {
+      return `${name} (Pod does not exist)`;
+    }
+    return serves(observed, pod) ? [] : `${name} (${whyUnhealthy(observed, pod)})`;
   });
-  return unhealthy.length === 0
-    ? agentProblems(observed, (reason) => reason === 'MemberUnhealthy')
-    : [
-        {
-          reason: 'VotersUnhealthy',
-          message: `${unhealthy.length} of ${voters.length} voting members ${unhealthy.length === 1 ? 'is' : 'are'} not serving: ${unhealthy.join(', ')}.${causeOf(observed)}`,
-        },
-      ];
+  if (unhealthy.length === 0) {
+    return agentProblems(observed, (reason) => reason === 'MemberUnhealthy');
+  }
+  const message = `${unhealthy.length} of ${voters.length} voting members ${unhealthy.length === 1 ? 'is' : 'are'} not serving: ${unhealthy.join(', ')}.${causeOf(observed)}`;
+  return [{ reason: 'VotersUnhealthy', message }];
 }
 
 /**
@@ -120,15 +115,7 @@ function causeOf(observed: ObservedCluster): string {
  * sooner.
  */
 function serves(observed: ObservedCluster, pod: ObservedPod): boolean {
-  const status = freshStatus(observed, pod);
-  return (
-    servesClients(observed, pod) ||
-    (!pod.deleting && status !== undefined && reportsServing(observed, status))
-  );
-}
-
-function whyDown(observed: ObservedCluster, name: string, pod: ObservedPod | undefined): string {
-  return `${name} (${pod === undefined ? 'Pod does not exist' : whyUnhealthy(observed, pod)})`;
+  return servesClients(observed, pod) || (!pod.deleting && agentReportsServing(observed, pod));
 }
 
 /** Reports agents that are not responding. etcd keeps serving without its agent, but cannot restart, join or leave. */
@@ -136,12 +123,6 @@ function unresponsiveAgents(observed: ObservedCluster): readonly Part[] {
   const names = observed.pods
     .filter((pod) => servesClients(observed, pod) && isAgentUnresponsive(observed, pod))
     .map(({ name }) => name);
-  return names.length === 0
-    ? []
-    : [
-        {
-          reason: 'AgentsSilent',
-          message: `The agent${names.length === 1 ? '' : 's'} of ${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} not responding, but etcd is still serving clients.`,
-        },
-      ];
+  const message = `The agent${names.length === 1 ? '' : 's'} of ${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} not responding, but etcd is still serving clients.`;
+  return names.length === 0 ? [] : [{ reason: 'AgentsSilent', message }];
 }

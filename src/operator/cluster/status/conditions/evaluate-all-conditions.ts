@@ -1,5 +1,6 @@
 /** Derives all conditions of a cluster from the observation, the plan and the results of the reconcile. */
 
+import type { ClusterConditionType } from '../../../../api/types/cluster-status.ts';
 import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
 import { firstReport } from '../../../../cluster/members/describe-pod-state.ts';
 import { whyPodsAreMissing } from '../../../../cluster/members/explain-missing-pods.ts';
@@ -13,16 +14,17 @@ import {
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
 import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
-import { isSameVersion } from '../../plan/plan-version.ts';
+import { versionToReplace } from '../../plan/plan-version.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { withMigration } from '../migration-status.ts';
 import { authVerdict } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict, supersededVerdict } from './backup-condition.ts';
-import { compactionFindings } from './compaction-condition.ts';
+import { compactionVerdict } from './compaction-condition.ts';
 import { degradedCondition } from './degraded.ts';
 import { failureOf, lossOfData } from './failed-phase-cause.ts';
-import type { Finding } from './format-status-conditions.ts';
+import type { Finding, Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 import { featuresOf, knownBugsOf } from './known-bugs.ts';
 import { progressingCondition } from './progressing.ts';
 import { quorumLostCondition } from './quorum-loss.ts';
@@ -30,25 +32,25 @@ import { tlsVerdict } from './tls-condition.ts';
 
 /** Returns one finding for each condition, in any state of the cluster and its spec. */
 export function findingsOf(observed: ObservedCluster, plan: Reconciled): readonly Finding[] {
-  const auth = authVerdict(observed, plan.auth);
-  const backup = backupVerdict(observed);
-  const predecessor = predecessorVerdict(observed);
-  const superseded = supersededVerdict(observed);
-  return withMigration(observed, plan, [
-    available(observed, plan),
-    ready(observed, plan),
-    progressingCondition(observed, plan),
-    degradedCondition(observed),
-    quorumLostCondition(observed),
-    dataLost(observed),
-    upgradeBlocked(observed, plan),
-    { type: 'TLSReady', ...tlsVerdict(observed, plan) },
-    { type: 'AuthReady', status: auth.status, reason: auth.reason, message: auth.message },
-    ...(backup === undefined ? [] : [{ type: 'BackupReady' as const, ...backup }]),
-    ...(predecessor === undefined ? [] : [{ type: 'PredecessorFound' as const, ...predecessor }]),
-    ...(superseded === undefined ? [] : [{ type: 'Superseded' as const, ...superseded }]),
-    ...compactionFindings(observed),
-  ]);
+  const { matchesSpec: _, ...auth } = authVerdict(observed, plan.auth);
+  // A condition without a verdict is omitted.
+  const verdicts: readonly (readonly [ClusterConditionType, Verdict | undefined])[] = [
+    ['Available', available(observed, plan)],
+    ['Ready', ready(observed, plan)],
+    ['Progressing', progressingCondition(observed, plan)],
+    ['Degraded', degradedCondition(observed)],
+    ['QuorumLost', quorumLostCondition(observed)],
+    ['DataLost', dataLost(observed)],
+    ['UpgradeBlocked', upgradeBlocked(observed, plan)],
+    ['TLSReady', tlsVerdict(observed, plan)],
+    ['AuthReady', auth],
+    ['BackupReady', backupVerdict(observed)],
+    ['PredecessorFound', predecessorVerdict(observed)],
+    ['Superseded', supersededVerdict(observed)],
+    ['CompactionNeeded', compactionVerdict(observed)],
+  ];
+  const findings = verdicts.flatMap(([type, each]) => (each === undefined ? [] : { type, ...each }));
+  return withMigration(observed, plan, findings);
 }
 
 /** Returns the Pods whose members are serving clients. */
@@ -56,12 +58,11 @@ export function servingPods(observed: ObservedCluster): readonly ObservedPod[] {
   return observed.pods.filter((pod) => servesClients(observed, pod));
 }
 
-function available(observed: ObservedCluster, plan: Reconciled): Finding {
+function available(observed: ObservedCluster, plan: Reconciled): Verdict {
   const serving = servingPods(observed);
   if (serving.length > 0) {
     const verb = serving.length === 1 ? 'is' : 'are';
-    return toFinding(
-      'Available',
+    return verdict(
       'True',
       'QuorumServes',
       `The cluster has quorum, and ${serving.map(({ name }) => name).join(', ')} ${verb} serving clients.`,
@@ -69,13 +70,12 @@ function available(observed: ObservedCluster, plan: Reconciled): Finding {
   }
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
-    return toFinding('Available', 'False', failure.reason, failure.message);
+    return verdict('False', failure.reason, failure.message);
   }
   if (desiredSizeOf(observed) === 0) {
     return (
-      stoppedByTakeover(observed, 'Available') ??
-      toFinding(
-        'Available',
+      stoppedByTakeover(observed) ??
+      verdict(
         'False',
         'Hibernating',
         'The cluster is hibernated (spec.size is 0). No members are running, and all data is retained.',
@@ -87,28 +87,27 @@ function available(observed: ObservedCluster, plan: Reconciled): Finding {
     describeSurvey(observed) ??
     firstReport(observed, observed.pods) ??
     'No agent has responded yet.';
-  return toFinding('Available', 'False', 'NoMemberServes', report);
+  return verdict('False', 'NoMemberServes', report);
 }
 
-function stoppedByTakeover(observed: ObservedCluster, type: Finding['type']): Finding | undefined {
-  const verdict = supersededVerdict(observed);
-  return verdict && { ...verdict, type, status: 'False' };
+function stoppedByTakeover(observed: ObservedCluster): Verdict | undefined {
+  const superseded = supersededVerdict(observed);
+  return superseded && { ...superseded, status: 'False' };
 }
 
-function ready(observed: ObservedCluster, plan: Reconciled): Finding {
+function ready(observed: ObservedCluster, plan: Reconciled): Verdict {
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
-    return toFinding('Ready', 'False', failure.reason, failure.message);
+    return verdict('False', failure.reason, failure.message);
   }
   const size = desiredSizeOf(observed);
   const serving = servingPods(observed).length;
   if (size === 0) {
     const { length } = observed.pods;
     return length === 0
-      ? (stoppedByTakeover(observed, 'Ready') ??
-          toFinding('Ready', 'True', 'AsWanted', 'The cluster is hibernated, as requested.'))
-      : toFinding(
-          'Ready',
+      ? (stoppedByTakeover(observed) ??
+          verdict('True', 'AsWanted', 'The cluster is hibernated, as requested.'))
+      : verdict(
           'False',
           'NotAsWanted',
           `Waiting for ${length === 1 ? '1 Pod' : `${length} Pods`} to terminate.`,
@@ -116,32 +115,27 @@ function ready(observed: ObservedCluster, plan: Reconciled): Finding {
   }
   const change = changeInProgress(observed, plan);
   if (change !== undefined) {
-    return toFinding('Ready', 'False', 'RollingOut', change);
+    return verdict('False', 'RollingOut', change);
   }
   const { members, source } = membershipOf(observed);
   const isListed = source === 'none' || (members.length === size && members.every(mayVote));
   const listed = source === 'none' ? 'the member list is not known' : `the member list has ${members.length}`;
   if (serving !== size || observed.pods.length !== size || !isListed) {
-    return toFinding(
-      'Ready',
-      'False',
-      'NotAsWanted',
-      `${serving} of ${size} desired members are serving; ${listed}.`,
-    );
+    return verdict('False', 'NotAsWanted', `${serving} of ${size} desired members are serving; ${listed}.`);
   }
   const rejected = whyWritesAreRejected(observed);
   if (rejected !== undefined) {
-    return toFinding('Ready', 'False', 'WritesRefused', rejected);
+    return verdict('False', 'WritesRefused', rejected);
   }
   const auth = authVerdict(observed, plan.auth);
   if (!auth.matchesSpec) {
-    return toFinding('Ready', 'False', auth.reason, auth.message);
+    return verdict('False', auth.reason, auth.message);
   }
   const summary =
     source === 'none'
       ? `All ${size} members are serving; ${listed}.`
       : `All ${size} voting members are serving.`;
-  return toFinding('Ready', 'True', 'AsWanted', summary);
+  return verdict('True', 'AsWanted', summary);
 }
 
 /**
@@ -152,8 +146,8 @@ function changeInProgress(
   observed: ObservedCluster,
   { version, rollout, problem }: Reconciled,
 ): string | undefined {
-  const template = observed.statefulSet?.templateVersion;
-  if (template !== undefined && !isSameVersion(template, version.version)) {
+  const template = versionToReplace(observed, version);
+  if (template !== undefined) {
     return `Changing the etcd version from ${formatEtcdVersion(template)} to ${formatEtcdVersion(version.version)}.`;
   }
   if (rollout.kind === 'unseen') {
@@ -168,35 +162,25 @@ function changeInProgress(
     : 'Replacing the volumes of the members, one at a time.';
 }
 
-function dataLost(observed: ObservedCluster): Finding {
+function dataLost(observed: ObservedCluster): Verdict {
   const loss = lossOfData(observed);
   return loss === undefined
-    ? toFinding('DataLost', 'False', 'NoLossSeen', 'No data loss that affects quorum has been detected.')
-    : toFinding('DataLost', 'True', loss.reason, loss.message);
+    ? verdict('False', 'NoLossSeen', 'No data loss that affects quorum has been detected.')
+    : verdict('True', loss.reason, loss.message);
 }
 
-function upgradeBlocked(observed: ObservedCluster, { version }: Reconciled): Finding {
+function upgradeBlocked(observed: ObservedCluster, { version }: Reconciled): Verdict {
   if (version.blocked?.reason === 'StepNotSupported') {
-    return toFinding('UpgradeBlocked', 'True', version.blocked.reason, version.blocked.message);
+    return verdict('True', version.blocked.reason, version.blocked.message);
   }
   const bugs = knownBugsOf(version.version, featuresOf(observed));
   return bugs === undefined
-    ? toFinding(
-        'UpgradeBlocked',
+    ? verdict(
         'False',
         'StepSupported',
         `The desired etcd version is ${formatEtcdVersion(version.desiredVersion)}.`,
       )
-    : toFinding('UpgradeBlocked', 'False', 'KnownBugs', bugs);
-}
-
-function toFinding(
-  type: Finding['type'],
-  status: Finding['status'],
-  reason: Finding['reason'],
-  message: string,
-): Finding {
-  return { type, status, reason, message };
+    : verdict('False', 'KnownBugs', bugs);
 }
 
 /** The alarms that make every member reject writes, as they appear in etcd's status (3.5–3.7). */

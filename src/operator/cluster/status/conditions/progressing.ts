@@ -14,23 +14,24 @@ import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
 import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { volumesGrowing } from '../../plan/volume-growth.ts';
 import { failureOf } from './failed-phase-cause.ts';
-import type { Finding } from './format-status-conditions.ts';
+import type { Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 
 /** Returns the Progressing condition: the change that is in progress, or what blocks it. */
-export function progressingCondition(observed: ObservedCluster, plan: Reconciled): Finding {
+export function progressingCondition(observed: ObservedCluster, plan: Reconciled): Verdict {
   const { blocked, problem, awaited } = plan;
   const failure = failureOf(observed, plan);
   if (failure !== undefined) {
-    return toFinding('False', failure.reason, failure.message);
+    return verdict('False', failure.reason, failure.message);
   }
   if (blocked !== undefined) {
-    return toFinding(blocked.reason === 'Deleting' ? 'True' : 'False', blocked.reason, blocked.message);
+    return verdict(blocked.reason === 'Deleting' ? 'True' : 'False', blocked.reason, blocked.message);
   }
   if (problem !== undefined) {
-    return toFinding('False', problem.reason, problem.message);
+    return verdict('False', problem.reason, problem.message);
   }
   if (awaited !== undefined) {
-    return toFinding('True', awaited.reason, awaited.message);
+    return verdict('True', awaited.reason, awaited.message);
   }
   return (
     sizeBlocked(plan) ??
@@ -41,37 +42,37 @@ export function progressingCondition(observed: ObservedCluster, plan: Reconciled
     growing(observed) ??
     busy(observed) ??
     wrongClusterDomain(observed) ??
-    toFinding('False', SETTLED, `No changes are in progress.${unreplacedVolumesText(observed)}`)
+    verdict('False', SETTLED, `No changes are in progress.${unreplacedVolumesText(observed)}`)
   );
 }
 
-function sizeBlocked({ size: { blocked } }: ClusterPlan): Finding | undefined {
+function sizeBlocked({ size: { blocked } }: ClusterPlan): Verdict | undefined {
   return blocked === undefined
     ? undefined
-    : toFinding(blocked.reason === 'ScaleInUnsafe' ? 'False' : 'True', blocked.reason, blocked.message);
+    : verdict(blocked.reason === 'ScaleInUnsafe' ? 'False' : 'True', blocked.reason, blocked.message);
 }
 
-function versionBlocked({ version: { blocked } }: ClusterPlan): Finding | undefined {
+function versionBlocked({ version: { blocked } }: ClusterPlan): Verdict | undefined {
   return blocked === undefined || blocked.reason === 'StepNotSupported'
     ? undefined
-    : toFinding(blocked.reason === 'MembersUnhealthy' ? 'False' : 'True', blocked.reason, blocked.message);
+    : verdict(blocked.reason === 'MembersUnhealthy' ? 'False' : 'True', blocked.reason, blocked.message);
 }
 
-function scaling(observed: ObservedCluster): Finding | undefined {
+function scaling(observed: ObservedCluster): Verdict | undefined {
   const size = desiredSizeOf(observed);
   const { pods, statefulSet } = observed;
   const isCreating = size > 0 && formationOf(observed) !== 'Formed';
   const isScaling = size !== statefulSet?.replicas || pods.some(({ ordinal }) => ordinal >= size);
   const missing = whyPodsAreMissing(observed);
   if (missing !== undefined) {
-    return toFinding('False', asExternalReason(missing.reason), missing.message);
+    return verdict('False', asExternalReason(missing.reason), missing.message);
   }
   const survey = describeSurvey(observed);
   if (isCreating && survey !== undefined) {
-    return toFinding('True', 'SurveyingVolumes', survey);
+    return verdict('True', 'SurveyingVolumes', survey);
   }
   return isCreating || isScaling
-    ? toFinding(
+    ? verdict(
         'True',
         isCreating ? 'Creating' : 'Scaling',
         firstReport(observed, busyPods(observed)) ??
@@ -80,18 +81,18 @@ function scaling(observed: ObservedCluster): Finding | undefined {
     : undefined;
 }
 
-function rolling({ rollout }: ClusterPlan): Finding | undefined {
-  return 'message' in rollout ? toFinding('True', 'RollingOut', rollout.message) : undefined;
+function rolling({ rollout }: ClusterPlan): Verdict | undefined {
+  return 'message' in rollout ? verdict('True', 'RollingOut', rollout.message) : undefined;
 }
 
-function replacingVolumes(observed: ObservedCluster): Finding | undefined {
+function replacingVolumes(observed: ObservedCluster): Verdict | undefined {
   const next = planVolumeReplacement(observed);
   if (next.kind === 'none' || next.kind === 'create') {
     return undefined;
   }
   return next.kind === 'unsafe'
-    ? toFinding('False', 'VolumeReplacementUnsafe', next.message)
-    : toFinding(
+    ? verdict('False', 'VolumeReplacementUnsafe', next.message)
+    : verdict(
         'True',
         'ReplacingVolumes',
         'message' in next ? next.message : `Replacing the volume of ${next.pod.name}.`,
@@ -107,40 +108,36 @@ function unreplacedVolumesText(observed: ObservedCluster): string {
     : ' Some volumes have another StorageClass or a larger size than spec.storage requests. To replace them, set spec.storage.updateStrategy to Replace.';
 }
 
-function growing(observed: ObservedCluster): Finding | undefined {
+function growing(observed: ObservedCluster): Verdict | undefined {
   const message = volumesGrowing(observed);
-  return message === undefined ? undefined : toFinding('True', 'VolumesGrowing', message);
+  return message === undefined ? undefined : verdict('True', 'VolumesGrowing', message);
 }
 
 /**
  * Reports a wrong cluster domain setting. This is an operator problem, but users read the cluster status, not the
  * operator's log.
  */
-function wrongClusterDomain({ advice }: ObservedCluster): Finding | undefined {
-  return advice === undefined ? undefined : toFinding('False', 'ClusterDomainWrong', advice);
+function wrongClusterDomain({ advice }: ObservedCluster): Verdict | undefined {
+  return advice === undefined ? undefined : verdict('False', 'ClusterDomainWrong', advice);
 }
 
-function busy(observed: ObservedCluster): Finding | undefined {
+function busy(observed: ObservedCluster): Verdict | undefined {
   const pods = busyPods(observed);
   if (pods.length === 0) {
     const gaps =
       desiredSizeOf(observed) === 0 ? [] : healthGapsOf(observed).filter(({ pod }) => pod === undefined);
     return gaps.length === 0
       ? undefined
-      : toFinding('True', 'MembersBusy', `Waiting for ${formatHealthGaps(gaps)}.`);
+      : verdict('True', 'MembersBusy', `Waiting for ${formatHealthGaps(gaps)}.`);
   }
   const detail =
     firstReport(observed, pods) ??
     `Waiting for the first response from the agent${pods.length === 1 ? '' : 's'} of ${pods.map(({ name }) => name).join(', ')}.`;
   return pods.every((pod) => isStuck(observed, pod))
-    ? toFinding('False', 'MembersStuck', detail)
-    : toFinding('True', 'MembersBusy', detail);
+    ? verdict('False', 'MembersStuck', detail)
+    : verdict('True', 'MembersBusy', detail);
 }
 
 function busyPods(observed: ObservedCluster): readonly ObservedPod[] {
   return observed.pods.filter((pod) => !servesClients(observed, pod));
-}
-
-function toFinding(status: Finding['status'], reason: Finding['reason'], message: string): Finding {
-  return { type: 'Progressing', status, reason, message };
 }

@@ -12,44 +12,46 @@ import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { timestampOf } from '../../../../runtime/timestamp.ts';
 import { quorumLossOf, votersScaledDown } from '../quorum-loss-status.ts';
-import type { Finding } from './format-status-conditions.ts';
+import { lastBackupMsOf } from './backup-condition.ts';
+import type { Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 
 /**
  * Returns the QuorumLost condition: whether a formed cluster has lost quorum. A short election or a startup is not a
  * loss.
  */
-export function quorumLostCondition(observed: ObservedCluster): Finding {
+export function quorumLostCondition(observed: ObservedCluster): Verdict {
   const isDeleting = observed.cluster.metadata.deletionTimestamp !== undefined;
   if (formationOf(observed) !== 'Formed' || desiredSizeOf(observed) === 0 || isDeleting) {
-    return toFinding(
+    return verdict(
       'False',
       'NoQuorumWanted',
       'Quorum is not required, because the cluster is hibernated, being deleted or not formed yet.',
     );
   }
   if (isAnyMemberServing(observed, servesClients)) {
-    return toFinding('False', 'QuorumServes', 'A quorum of the voting members is responding.');
+    return verdict('False', 'QuorumServes', 'A quorum of the voting members is responding.');
   }
   const restore = restoreInEffect(observed);
   if (restore !== undefined) {
     // Before the cutover, a recovery has stopped the members of a cluster without quorum. After it, they are only
     // restarting.
     return restore.cutover === undefined
-      ? toFinding('True', 'RestoreUnderWay', `The cluster has lost quorum. ${remedyOf(observed)}`)
-      : toFinding('False', 'RestoreUnderWay', `The members are restarting for EtcdRestore ${restore.name}.`);
+      ? verdict('True', 'RestoreUnderWay', `The cluster has lost quorum. ${remedyOf(observed)}`)
+      : verdict('False', 'RestoreUnderWay', `The members are restarting for EtcdRestore ${restore.name}.`);
   }
   const report = findQuorumLossReport(observed);
   if (report !== undefined) {
     const { reason, message } = report.decision;
-    return toFinding('True', asExternalReason(reason), `${message} ${remedyOf(observed)}`);
+    return verdict('True', asExternalReason(reason), `${message} ${remedyOf(observed)}`);
   }
   return currentReports(observed).length === 0
-    ? toFinding(
+    ? verdict(
         'Unknown',
         'NobodyHeard',
         'Quorum is unknown: no member is serving, and no agent is responding.',
       )
-    : toFinding('False', 'MembersStarting', 'The members are starting, and none is serving yet.');
+    : verdict('False', 'MembersStarting', 'The members are starting, and none is serving yet.');
 }
 
 function remedyOf(observed: ObservedCluster): string {
@@ -135,13 +137,9 @@ function survivorAdvice(
       ];
 }
 
-function backupAdvice({ schedules = [] }: ObservedCluster): string {
-  const lastMs = Math.max(0, ...schedules.map(({ lastSuccessMs = 0 }) => lastSuccessMs));
+function backupAdvice(observed: ObservedCluster): string {
+  const lastMs = lastBackupMsOf(observed);
   return lastMs === 0
     ? 'This cluster has no completed scheduled backup.'
     : `Alternatively, set spec.recovery.from to Backup to restore the backup of ${timestampOf(lastMs)}; all later writes will be lost.`;
-}
-
-function toFinding(status: Finding['status'], reason: Finding['reason'], message: string): Finding {
-  return { type: 'QuorumLost', status, reason, message };
 }

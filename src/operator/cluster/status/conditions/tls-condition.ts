@@ -7,6 +7,7 @@ import { isSameMode, tlsGoalOf } from '../../plan/plan-tls.ts';
 import type { Reconciled, TlsResult } from '../../plan/reconcile-result.ts';
 import { expiryVerdict } from './certificate-expiry.ts';
 import type { Verdict } from './format-status-conditions.ts';
+import { verdict } from './format-status-conditions.ts';
 
 const PASSWORDS_UNENCRYPTED =
   'Authentication is enabled without client TLS (spec.security.auth.allowPlainText), so passwords and tokens cross the network unencrypted. The members already accept TLS: switch your clients to TLS, and then set spec.security.tls.';
@@ -25,18 +26,20 @@ export function tlsVerdict(
   if (!isSameMode(now, goal)) {
     if (mode === undefined) {
       const message = `No members exist yet. They will start in TLS mode ${tlsModeText(goal)}.`;
-      return { status: 'False', reason: 'TLSUnderWay', message };
+      return verdict('False', 'TLSUnderWay', message);
     }
-    return blocked === undefined
-      ? inProgress(now, goal, result?.isForClients === true)
-      : { status: 'False', reason: 'TLSUnderWay', message: onHoldText(now, goal, blocked.message) };
+    const message =
+      blocked === undefined
+        ? switchText(now, goal, result?.isForClients === true)
+        : `The change of the TLS mode from ${tlsModeText(now)} to ${tlsModeText(goal)} is on hold. ${blocked.message}`;
+    return verdict('False', 'TLSUnderWay', message);
   }
   if (isPlain(goal)) {
-    return {
-      status: 'False',
-      reason: 'PlainText',
-      message: 'TLS is not enabled in spec.security.tls. Client and peer traffic is unencrypted.',
-    };
+    return verdict(
+      'False',
+      'PlainText',
+      'TLS is not enabled in spec.security.tls. Client and peer traffic is unencrypted.',
+    );
   }
   const expiring = expiryVerdict(
     result?.expiries ?? [],
@@ -47,32 +50,19 @@ export function tlsVerdict(
     return expiring;
   }
   if (goal.client === 'optional') {
-    return { status: 'False', reason: 'PasswordsUnencrypted', message: PASSWORDS_UNENCRYPTED };
+    return verdict('False', 'PasswordsUnencrypted', PASSWORDS_UNENCRYPTED);
   }
   const rotation = result?.rotation;
   return rotation === undefined
-    ? {
-        status: 'True',
-        reason: 'Encrypted',
-        message: `${encryptedText(goal)}${clientsSecretText(observed, result)}`,
-      }
-    : {
-        status: 'True',
-        reason: 'ReplacingAuthority',
-        message: `${encryptedText(goal)} The CA is being rotated: ${rotation}.`,
-      };
+    ? verdict('True', 'Encrypted', `${encryptedText(goal)}${clientsSecretText(observed, result)}`)
+    : verdict('True', 'ReplacingAuthority', `${encryptedText(goal)} The CA is being rotated: ${rotation}.`);
 }
 
-function inProgress(mode: TlsMode, goal: TlsMode, isForClients: boolean): Verdict {
+function switchText(mode: TlsMode, goal: TlsMode, isForClients: boolean): string {
   const wait = isForClients
     ? ' For three minutes, members accept both TLS and plaintext connections so that clients can switch.'
     : '';
-  const message = `Changing the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} in steps, one member at a time. The cluster keeps serving clients.${wait}`;
-  return { status: 'False', reason: 'TLSUnderWay', message };
-}
-
-function onHoldText(mode: TlsMode, goal: TlsMode, why: string): string {
-  return `The change of the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} is on hold. ${why}`;
+  return `Changing the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} in steps, one member at a time. The cluster keeps serving clients.${wait}`;
 }
 
 /**

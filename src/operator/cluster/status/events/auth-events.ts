@@ -9,10 +9,11 @@ const NAME_CHARS_MAX = 64;
 /** Returns the Events for these changes. The messages contain user and role names, but never a password. */
 export function authEvents(changes: readonly AuthChange[]): readonly ClusterEvent[] {
   const kinds = new Set(changes.map(({ kind }) => kind));
-  const sentences = [
-    ...sentencesOf('Users', changes.flatMap(userChanges)),
-    ...sentencesOf('Roles', changes.flatMap(roleChanges)),
-  ];
+  const users = changes.flatMap((each) => ('user' in each ? namedChange(each.user, each) : []));
+  const roles = changes.flatMap((each) =>
+    'role' in each && !('user' in each) ? namedChange(each.role, each) : [],
+  );
+  const sentences = [...sentencesOf('Users', users), ...sentencesOf('Roles', roles)];
   return [
     ...(sentences.length === 0 ? [] : [event('AuthChanged', sentences.join(' '))]),
     ...(kinds.has('enable') ? [event('AuthEnabled', 'Authentication is enabled.')] : []),
@@ -22,33 +23,11 @@ export function authEvents(changes: readonly AuthChange[]): readonly ClusterEven
 
 type NamedChange = { readonly name: string; readonly action: 'added' | 'removed' | 'changed' };
 
-function userChanges(change: AuthChange): readonly NamedChange[] {
-  switch (change.kind) {
-    case 'add-user':
-      return [{ name: change.user, action: 'added' }];
-    case 'delete-user':
-      return [{ name: change.user, action: 'removed' }];
-    case 'change-password':
-    case 'grant-role':
-    case 'revoke-role':
-      return [{ name: change.user, action: 'changed' }];
-    default:
-      return [];
+function namedChange(name: string, { kind }: AuthChange): NamedChange {
+  if (kind.startsWith('add-')) {
+    return { name, action: 'added' };
   }
-}
-
-function roleChanges(change: AuthChange): readonly NamedChange[] {
-  switch (change.kind) {
-    case 'add-role':
-      return [{ name: change.role, action: 'added' }];
-    case 'delete-role':
-      return [{ name: change.role, action: 'removed' }];
-    case 'grant-permission':
-    case 'revoke-permission':
-      return [{ name: change.role, action: 'changed' }];
-    default:
-      return [];
-  }
+  return { name, action: kind.startsWith('delete-') ? 'removed' : 'changed' };
 }
 
 /**

@@ -4,6 +4,8 @@ import type {
   MemberStatus,
 } from '../../../../api/types/cluster-status.ts';
 import type { Condition } from '../../../../api/types/kubernetes.ts';
+import { isLearner } from '../../../../cluster/members/last-known-member-list.ts';
+import { findCondition } from '../../../../cluster/status-conditions.ts';
 import {
   isAgentWarningReason,
   isDestructiveReason,
@@ -18,6 +20,8 @@ export type ClusterEvent = {
   readonly message: string;
 };
 
+type Transition = { readonly before: EtcdClusterStatus | undefined; readonly after: EtcdClusterStatus };
+
 /**
  * Returns the Events for the transition between two statuses. Record them only after `after` has been written, or they
  * would be reported twice. Changes to messages or counters alone produce no Event, and neither do the intermediate
@@ -27,42 +31,31 @@ export function clusterEvents(
   before: EtcdClusterStatus | undefined,
   after: EtcdClusterStatus,
 ): readonly ClusterEvent[] {
-  return [
-    ...sizeEvents(before, after),
-    ...versionEvents(before, after),
-    ...membershipEvents(before, after),
-    ...leaderEvents(before, after),
-    ...conditionEvents(before, after),
-    ...tlsEvents(before, after),
-    ...phaseEvents(before, after),
+  const sources = [
+    sizeEvents,
+    versionEvents,
+    membershipEvents,
+    leaderEvents,
+    conditionEvents,
+    tlsEvents,
+    phaseEvents,
   ];
+  return sources.flatMap((eventsOf) => eventsOf({ before, after }));
 }
 
-function sizeEvents(
-  before: EtcdClusterStatus | undefined,
-  after: EtcdClusterStatus,
-): readonly ClusterEvent[] {
+function sizeEvents({ before, after }: Transition): readonly ClusterEvent[] {
   return before?.size === undefined || before.size === after.size
     ? []
     : [event('ScalingStarted', `Desired size changed from ${before.size} to ${after.size}.`)];
 }
 
-function versionEvents(
-  before: EtcdClusterStatus | undefined,
-  after: EtcdClusterStatus,
-): readonly ClusterEvent[] {
+function versionEvents({ before, after }: Transition): readonly ClusterEvent[] {
   const { version, targetVersion } = after;
   const isStarted = before?.targetVersion !== undefined && before.targetVersion !== targetVersion;
   const isFinished = before?.version !== undefined && before.version !== version && version === targetVersion;
+  const change = `Changing the etcd version from ${before?.targetVersion} to ${targetVersion}.`;
   return [
-    ...(isStarted
-      ? [
-          event(
-            'UpgradeStarted',
-            `Changing the etcd version from ${before.targetVersion} to ${targetVersion}.`,
-          ),
-        ]
-      : []),
+    ...(isStarted ? [event('UpgradeStarted', change)] : []),
     ...(isFinished ? [event('UpgradeFinished', `All members are running etcd ${version}.`)] : []),
   ];
 }
@@ -71,10 +64,7 @@ function versionEvents(
  * Returns the Events about members. Returns none without a previous status, because every member would appear to be
  * new.
  */
-function membershipEvents(
-  before: EtcdClusterStatus | undefined,
-  after: EtcdClusterStatus,
-): readonly ClusterEvent[] {
+function membershipEvents({ before, after }: Transition): readonly ClusterEvent[] {
   if (before?.members === undefined) {
     return [];
   }
@@ -121,17 +111,13 @@ function memberEvents(before: readonly MemberStatus[], row: MemberStatus): reado
   const detail = `${name}: ${reason}: ${row.message ?? ''}`;
   const isChanged = reason !== undefined && reason !== lastReason;
   return [
-    ...(isLearning(last) && isVoting(row)
+    ...(isLearner(last) && isVoting(row)
       ? [event('MemberPromoted', `Member ${id} (${name}) was promoted to a voting member.`)]
       : []),
     ...(isChanged && needsManualIntervention(reason) ? [event('MemberNeedsHuman', detail)] : []),
     ...(isChanged && isDestructiveReason(reason) ? [event('MemberGivesUp', detail)] : []),
     ...(isChanged && isAgentWarningReason(reason) ? [event('MemberWarns', detail)] : []),
   ];
-}
-
-function isLearning(row: MemberStatus | undefined): boolean {
-  return row?.role === 'Learner' || row?.role === 'Unstarted';
 }
 
 function isVoting({ role }: MemberStatus): boolean {
@@ -142,10 +128,7 @@ function isVoting({ role }: MemberStatus): boolean {
  * Returns the LeaderChanged Event. A period without a leader produces no Event, and neither does a new cluster's first
  * leader.
  */
-function leaderEvents(
-  before: EtcdClusterStatus | undefined,
-  after: EtcdClusterStatus,
-): readonly ClusterEvent[] {
+function leaderEvents({ before, after }: Transition): readonly ClusterEvent[] {
   const { leaderID, leader = 'a member without a Pod' } = after;
   const hadMembers = before?.members?.some(({ id }) => id !== undefined) === true;
   if (!hadMembers || leaderID === undefined || leaderID === before?.leaderID) {
@@ -175,13 +158,10 @@ const CONDITION_EVENTS: readonly {
   { type: 'UpgradeBlocked', is: ({ reason }) => reason === 'KnownBugs', reason: 'VersionHasKnownBugs' },
 ];
 
-function conditionEvents(
-  before: EtcdClusterStatus | undefined,
-  after: EtcdClusterStatus,
-): readonly ClusterEvent[] {
+function conditionEvents({ before, after }: Transition): readonly ClusterEvent[] {
   return CONDITION_EVENTS.flatMap(({ type, is, reason }) => {
-    const now = after.conditions?.find((condition) => condition.type === type);
-    const last = before?.conditions?.find((condition) => condition.type === type);
+    const now = findCondition(after, type);
+    const last = findCondition(before, type);
     return now !== undefined && is(now) && (last === undefined || !is(last))
       ? [event(reason, now.message)]
       : [];
@@ -204,20 +184,15 @@ const TLS_EVENT_REASONS = [
 /**
  * Returns the TLS Events. An expiring certificate is reported again when its message changes, at 30, 7 and 1 days left.
  */
-function tlsEvents(before: EtcdClusterStatus | undefined, after: EtcdClusterStatus): readonly ClusterEvent[] {
-  const [last, now] = [before, after].map((each) =>
-    each?.conditions?.find(({ type }) => type === 'TLSReady'),
-  );
+function tlsEvents({ before, after }: Transition): readonly ClusterEvent[] {
+  const [last, now] = [before, after].map((each) => findCondition(each, 'TLSReady'));
   const reason = TLS_EVENT_REASONS.find((each) => each === now?.reason);
   const isChanged =
     last?.reason !== now?.reason || (reason === 'CertificateExpiring' && last?.message !== now?.message);
   return reason === undefined || now === undefined || !isChanged ? [] : [event(reason, now.message)];
 }
 
-function phaseEvents(
-  before: EtcdClusterStatus | undefined,
-  after: EtcdClusterStatus,
-): readonly ClusterEvent[] {
+function phaseEvents({ before, after }: Transition): readonly ClusterEvent[] {
   const [last, now] = [before?.phase, after.phase];
   if (now === undefined || last === now) {
     return [];
@@ -228,8 +203,8 @@ function phaseEvents(
     ];
   }
   const isAlreadyReported =
-    (now === 'Scaling' && sizeEvents(before, after).length > 0) ||
-    (now === 'Upgrading' && versionEvents(before, after).length > 0);
+    (now === 'Scaling' && sizeEvents({ before, after }).length > 0) ||
+    (now === 'Upgrading' && versionEvents({ before, after }).length > 0);
   if (isAlreadyReported) {
     return [];
   }
