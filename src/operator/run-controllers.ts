@@ -81,7 +81,10 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     workers: deps.workers,
     clock,
     random,
-    onNotification: (notification) => reportQueue(deps, notification),
+    onNotification: (notification) => {
+      deps.metrics.observeQueue(notification);
+      logQueue(deps.logger, notification);
+    },
   });
   const onChange = (cluster: string): void => {
     queue.add(cluster);
@@ -101,6 +104,7 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     clock,
     random,
     onNotification,
+    onQueueNotification: (notification: QueueNotification) => logQueue(deps.logger, notification),
     settings: deps.settings,
   };
   // Until the caches are synced, an object that is missing from them may still exist.
@@ -117,7 +121,6 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     records: api,
     observe,
     signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
-    onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   const backups = createBackupController({
     ...common,
@@ -126,7 +129,6 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     childOf: views.child,
     schedules: reconcile.schedules,
     logger: deps.logger,
-    onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   deps.metrics.followRehearsals(() => (signal.aborted ? [] : restores.rehearsals()));
   await Promise.all([
@@ -181,11 +183,6 @@ function reconcileDepsOf(
     schedules: new KnownSchedules(onChange),
     report: { writer: api, events, metrics, own, clusterDomain },
   };
-}
-
-function reportQueue({ logger, metrics }: OperateDeps, notification: QueueNotification): void {
-  metrics.observeQueue(notification);
-  logQueue(logger, notification);
 }
 
 function logQueue(logger: Logger, notification: QueueNotification): void {

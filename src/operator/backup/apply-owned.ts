@@ -56,10 +56,8 @@ export async function applyOwned(
 ): Promise<BackupProblem | undefined> {
   let problem: BackupProblem | undefined;
   for (const object of objects) {
-    const {
-      kind,
-      metadata: { name },
-    } = object;
+    const { kind } = object;
+    const { name } = object.metadata;
     if (
       kind === JOB.kind &&
       (problem !== undefined || jobs.some((job) => job.name === name && job.ownerUid === uid))

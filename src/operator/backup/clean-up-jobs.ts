@@ -5,8 +5,8 @@ import { POD } from '../../adapters/kube/resource-type.ts';
 import { PERMANENT_EXIT_CODE } from '../../resources/backup/job-pod.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { SUPPORTED_SINCE_MINOR } from '../../resources/operator-wide-settings.ts';
+import { deleteOrRetry } from '../objects/ownership.ts';
 import type { BackupDeps } from './controller-dependencies.ts';
-import { throwUnlessChanged } from './controller-dependencies.ts';
 import { nowMsOf } from './observe-schedule.ts';
 import type { CachedJobPod } from './parse-jobs-and-deployments.ts';
 
@@ -52,11 +52,7 @@ export async function finishJob(
   }
   if (cleanup.kind !== 'none' && job !== undefined) {
     const [type, target] = cleanup.kind === 'delete-job' ? [JOB, job] : [POD, { name, uid }];
-    const options = { uid: target.uid, propagation: 'Background' } as const;
-    throwUnlessChanged(
-      `${type.kind} ${target.name}`,
-      await deps.writer.remove(type, { namespace, name: target.name }, options, signal),
-    );
+    await deleteOrRetry(deps, type, { namespace, ...target }, signal, { propagation: 'Background' });
     const facts = {
       pod: `${namespace}/${name}`,
       exitCode: exit?.code,

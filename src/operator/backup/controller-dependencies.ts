@@ -1,7 +1,6 @@
 import type { EventRecorder } from '../../adapters/controller-runtime/events/event-recorder.ts';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
-import type { Outcome } from '../../adapters/kube/api-call-outcome.ts';
-import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
@@ -63,7 +62,7 @@ export async function writeStatus(
     signal,
   );
   if (outcome.kind !== 'done') {
-    throwUnlessChanged(`the status of EtcdBackup ${name}`, outcome);
+    valueOrRetry(`the status of EtcdBackup ${name}`, outcome);
     return;
   }
   for (const { type, status: conditionStatus, reason, message } of status.conditions ?? []) {
@@ -80,15 +79,5 @@ export async function writeStatus(
       events.record({ apiVersion, kind, namespace, name, uid }, { type: 'Warning', reason, message });
       logger.warn({ backup: `${namespace}/${name}`, reason }, message);
     }
-  }
-}
-
-/**
- * Throws for any failure except not-found and conflict. In those cases, the change to the object triggers another
- * reconcile.
- */
-export function throwUnlessChanged(what: string, outcome: Outcome<unknown>): void {
-  if (outcome.kind !== 'done' && outcome.kind !== 'not-found' && outcome.kind !== 'conflict') {
-    throw new Error(`${what}: ${failureText(outcome)}`);
   }
 }

@@ -1,8 +1,7 @@
 /** Watches EtcdBackups and the workloads that they own, and reconciles each backup. */
 
-import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/list-watch.ts';
 import type { Change } from '../../adapters/controller-runtime/cache/object-store.ts';
-import type { QueueNotification, WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { createWorkQueue } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
@@ -12,6 +11,7 @@ import { DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { readBackup } from '../../resources/read/parse-backup-resource.ts';
+import type { ControllerOptions } from '../cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../cluster/observe/read-warning-events.ts';
 import { AppliedObjects } from '../objects/skip-unchanged-applies.ts';
 import { ownerCheckingWriter } from './apply-owned.ts';
@@ -24,14 +24,6 @@ import { readDeployment, readJob, readJobPod } from './parse-jobs-and-deployment
 import { reconcileSingle } from './reconcile-one-time-backup.ts';
 import { reconcileSchedule } from './reconcile-schedule.ts';
 
-type BackupControllerOptions = BackupOptions & {
-  /** Undefined means all namespaces. */
-  readonly namespaces: readonly string[] | undefined;
-  readonly random: () => number;
-  readonly onNotification: (type: ResourceType, notification: ReflectorNotification) => void;
-  readonly onQueueNotification: (notification: QueueNotification) => void;
-};
-
 type BackupController = {
   /** Reconciles the schedules and the unfinished backups of the cluster `namespace/name`. */
   readonly enqueue: (cluster: string) => void;
@@ -42,7 +34,7 @@ type BackupController = {
 const WORKERS = 2;
 const MANAGED_SELECTOR = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_LABEL}`;
 
-export function createBackupController(options: BackupControllerOptions): BackupController {
+export function createBackupController(options: BackupOptions & ControllerOptions): BackupController {
   const { reader, namespaces, clock, random, onNotification } = options;
   const source = { reader, namespaces, clock, random };
   const { deps, forget, reconcile } = createReconciler(options);
@@ -145,13 +137,8 @@ function createReconciler(options: BackupOptions) {
     }
     const cache = scheduleCaches.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
     scheduleCaches.set(backup.uid, cache);
-    return reconcileSchedule(
-      deps,
-      { ...backup, spec: { schedule: '', ...backup.spec } },
-      workloads,
-      cache,
-      signal,
-    );
+    const schedule = { ...backup, spec: { schedule: '', ...backup.spec } };
+    return reconcileSchedule(deps, schedule, workloads, cache, signal);
   };
   return { deps, forget, reconcile };
 }

@@ -3,7 +3,7 @@
  * returns its status.
  */
 
-import { type Failure, failureText, type Outcome } from '../../adapters/kube/api-call-outcome.ts';
+import { type Failure, failureText } from '../../adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import { listAllPages } from '../../adapters/kube/list-all-pages.ts';
 import type { ObjectReader, RecordClient } from '../../adapters/kube/object-client-interface.ts';
@@ -92,12 +92,17 @@ async function findTemplate(
 ): Promise<CachedBackup | SafetyBackupStatus | undefined> {
   if (templateName !== undefined) {
     const found = await reader.read(ETCD_BACKUP, { namespace, name: templateName }, signal);
-    return found.kind === 'not-found'
-      ? {
-          kind: 'given-up',
-          why: `EtcdBackup ${templateName}, which specifies the backup store, does not exist in this namespace`,
-        }
-      : templateIn(found);
+    if (found.kind === 'not-found') {
+      const why = `EtcdBackup ${templateName}, which specifies the backup store, does not exist in this namespace`;
+      return { kind: 'given-up', why };
+    }
+    if (found.kind !== 'done') {
+      return statusAfterFailure(found);
+    }
+    const backup = readBackup(found.value);
+    return backup.invalid === undefined
+      ? backup
+      : { kind: 'given-up', why: `EtcdBackup ${templateName} cannot be used: ${backup.invalid}` };
   }
   const isMatch = (object: LiveObject): boolean => {
     const { spec, invalid } = readBackup(object);
@@ -111,15 +116,4 @@ async function findTemplate(
   const query = { namespace, limit: BACKUPS_PER_PAGE, isMatch, enoughMatches: 1 };
   const schedules = await listAllPages(reader, ETCD_BACKUP, query, signal);
   return schedules.kind === 'done' ? schedules.value.map(readBackup)[0] : statusAfterFailure(schedules);
-}
-
-function templateIn(found: Outcome<LiveObject>): CachedBackup | SafetyBackupStatus {
-  if (found.kind !== 'done') {
-    return statusAfterFailure(found);
-  }
-  const backup = readBackup(found.value);
-  const { invalid, name } = backup;
-  return invalid === undefined
-    ? backup
-    : { kind: 'given-up', why: `EtcdBackup ${name} cannot be used: ${invalid}` };
 }

@@ -13,9 +13,12 @@ import type { ObservedRun, ScheduleFacts, ScheduleProblems } from './schedule-he
 import { backupDueMs, START_MS_MAX } from './schedule-health.ts';
 import { currentCatalog, lastSuccessMsOf } from './schedule-status.ts';
 
+export type Schedule = CachedBackup & { readonly spec: ScheduleFacts['spec'] };
+export type BackedUpCluster = ResolvedBackup['cluster'];
+
 type ScheduleContext = {
-  readonly backup: CachedBackup & { readonly spec: ScheduleFacts['spec'] };
-  readonly cluster: ResolvedBackup['cluster'];
+  readonly backup: Schedule;
+  readonly cluster: BackedUpCluster;
   readonly workloads: Workloads;
   readonly cache: ScheduleCache;
   readonly needsCheck: boolean;
@@ -27,8 +30,8 @@ export function nowMsOf({ clock }: Pick<BackupDeps, 'clock'>): number {
 }
 
 export function timesOf(
-  backup: ScheduleContext['backup'],
-  cluster: ScheduleContext['cluster'],
+  backup: Schedule,
+  cluster: BackedUpCluster,
 ): Pick<ScheduleFacts, 'spec' | 'lastSuccessMs' | 'sinceMs'> {
   // If a schedule has no backup in its current store, one is due counting from the time that store was first listed.
   const listedMs = Date.parse(currentCatalog(backup, cluster)?.time ?? '') || 0;

@@ -13,16 +13,19 @@ import type { VersionMark } from '../objects/detect-external-changes.ts';
 import { versionMarkOf } from '../objects/detect-external-changes.ts';
 import { failureOf, isComplete, statusOfPod, trueConditionOf } from './observe-job.ts';
 
-export type CachedJob = {
+type CachedObject = {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** The name of the cluster that the Job belongs to. */
+  /** The name of the cluster that the object belongs to. */
   readonly cluster: string;
+  readonly createdAtMs: number;
+};
+
+export type CachedJob = CachedObject & {
   /** Kind and name of its owner, such as `CronJob/nightly`. */
   readonly owner: string;
   readonly ownerUid: string | undefined;
-  readonly createdAtMs: number;
   /** Set once Kubernetes has stopped retrying. */
   readonly failure: string | undefined;
   readonly isComplete: boolean;
@@ -33,14 +36,9 @@ export type CachedJob = {
 /** How the main container of a Pod exited. `problem` is undefined for exit code 0. */
 type Exit = { readonly code: number; readonly atMs: number; readonly problem: BackupProblem | undefined };
 
-export type CachedJobPod = {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-  readonly cluster: string;
+export type CachedJobPod = CachedObject & {
   readonly instance: string;
   readonly job: { readonly name: string; readonly uid: string } | undefined;
-  readonly createdAtMs: number;
   readonly phase: string;
   readonly isDeleted: boolean;
   /** Why Kubernetes cannot run the Pod, according to its status. */
@@ -57,27 +55,26 @@ export type CachedDeployment = VersionMark & {
   readonly failure: string | undefined;
 };
 
-export function readJob(object: LiveObject): CachedJob {
-  const {
-    name,
-    namespace = '',
-    uid,
-    labels,
-    annotations,
-    ownerReferences: [owner] = [],
-    creationTimestamp,
-  } = object.metadata;
+function identityOf({ metadata }: LiveObject, clusterLabel: string): CachedObject {
+  const { name, namespace = '', uid, labels, creationTimestamp = '' } = metadata;
   return {
     name,
     namespace,
     uid,
-    cluster: labels?.[CLUSTER_LABEL] ?? '',
+    cluster: labels?.[clusterLabel] ?? '',
+    createdAtMs: Date.parse(creationTimestamp),
+  };
+}
+
+export function readJob(object: LiveObject): CachedJob {
+  const { annotations, ownerReferences: [owner] = [] } = object.metadata;
+  return {
+    ...identityOf(object, CLUSTER_LABEL),
     owner: `${owner?.kind}/${owner?.name}`,
     ownerUid: owner?.uid,
     failure: failureOf(object),
     isComplete: isComplete(object),
     checked: annotations?.[CHECKED_ANNOTATION],
-    createdAtMs: Date.parse(creationTimestamp ?? ''),
   };
 }
 
@@ -117,15 +114,7 @@ const reportSchema = v.pipe(
 );
 
 export function readJobPod(object: LiveObject): CachedJobPod {
-  const {
-    name,
-    namespace = '',
-    uid,
-    labels = {},
-    ownerReferences,
-    creationTimestamp,
-    deletionTimestamp,
-  } = object.metadata;
+  const { labels = {}, ownerReferences, deletionTimestamp } = object.metadata;
   const { spec, status: containers } = v.parse(podSchema, { spec: object['spec'], status: object['status'] });
   const main = containers?.containerStatuses?.find(
     (each) => each.name === labels['app.kubernetes.io/component'],
@@ -133,13 +122,11 @@ export function readJobPod(object: LiveObject): CachedJobPod {
   const status = statusOfPod(object);
   const job = ownerReferences?.find(({ kind }) => kind === JOB.kind);
   return {
-    name,
-    namespace,
-    uid,
+    ...identityOf(object, TARGET_CLUSTER_LABEL),
     job: job && { name: job.name, uid: job.uid },
-    cluster: labels[TARGET_CLUSTER_LABEL] ?? '',
+
     instance: labels['app.kubernetes.io/instance'] ?? '',
-    createdAtMs: Date.parse(creationTimestamp ?? ''),
+
     phase: status?.phase ?? 'Pending',
     isDeleted: deletionTimestamp !== undefined,
     obstacle: status == null ? undefined : findPodProblem(status),

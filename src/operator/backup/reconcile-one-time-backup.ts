@@ -3,9 +3,10 @@ import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { backupJob } from '../../resources/backup/backup-job.ts';
 import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { deleteOrRetry } from '../objects/ownership.ts';
 import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
-import { POLL, throwUnlessChanged, writeStatus } from './controller-dependencies.ts';
+import { POLL, writeStatus } from './controller-dependencies.ts';
 import { jobProblem, stuckObjects } from './diagnose-stuck-backup-pods.ts';
 import { failedAttemptOf } from './last-backup-failure-cause.ts';
 import { nowMsOf } from './observe-schedule.ts';
@@ -18,52 +19,29 @@ export async function reconcileSingle(
   workloads: Workloads,
   signal: AbortSignal,
 ): Promise<WorkResult> {
-  const { name, namespace, uid, spec, status } = backup;
+  const { namespace, uid, spec, status } = backup;
   const nowMs = nowMsOf(deps);
   const job = workloads.jobs.find(
     (each) => each.name === backup.jobName && (backup.isCarriedOut || each.ownerUid === uid),
   );
   const pods = workloads.pods.filter((pod) => job !== undefined && pod.job?.uid === job.uid);
-  await deps.warnings.lookUp(
-    uid,
-    namespace,
-    stuckObjects(job === undefined ? [] : [job], pods, nowMs),
-    signal,
-  );
+  await deps.warnings.lookUp(uid, namespace, stuckObjects(job ? [job] : [], pods, nowMs), signal);
+  const warningOf = (each: string) => deps.warnings.of(uid, each);
   const reported = status.phase === 'Running' ? failedAttemptOf(status) : undefined;
-  const problem =
-    job &&
-    jobProblem('The backup Job', job, reported, {
-      pods,
-      nowMs,
-      warningOf: (each) => deps.warnings.of(uid, each),
-    });
-  let plan = planBackup({
-    ...backup,
-    nowMs,
-    job,
-    problem,
-    cluster: deps.clusterOf(`${namespace}/${spec.clusterName}`),
-  });
+  const problem = job && jobProblem('The backup Job', job, reported, { pods, nowMs, warningOf });
+  const cluster = deps.clusterOf(`${namespace}/${spec.clusterName}`);
+  let plan = planBackup({ ...backup, nowMs, job, problem, cluster });
   if (plan.kind === 'start') {
     const resolved = { backup, cluster: plan.cluster, settings: deps.settings };
-    const rejection = await applyOwned(
-      deps,
-      backup,
-      [...backupRbacObjects(resolved), backupJob(resolved)],
-      workloads,
-      signal,
-    );
+    const objects = [...backupRbacObjects(resolved), backupJob(resolved)];
+    const rejection = await applyOwned(deps, backup, objects, workloads, signal);
     plan =
       rejection === undefined ? { kind: 'wait' } : planReport({ ...backup, nowMs }, 'Pending', rejection);
   }
   if (plan.kind === 'report') {
     await writeStatus(deps, backup, plan.status, signal);
   } else if (plan.kind === 'delete') {
-    throwUnlessChanged(
-      `EtcdBackup ${name}`,
-      await deps.writer.remove(ETCD_BACKUP, { namespace, name }, { uid }, signal),
-    );
+    await deleteOrRetry(deps, ETCD_BACKUP, backup, signal);
   } else if (plan.kind === 'finished') {
     // A timer cannot be longer than 24 days.
     return plan.deleteAtMs === undefined

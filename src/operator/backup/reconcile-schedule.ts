@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
@@ -18,14 +19,13 @@ import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-k
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
-import { POLL, throwUnlessChanged, writeStatus } from './controller-dependencies.ts';
+import { POLL, writeStatus } from './controller-dependencies.ts';
 import { isFinishedJob } from './diagnose-stuck-backup-pods.ts';
-import type { ScheduleCache } from './observe-schedule.ts';
+import type { BackedUpCluster, Schedule, ScheduleCache } from './observe-schedule.ts';
 import { nowMsOf, observeSchedule, timesOf } from './observe-schedule.ts';
 import type { CachedJob } from './parse-jobs-and-deployments.ts';
 import { clusterMissing } from './plan-one-time-backup.ts';
 import { removeOwnedObject } from './remove-owned.ts';
-import type { ScheduleFacts } from './schedule-health.ts';
 import { ARCHIVE_SILENT, backupDueMs, SILENCE_MS_MAX, scheduleProblems } from './schedule-health.ts';
 import {
   currentCatalog,
@@ -35,9 +35,6 @@ import {
   predecessorText,
   scheduleStatusOf,
 } from './schedule-status.ts';
-
-type Schedule = CachedBackup & { readonly spec: ScheduleFacts['spec'] };
-type Cluster = ResolvedBackup['cluster'];
 
 const SLOW_POLL_MS = 30_000;
 
@@ -85,7 +82,7 @@ export async function reconcileSchedule(
 async function applyAndCheckHealth(
   deps: BackupDeps,
   backup: Schedule,
-  cluster: Cluster | undefined,
+  cluster: BackedUpCluster | undefined,
   workloads: Workloads,
   cache: ScheduleCache,
   signal: AbortSignal,
@@ -113,20 +110,10 @@ async function applyAndCheckHealth(
     backup.spec.continuous === undefined &&
     !isPaused(resolved) &&
     currentCatalog(backup, cluster) === undefined;
-  const check = await currentCheck(
-    deps,
-    needsCheck ? checkJob(resolved) : undefined,
-    backup,
-    workloads,
-    signal,
-  );
-  const rejection = await applyOwned(
-    deps,
-    backup,
-    [...objects, ...(needsCheck ? [checkJob(resolved)] : [])],
-    workloads,
-    signal,
-  );
+  const desiredCheck = needsCheck ? checkJob(resolved) : undefined;
+  const check = await currentCheck(deps, desiredCheck, backup, workloads, signal);
+  const desired = desiredCheck === undefined ? objects : [...objects, desiredCheck];
+  const rejection = await applyOwned(deps, backup, desired, workloads, signal);
   if (isPaused(resolved)) {
     return rejection;
   }
@@ -145,26 +132,18 @@ function objectsOf(resolved: ResolvedBackup, schedule: string): readonly Applied
   ];
 }
 
-async function removeUndesired(
-  { reader, writer }: BackupDeps,
-  backup: CachedBackup,
-  signal: AbortSignal,
-): Promise<void> {
-  const undesired = [
-    ...(backup.spec.continuous === undefined ? [[DEPLOYMENT, archiveNameOf(backup)] as const] : []),
-    ...(backup.spec.drill === undefined ? [[CRON_JOB, drillNameOf(backup)] as const] : []),
-  ];
-  for (const [type, name] of undesired) {
-    throwUnlessChanged(
-      `${type.kind} ${name}`,
-      await removeOwnedObject(reader, writer, type, name, backup, signal),
-    );
+async function removeUndesired(deps: BackupDeps, backup: CachedBackup, signal: AbortSignal): Promise<void> {
+  if (backup.spec.continuous === undefined) {
+    await removeOwnedObject(deps, DEPLOYMENT, archiveNameOf(backup), backup, signal);
+  }
+  if (backup.spec.drill === undefined) {
+    await removeOwnedObject(deps, CRON_JOB, drillNameOf(backup), backup, signal);
   }
 }
 
 /** Returns the check Job if it is still the desired one. Any other check is removed, unless it is just completing. */
 async function currentCheck(
-  { reader, writer }: BackupDeps,
+  deps: BackupDeps,
   desired: AppliedObject | undefined,
   backup: CachedBackup,
   { jobs }: Workloads,
@@ -177,10 +156,7 @@ async function currentCheck(
     return job;
   }
   if (desired !== undefined || backup.status.catalog?.observedGeneration !== backup.generation) {
-    throwUnlessChanged(
-      `Job ${job.name}`,
-      await removeOwnedObject(reader, writer, JOB, job.name, backup, signal),
-    );
+    await removeOwnedObject(deps, JOB, job.name, backup, signal);
   }
   return undefined;
 }
@@ -192,7 +168,7 @@ async function currentCheck(
 async function expireArchiveStatus(
   deps: BackupDeps,
   backup: CachedBackup,
-  cluster: Cluster | undefined,
+  cluster: BackedUpCluster | undefined,
   { report }: ScheduleCache,
   signal: AbortSignal,
 ): Promise<void> {
@@ -226,7 +202,7 @@ async function expireArchiveStatus(
     metadata: { name, namespace, uid, resourceVersion },
     ...(spec.continuous === undefined ? {} : { status: expired }),
   };
-  throwUnlessChanged(
+  valueOrRetry(
     `the status of EtcdBackup ${name}`,
     await deps.writer.applyStatus(ETCD_BACKUP, object, signal, STATUS_OWNERS.archive),
   );

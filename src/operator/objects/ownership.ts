@@ -1,4 +1,7 @@
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { KubeObject, LiveObject } from '../../adapters/kube/kube-object.ts';
+import type { ObjectName, ObjectWriter, RemoveOptions } from '../../adapters/kube/object-client-interface.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../api/custom-resource-kinds.ts';
 import { CLUSTER_LABEL, isManagedForCluster } from '../../resources/labels.ts';
 
@@ -14,7 +17,25 @@ export function ownerUidOf({ metadata }: Pick<KubeObject, 'metadata'>): string |
   return metadata.ownerReferences?.find(({ kind }) => kind === ETCD_CLUSTER.kind)?.uid;
 }
 
+export function isOwnedBy({ metadata }: LiveObject, uid: string): boolean {
+  return metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
+}
+
 /** Returns whether the owner is a different cluster from `uid`, such as a deleted cluster with the same name. */
 export function isOwnedByOtherCluster(ownerUid: string | undefined, uid: string): boolean {
   return ownerUid !== undefined && ownerUid !== uid;
+}
+
+/** Deletes the object with this UID, unless it is gone or was replaced. @throws Error for other failures */
+export async function deleteOrRetry(
+  { writer }: { readonly writer: Pick<ObjectWriter, 'remove'> },
+  type: ResourceType,
+  { namespace, name, uid }: ObjectName & { readonly uid: string },
+  signal: AbortSignal,
+  options: Pick<RemoveOptions, 'propagation'> = {},
+): Promise<void> {
+  valueOrRetry(
+    `${type.kind} ${name}`,
+    await writer.remove(type, { namespace, name }, { uid, ...options }, signal),
+  );
 }

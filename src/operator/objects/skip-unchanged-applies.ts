@@ -4,7 +4,6 @@
  */
 import { createHash } from 'node:crypto';
 import type { Outcome } from '../../adapters/kube/api-call-outcome.ts';
-import type { KubeObject } from '../../adapters/kube/kube-object.ts';
 import type { ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { appliedKindOf, type ObjectKey } from '../../resources/kubernetes-resource-kinds.ts';
@@ -37,7 +36,7 @@ export class AppliedObjects {
     if (live !== undefined && known?.hash === hash && known.uid === live.uid && known.mark === live.mark) {
       return { kind: 'done', value: 'as-wanted' };
     }
-    const outcome = await this.#writer.apply(appliedKindOf(object), asKubeObject(object), signal);
+    const outcome = await this.#writer.apply(appliedKindOf(object), { ...object }, signal);
     if (outcome.kind !== 'done') {
       return outcome;
     }
@@ -65,8 +64,4 @@ export class AppliedObjects {
 
 function keyOf({ kind, metadata }: ObjectKey): string {
   return `${kind}/${metadata.name}`;
-}
-
-function asKubeObject(object: AppliedObject): KubeObject {
-  return { ...object };
 }

@@ -1,11 +1,11 @@
 /** Determines which backup a restore uses and where it is stored. Pure. */
 
 import type { BackupEncryption, BackupStore } from '../../api/types/backup-store.ts';
-import type { EtcdBackupSpec, EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { EtcdRestoreSpec } from '../../api/types/etcd-restore.ts';
 import type { Objection } from '../../model/restore/preflight-checks.ts';
 import type { PodSettings } from '../../resources/backup/pod-cloud-identity.ts';
 import { podSettingsOf } from '../../resources/backup/pod-cloud-identity.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import { pickOf, schedulePickOf, untilOf } from '../../resources/restore/restore-job-config.ts';
 
@@ -19,13 +19,8 @@ export type ChosenBackup = {
 };
 
 /** The fields of an EtcdBackup that a restore needs. */
-export type KnownBackup = {
-  readonly name: string;
-  readonly namespace: string;
-  readonly spec: EtcdBackupSpec;
-  readonly status: EtcdBackupStatus;
-  readonly ignoredPredecessor?: string | undefined;
-};
+export type KnownBackup = Pick<CachedBackup, 'name' | 'namespace' | 'spec' | 'status'> &
+  Partial<Pick<CachedBackup, 'ignoredPredecessor'>>;
 
 /** Returns the backup that `spec` selects, or why it cannot be used. `backup` is the object named by `backupName`. */
 export function chooseBackup(

@@ -1,26 +1,14 @@
 /** Watches EtcdRestores, and reconciles all restores of a cluster together, so that they cannot race. */
 
-import type { ReflectorNotification } from '../../adapters/controller-runtime/cache/list-watch.ts';
 import { createReflector } from '../../adapters/controller-runtime/cache/reflector.ts';
-import {
-  createWorkQueue,
-  type QueueNotification,
-} from '../../adapters/controller-runtime/queue/work-queue.ts';
-import type { ResourceType } from '../../adapters/kube/resource-type.ts';
+import { createWorkQueue } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { isRehearsal } from '../../api/validation/restore-rules.ts';
 import { type CachedRestore, readRestore } from '../../resources/read/parse-restore-resource.ts';
+import type { ControllerOptions } from '../cluster/observe/kubernetes-object-caches.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { reconcileRehearsals } from './reconcile-rehearsals.ts';
 import { reconcileRestores } from './reconcile-restores.ts';
-
-type RestoreControllerOptions = RestoreDeps & {
-  /** Undefined means all namespaces. */
-  readonly namespaces: readonly string[] | undefined;
-  readonly random: () => number;
-  readonly onNotification: (type: ResourceType, notification: ReflectorNotification) => void;
-  readonly onQueueNotification: (notification: QueueNotification) => void;
-};
 
 type RestoreController = {
   /** Reconciles the restores of the cluster `namespace/name`. This is cheap if there are none. */
@@ -35,7 +23,7 @@ const WORKERS = 2;
 /** Rehearsals have their own queue key, so that they never reach the state machine of a cluster with the same name. */
 const REHEARSALS = '/rehearsals';
 
-export function createRestoreController(options: RestoreControllerOptions): RestoreController {
+export function createRestoreController(options: RestoreDeps & ControllerOptions): RestoreController {
   const { reader, namespaces, clock, random, onNotification } = options;
   const clusterOf = ({ namespace, spec }: CachedRestore): string =>
     `${namespace}/${spec.clusterName}${isRehearsal(spec) ? REHEARSALS : ''}`;

@@ -15,35 +15,24 @@ import type { RestoreReason } from '../../model/restore/restore-condition-reason
 import { clientSecretsOf, GENERATED_SECRETS } from '../../resources/backup/client-secrets.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import { mergeTemplate, NO_SPEC_FOR_TAKEOVER } from '../../resources/restore/cluster-template.ts';
-import type { ChosenBackup } from './choose-backup.ts';
-import type { RestoreDeps } from './controller-dependencies.ts';
 import { type RestoreStage, resolveRestore } from './resolve-restore-job-inputs.ts';
 import { observeRestoreJob, startJob, stopJob } from './restore-jobs.ts';
+import type { NewClusterContext } from './restore-secrets.ts';
 import { adoptSecrets, restoreSecrets } from './restore-secrets.ts';
 import type { DesiredRestoreStatus } from './restore-status.ts';
-
-type Context = {
-  readonly deps: RestoreDeps;
-  readonly restore: CachedRestore;
-  readonly backup: ChosenBackup;
-  readonly signal: AbortSignal;
-};
 
 /** The status codes with which the API server rejects an object that it can never accept. */
 const INVALID_STATUSES = [400, 422];
 
-const pending = (reason: RestoreReason, message: string): DesiredRestoreStatus => ({
-  phase: 'Pending',
-  reason,
-  message,
-});
-const failed = (reason: RestoreReason, message: string): DesiredRestoreStatus => ({
-  phase: 'Failed',
-  reason,
-  message,
-});
+function pending(reason: RestoreReason, message: string): DesiredRestoreStatus {
+  return { phase: 'Pending', reason, message };
+}
 
-export async function prepareNewCluster(context: Context): Promise<DesiredRestoreStatus> {
+function failed(reason: RestoreReason, message: string): DesiredRestoreStatus {
+  return { phase: 'Failed', reason, message };
+}
+
+export async function prepareNewCluster(context: NewClusterContext): Promise<DesiredRestoreStatus> {
   const { spec, status } = context.restore;
   const { clusterTemplate, clusterOverrides, dryRun } = spec;
   const needsStore = clusterTemplate === undefined || dryRun || spec.restoreSecrets || spec.takeOver;
@@ -69,7 +58,7 @@ export async function prepareNewCluster(context: Context): Promise<DesiredRestor
 }
 
 async function runJob(
-  context: Context,
+  context: NewClusterContext,
   stage: RestoreStage,
   spec: EtcdClusterSpec,
 ): Promise<DesiredRestoreStatus> {
@@ -105,7 +94,10 @@ async function runJob(
 }
 
 /** Returns why a real restore could not create the cluster here, or would lack one of its Secrets. */
-async function checkSite(context: Context, spec: EtcdClusterSpec): Promise<DesiredRestoreStatus | undefined> {
+async function checkSite(
+  context: NewClusterContext,
+  spec: EtcdClusterSpec,
+): Promise<DesiredRestoreStatus | undefined> {
   const { deps, restore, signal } = context;
   const outcome = await deps.records.dryRunCreate(ETCD_CLUSTER, clusterOf(restore, spec), signal);
   if (outcome.kind !== 'done' && outcome.kind !== 'conflict') {
@@ -115,7 +107,10 @@ async function checkSite(context: Context, spec: EtcdClusterSpec): Promise<Desir
   return problem === undefined ? undefined : failed('SecretsUnusable', problem);
 }
 
-async function createCluster(context: Context, spec: EtcdClusterSpec): Promise<DesiredRestoreStatus> {
+async function createCluster(
+  context: NewClusterContext,
+  spec: EtcdClusterSpec,
+): Promise<DesiredRestoreStatus> {
   const { deps, restore, signal } = context;
   const cluster = clusterOf(restore, spec);
   if (restore.spec.restoreSecrets) {
@@ -143,7 +138,7 @@ function clusterOf(
   return { metadata: { name: clusterName, namespace, annotations: { [RESTORE_ANNOTATION]: name } }, spec };
 }
 
-function statusOfCreation(context: Context, outcome: Outcome<unknown>): DesiredRestoreStatus {
+function statusOfCreation(context: NewClusterContext, outcome: Outcome<unknown>): DesiredRestoreStatus {
   const { clusterName, dryRun } = context.restore.spec;
   if (outcome.kind === 'done' || outcome.kind === 'conflict') {
     return pending('ClusterForming', `Creating the EtcdCluster ${clusterName}.`);
@@ -156,7 +151,7 @@ function statusOfCreation(context: Context, outcome: Outcome<unknown>): DesiredR
     : pending('ClusterMissing', `${message} Retrying.`);
 }
 
-function invalid({ restore: { spec } }: Context, message: string): DesiredRestoreStatus {
+function invalid({ restore: { spec } }: NewClusterContext, message: string): DesiredRestoreStatus {
   const field = (spec.clusterTemplate ?? spec.upload) === undefined ? 'clusterOverrides' : 'clusterTemplate';
   return failed('SpecInvalid', `${message} Correct spec.${field}.`);
 }

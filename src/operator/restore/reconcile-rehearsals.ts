@@ -1,15 +1,16 @@
 /** Runs dry runs of type New. A scheduled rehearsal creates one EtcdRestore for each run, and repeats its result. */
 
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
-import { failureText, valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
+import { failureText } from '../../adapters/kube/api-call-outcome.ts';
 import { ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { uniqueNameEndingWith } from '../../resources/backup/run-name.ts';
-import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/parse-restore-resource.ts';
+import { type CachedRestore, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import { nextRunMs } from '../backup/next-scheduled-run-time.ts';
+import { deleteOrRetry } from '../objects/ownership.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { reconcileWithoutRecord } from './reconcile-without-cluster.ts';
 import type { DesiredRestoreStatus } from './restore-status.ts';
-import { addFinalizers, writeStatus } from './write-finalizer-and-status.ts';
+import { addFinalizers, isOpen, writeStatus } from './write-finalizer-and-status.ts';
 
 const POLL_MS = 1_000;
 const IDLE_POLL_MS = 3_600_000;
@@ -25,10 +26,7 @@ export async function reconcileRehearsals(
   rehearsals: readonly CachedRestore[],
   signal: AbortSignal,
 ): Promise<WorkResult> {
-  const open = rehearsals.filter(
-    (each) =>
-      each.spec.schedule === undefined && (hasFinalizer(each) || !(isFinished(each) || each.isDeleted)),
-  );
+  const open = rehearsals.filter((each) => each.spec.schedule === undefined && isOpen(each));
   if (!(await addFinalizers(deps, open, signal))) {
     await reconcileWithoutRecord(deps, open, { observed: undefined, unreadable: undefined }, signal);
   }
@@ -62,11 +60,8 @@ async function reconcileSchedule(
   const refusal = isDue ? await startRun(deps, schedule, (newest ?? schedule).uid, signal) : undefined;
   const desired = refusal ?? scheduleStatusOf(schedule, runs, nowMs);
   await writeStatus(deps, schedule, desired && { rehearsal: schedule.status.rehearsal, ...desired }, signal);
-  for (const { namespace, name, uid } of runs.filter(isFinished).slice(0, -1)) {
-    valueOrRetry(
-      `EtcdRestore ${name}`,
-      await deps.writer.remove(ETCD_RESTORE, { namespace, name }, { uid }, signal),
-    );
+  for (const run of runs.filter(isFinished).slice(0, -1)) {
+    await deleteOrRetry(deps, ETCD_RESTORE, run, signal);
   }
   return isDue || isRunning ? RETRY_MS : (dueMs ?? Infinity) - nowMs;
 }

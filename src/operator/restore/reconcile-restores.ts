@@ -16,15 +16,15 @@ import type { RestoreAction, RestoreFacts } from '../../model/restore/state-mach
 import { CONFIG_MAP } from '../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../resources/object-names.ts';
 import { readRecord } from '../../resources/read/parse-kubernetes-objects.ts';
-import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/parse-restore-resource.ts';
+import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
-import { isOwnedByOtherCluster, ownerUidOf } from '../objects/ownership.ts';
+import { deleteOrRetry, isOwnedByOtherCluster, ownerUidOf } from '../objects/ownership.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { type Gathered, gatherFacts } from './gather-state-machine-input.ts';
 import { reconcileWithoutRecord } from './reconcile-without-cluster.ts';
 import { startJob, stopJob } from './restore-jobs.ts';
 import { desiredRestoreStatusOf } from './restore-status.ts';
-import { addFinalizers, reportRestore } from './write-finalizer-and-status.ts';
+import { addFinalizers, isOpen, reportRestore } from './write-finalizer-and-status.ts';
 
 /** Jobs, their Pods and EtcdBackups do not enqueue the cluster, so unfinished restores are polled. */
 const POLL: WorkResult = { kind: 'again', afterMs: 2_000 };
@@ -40,9 +40,7 @@ export async function reconcileRestores(
   signal: AbortSignal,
 ): Promise<WorkResult> {
   const cached = deps.observe(key);
-  const open = restores.filter(
-    (restore) => hasFinalizer(restore) || !(isFinished(restore) || restore.isDeleted),
-  );
+  const open = restores.filter(isOpen);
   if (open.length === 0 && (cached === undefined || !needsAttention(cached, restores))) {
     return { kind: 'done' };
   }
@@ -71,13 +69,8 @@ export async function reconcileRestores(
   await stopMembers(deps, observed, gathered.facts, signal);
   const progress = withBlocker(observed, await applyJobAction(deps, action, gathered, signal));
   for (const restore of open) {
-    await reportRestore(
-      deps,
-      restore,
-      desiredRestoreStatusOf(restore, gathered.facts, progress),
-      observed,
-      signal,
-    );
+    const desired = desiredRestoreStatusOf(restore, gathered.facts, progress);
+    await reportRestore(deps, restore, desired, observed, signal);
   }
   return open.some(({ createdAtMs }) => observed.nowMs - createdAtMs < EARLY_MS) ? EARLY_POLL : POLL;
 }
@@ -136,7 +129,7 @@ async function stopMembers(
       if (howToStop(member, facts) === 'signal-agent') {
         await deps.signalAgent(key, uid, signal);
       } else {
-        valueOrRetry(`Pod ${name}`, await deps.writer.remove(POD, { namespace, name }, { uid }, signal));
+        await deleteOrRetry(deps, POD, { namespace, name, uid }, signal);
       }
     }),
   );

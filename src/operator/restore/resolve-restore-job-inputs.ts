@@ -57,19 +57,9 @@ export function resolveRestore({
   const running = statefulSet?.templateVersion;
   const targetVersion =
     running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
-  const resolved = resolveSpec(
-    {
-      name,
-      namespace,
-      uid,
-      spec:
-        running === undefined
-          ? cluster.spec
-          : specForVersion(cluster.spec, running, statefulSet?.templateImage),
-    },
-    settings,
-    'plain',
-  );
+  const runningSpec =
+    running === undefined ? cluster.spec : specForVersion(cluster.spec, running, statefulSet?.templateImage);
+  const resolved = resolveSpec({ name, namespace, uid, spec: runningSpec }, settings, 'plain');
   if ('reason' in resolved) {
     return resolved.message;
   }

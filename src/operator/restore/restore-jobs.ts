@@ -21,6 +21,7 @@ import {
 } from '../../resources/restore/restore-job.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
 import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backup/observe-job.ts';
+import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 
 type JobSubject = {
@@ -96,10 +97,6 @@ function isObsolete(job: LiveObject, { restore, active, resolved }: JobSubject):
   return !isOwnedBy(job, restore.uid) || isForAnotherTarget || isComplete(job) || isDeleting;
 }
 
-function isOwnedBy({ metadata }: LiveObject, uid: string): boolean {
-  return metadata.ownerReferences?.some((owner) => owner.uid === uid) === true;
-}
-
 /** The Job's report in the status counts only while the Pod that wrote it is running. */
 function progressOf({ status }: CachedRestore, pods: readonly LiveObject[]): JobFacts {
   const { data, job: report } = status;
@@ -170,17 +167,15 @@ export async function startJob(
 
 /** Removes the Job, and with its Pods their work volumes. The cause of a failure is in the status by then. */
 export async function stopJob(
-  { reader, writer }: RestoreDeps,
+  deps: RestoreDeps,
   { namespace, name: restore }: CachedRestore,
   signal: AbortSignal,
 ): Promise<void> {
   const place = { namespace, name: restoreJobNameOf(restore) };
-  const what = `Job ${place.name}`;
-  const job = valueOrRetry(what, await reader.read(JOB, place, signal));
+  const job = valueOrRetry(`Job ${place.name}`, await deps.reader.read(JOB, place, signal));
   if (job !== undefined) {
-    valueOrRetry(
-      what,
-      await writer.remove(JOB, place, { uid: job.metadata.uid, propagation: 'Background' }, signal),
-    );
+    await deleteOrRetry(deps, JOB, { ...place, uid: job.metadata.uid }, signal, {
+      propagation: 'Background',
+    });
   }
 }

@@ -20,10 +20,11 @@ import { ClusterSecrets, readSecret, SecretsError } from '../objects/cluster-sec
 import type { ChosenBackup } from './choose-backup.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 
-type Context = {
-  readonly deps: Pick<RestoreDeps, 'records'>;
+/** A restore of type New whose cluster does not exist yet. */
+export type NewClusterContext = {
+  readonly deps: RestoreDeps;
   readonly restore: CachedRestore;
-  readonly backup: Pick<ChosenBackup, 'encryption'>;
+  readonly backup: ChosenBackup;
   readonly signal: AbortSignal;
 };
 
@@ -31,7 +32,10 @@ type Context = {
  * Creates the Secrets that do not exist. A rehearsal only checks that each Secret exists or is stored. Returns a
  * sentence that describes a failure.
  */
-export async function restoreSecrets(context: Context, spec: EtcdClusterSpec): Promise<string | undefined> {
+export async function restoreSecrets(
+  context: NewClusterContext,
+  spec: EtcdClusterSpec,
+): Promise<string | undefined> {
   const { namespace, spec: restore } = context.restore;
   const names: Record<SecretState, string[]> = { available: [], missing: [], different: [] };
   try {
@@ -62,7 +66,7 @@ type SecretState = 'available' | 'missing' | 'different';
 
 /** @throws SecretsError */
 async function ensureSecret(
-  { deps: { records }, restore: { namespace, uid, spec }, signal }: Context,
+  { deps: { records }, restore: { namespace, uid, spec }, signal }: NewClusterContext,
   { name, keys }: ClientSecret,
   stored: Content<'secrets'>[string] | undefined,
 ): Promise<SecretState> {
@@ -87,7 +91,7 @@ async function ensureSecret(
   return 'available';
 }
 
-async function decrypt({ deps, restore, backup, signal }: Context): Promise<Content<'secrets'>> {
+async function decrypt({ deps, restore, backup, signal }: NewClusterContext): Promise<Content<'secrets'>> {
   const { encryptedSecrets } = restore.status.backup ?? {};
   const { name, key: keyName = 'key' } = backup.encryption?.keySecret ?? {};
   if (!restore.spec.restoreSecrets || encryptedSecrets === undefined || name === undefined) {
@@ -108,7 +112,7 @@ async function decrypt({ deps, restore, backup, signal }: Context): Promise<Cont
 
 /** Makes the new cluster the owner of its CA and root password, so that a later cluster does not inherit them. */
 export async function adoptSecrets(
-  { deps, restore, signal }: Context,
+  { deps, restore, signal }: NewClusterContext,
   spec: EtcdClusterSpec,
   uid: string,
 ): Promise<void> {

@@ -5,9 +5,15 @@ import { RESTORE_ANNOTATION, RESTORE_FINALIZER } from '../../api/annotations.ts'
 import { ETCD_CLUSTER, ETCD_RESTORE } from '../../api/custom-resource-kinds.ts';
 import { type CachedRestore, hasFinalizer, isFinished } from '../../resources/read/parse-restore-resource.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
+import { deleteOrRetry } from '../objects/ownership.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { stopJob } from './restore-jobs.ts';
 import { type DesiredRestoreStatus, isReported, statusOf } from './restore-status.ts';
+
+/** Returns whether a restore still has to run, or to be cleaned up. */
+export function isOpen(restore: CachedRestore): boolean {
+  return hasFinalizer(restore) || !(isFinished(restore) || restore.isDeleted);
+}
 
 /**
  * Adds the finalizer to new restores, so that a cancellation is always recorded. Returns whether any finalizer was
@@ -73,7 +79,7 @@ export async function writeStatus(
  * to it, so a cluster without either has no volumes of its own and has never served.
  */
 async function removeEmptyCluster(
-  { writer }: RestoreDeps,
+  deps: RestoreDeps,
   { name: restore, spec, status }: CachedRestore,
   observed: ClusterObservation | undefined,
   signal: AbortSignal,
@@ -81,7 +87,7 @@ async function removeEmptyCluster(
   if (observed === undefined || spec.restoreType === 'Replace' || status.phase !== 'Failed') {
     return;
   }
-  const { namespace, name, uid, cluster, record, statefulSet } = observed;
+  const { cluster, record, statefulSet } = observed;
   const wasNeverOffered =
     record.kind === 'present'
       ? record.restore === undefined &&
@@ -93,9 +99,6 @@ async function removeEmptyCluster(
     statefulSet === undefined &&
     wasNeverOffered
   ) {
-    valueOrRetry(
-      `EtcdCluster ${name}`,
-      await writer.remove(ETCD_CLUSTER, { namespace, name }, { uid }, signal),
-    );
+    await deleteOrRetry(deps, ETCD_CLUSTER, observed, signal);
   }
 }

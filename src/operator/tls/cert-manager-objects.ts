@@ -7,6 +7,7 @@ import { type DesiredLeaf, LIFE_PER_PERIOD } from '../../cluster/desired-leaves.
 import type { AppliedMetadata, AppliedObject } from '../../resources/applied-object-types.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
+import { isOwnedBy } from '../objects/ownership.ts';
 
 export const CERTIFICATE = {
   apiVersion: 'cert-manager.io/v1',
@@ -91,19 +92,9 @@ export function secretToIssueInto(metadata: AppliedMetadata, certificate: LiveOb
 
 /** Returns `secret` with the Certificate as an owner, or undefined if the Certificate already owns it. */
 export function withCertificateOwner(secret: LiveObject, certificate: LiveObject): KubeObject | undefined {
-  const { ownerReferences = [] } = secret.metadata;
-  return ownerReferences.some(({ uid }) => uid === certificate.metadata.uid)
-    ? undefined
-    : {
-        ...secret,
-        metadata: {
-          ...secret.metadata,
-          ownerReferences: [
-            ...ownerReferences.filter(({ kind }) => kind !== CERTIFICATE.kind),
-            ownerReferenceTo(certificate),
-          ],
-        },
-      };
+  const others = (secret.metadata.ownerReferences ?? []).filter(({ kind }) => kind !== CERTIFICATE.kind);
+  const metadata = { ...secret.metadata, ownerReferences: [...others, ownerReferenceTo(certificate)] };
+  return isOwnedBy(secret, certificate.metadata.uid) ? undefined : { ...secret, metadata };
 }
 
 function ownerReferenceTo({ metadata: { name, uid } }: LiveObject) {

@@ -18,11 +18,13 @@ async function removedOf(owner: string): Promise<readonly unknown[]> {
     },
   } as unknown as LiveObject;
   await removeOwnedObject(
-    { read: async () => ({ kind: 'done', value }) },
     {
-      remove: async (_, { name }, { uid }) => {
-        removed.push([name, uid]);
-        return { kind: 'done', value: 'accepted' };
+      reader: { read: async () => ({ kind: 'done', value }) },
+      writer: {
+        remove: async (_, { name }, { uid }) => {
+          removed.push([name, uid]);
+          return { kind: 'done', value: 'accepted' };
+        },
       },
     },
     DEPLOYMENT,

@@ -54,9 +54,7 @@ const BACKOFF: BackoffRule = { baseMs: 100, capMs: 5_000 };
  */
 const UNCHANGED_POLL_MS_MIN = 1_000;
 
-type Followed = {
-  readonly address: string;
-  readonly secureName: string | undefined;
+type Followed = FollowedPod & {
   readonly stop: AbortController;
   readonly sinceMs: number;
   report: ReceivedReport | undefined;
@@ -122,14 +120,13 @@ export class AgentWatch {
 
   #start(cluster: string, pod: FollowedPod): Followed {
     const followed: Followed = {
-      address: pod.address,
-      secureName: pod.secureName,
+      ...pod,
       stop: new AbortController(),
       sinceMs: this.#deps.clock.nowMs(),
       report: undefined,
     };
     const signal = AbortSignal.any([this.#signal, followed.stop.signal]);
-    void this.#poll(cluster, pod, followed, signal);
+    void this.#poll(cluster, followed, signal);
     void this.#notifyIfUnresponsive(cluster, followed, signal);
     return followed;
   }
@@ -144,15 +141,15 @@ export class AgentWatch {
     }
   }
 
-  async #poll(cluster: string, pod: FollowedPod, followed: Followed, signal: AbortSignal): Promise<void> {
+  async #poll(cluster: string, followed: Followed, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted; ) {
       const requestedMs = this.#deps.clock.nowMs();
-      const answer = await this.#requestStatus(cluster, pod, followed.report, signal);
+      const answer = await this.#requestStatus(cluster, followed, signal);
       if (signal.aborted) {
         return;
       }
       const before = followed.report;
-      followed.report = this.reportAfter(answer, pod.uid, before);
+      followed.report = this.#reportAfter(answer, followed.uid, before);
       // Each response is a new object, so compare the ETags, which change only when something relevant changes.
       if (
         followed.report?.status.etag !== before?.status.etag ||
@@ -170,12 +167,8 @@ export class AgentWatch {
     }
   }
 
-  #requestStatus(
-    cluster: string,
-    pod: FollowedPod,
-    report: ReceivedReport | undefined,
-    signal: AbortSignal,
-  ): Promise<HttpClientResult> {
+  #requestStatus(cluster: string, pod: Followed, signal: AbortSignal): Promise<HttpClientResult> {
+    const { report } = pod;
     if (report?.reachable !== true) {
       return this.#send(cluster, pod, '/status', ANSWER_MS_MAX, signal);
     }
@@ -185,7 +178,7 @@ export class AgentWatch {
 
   async #send(
     cluster: string,
-    { address, secureName }: Pick<Followed, 'address'> & { readonly secureName?: string | undefined },
+    { address, secureName }: FollowedPod,
     path: string,
     timeoutMs: number,
     signal: AbortSignal,
@@ -206,7 +199,7 @@ export class AgentWatch {
    * Returns the report that results from `answer`. A status from another Pod is ignored, because IP addresses are
    * reused.
    */
-  reportAfter(
+  #reportAfter(
     answer: HttpClientResult,
     podUid: string,
     before: ReceivedReport | undefined,

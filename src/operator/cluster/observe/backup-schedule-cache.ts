@@ -15,10 +15,6 @@ export class KnownSchedules {
     return [...(this.#byCluster.get(cluster)?.values() ?? [])];
   }
 
-  all(): Iterable<readonly [cluster: string, schedules: readonly ObservedSchedule[]]> {
-    return [...this.#byCluster.keys()].map((cluster) => [cluster, this.of(cluster)] as const);
-  }
-
   record(cluster: string, schedule: ObservedSchedule): void {
     const known = this.#byCluster.get(cluster);
     if (JSON.stringify(known?.get(schedule.name)) !== JSON.stringify(schedule)) {

@@ -3,6 +3,7 @@
 import type { ReflectorNotification } from '../../../adapters/controller-runtime/cache/list-watch.ts';
 import { type Change, keyOf } from '../../../adapters/controller-runtime/cache/object-store.ts';
 import { createReflector, type Reflector } from '../../../adapters/controller-runtime/cache/reflector.ts';
+import type { QueueNotification } from '../../../adapters/controller-runtime/queue/work-queue.ts';
 import type { ObjectReader } from '../../../adapters/kube/object-client-interface.ts';
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
@@ -21,15 +22,23 @@ type Child = VersionMark & {
   readonly part: CachedPart;
 };
 
-type ClusterViewsOptions = {
+/** What every controller needs in order to watch objects. */
+export type WatchOptions = {
   readonly reader: ObjectReader;
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly clock: Clock;
   readonly random: () => number;
+  readonly onNotification: (type: ResourceType, notification: ReflectorNotification) => void;
+};
+
+export type ControllerOptions = WatchOptions & {
+  readonly onQueueNotification: (notification: QueueNotification) => void;
+};
+
+type ClusterViewsOptions = WatchOptions & {
   /** Called with the key of a cluster whenever one of the cluster's objects changes. */
   readonly onChange: (cluster: string) => void;
-  readonly onNotification: (type: ResourceType, news: ReflectorNotification) => void;
 };
 
 export type ClusterViews = {
