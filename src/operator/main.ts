@@ -35,8 +35,9 @@ import { type ClusterDomain, findClusterDomain } from './cluster-domain.ts';
 import type { OperatorConfig } from './operator-config.ts';
 import { OperatorError } from './operator-error.ts';
 import { createOperatorMetrics, type OperatorMetrics } from './operator-metrics.ts';
+import type { OperateDeps } from './run-controllers.ts';
 import { runControllers } from './run-controllers.ts';
-import { type OpenWebhookDeps, openWebhook, type Webhook } from './webhook/open-webhook.ts';
+import { openWebhook } from './webhook/open-webhook.ts';
 
 const FIELD_MANAGER = 'quorate';
 
@@ -58,19 +59,22 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
     for (const { address, endpoints } of listenersOf(config, metrics, state)) {
       servers.push(await serveEndpoints(endpoints, address));
     }
-    const webhook = await openWebhookIfEnabled(config, { api, metrics, logger });
-    if (webhook !== undefined) {
+    // Every replica serves the webhook, not only the leader.
+    if (config.webhook !== undefined) {
+      const webhook = await openWebhook(config.webhook, {
+        api,
+        logger,
+        namespaces: config.namespaces,
+        onOutcome: (outcome) => metrics.reviews.inc({ outcome }),
+      });
       servers.push(webhook.server);
       webhookDone = webhook.run(AbortSignal.any([signal, shutdown.signal]));
     }
     const minor = await fetchServerMinor(config, { transport, logger }, signal);
     const domain = await detectClusterDomain(config, logger, signal);
     const settings = settingsOf(config, minor, domain.name);
-    return await runAsLeader(
-      config,
-      { api, metrics, logger, settings, advice: domain.advice, state },
-      signal,
-    );
+    const parts = { api, metrics, logger, settings, advice: domain.advice, state };
+    return await runAsLeader(config, parts, signal);
   } catch (error) {
     if (signal.aborted) {
       return 'stopped';
@@ -90,25 +94,10 @@ export async function runOperator(config: OperatorConfig, signal: AbortSignal): 
 /** The queue exists only while this process is the leader. */
 type State = { queue: WorkQueue | undefined };
 
-type Parts = {
-  readonly api: ReturnType<typeof createHttpObjectApi>;
-  readonly metrics: OperatorMetrics;
-  readonly logger: Logger;
-  readonly settings: ResourceSettings;
-  /** A message about a misconfiguration that the administrator must fix. */
-  readonly advice: string | undefined;
+/** The dependencies of the controllers that outlast a term as leader. */
+type Parts = Pick<OperateDeps, 'api' | 'metrics' | 'logger' | 'settings' | 'advice'> & {
   readonly state: State;
 };
-
-/** Opens the webhook if it is enabled. Every replica serves it, not only the leader. */
-async function openWebhookIfEnabled(
-  { webhook, namespaces }: OperatorConfig,
-  { api, metrics, logger }: Pick<Parts, 'api' | 'metrics' | 'logger'>,
-): Promise<Webhook | undefined> {
-  const onOutcome: OpenWebhookDeps['onOutcome'] = (outcome) => metrics.reviews.inc({ outcome });
-  const deps = { api, namespaces, logger, onOutcome };
-  return webhook === undefined ? undefined : openWebhook(webhook, deps);
-}
 
 async function openTransport({ kubeconfig }: OperatorConfig): Promise<ApiTransport> {
   const place =
@@ -125,7 +114,7 @@ async function runAsLeader(
   parts: Parts,
   signal: AbortSignal,
 ): Promise<LeadershipOutcome> {
-  const { api, metrics, logger, settings, advice, state } = parts;
+  const { api, metrics, logger, state } = parts;
   // The kubelet restarts a container only after it has exited, so the new process need not wait for its own Lease.
   const instance = `${hostname()}_${config.podUid ?? crypto.randomUUID()}`;
   const http = createHttpClient();
@@ -135,22 +124,18 @@ async function runAsLeader(
     try {
       await runControllers(
         {
-          api,
+          ...parts,
           http,
           agentPort: PORTS.agent,
           agentTlsPort: PORTS.agentTls,
           issuer: lazyIssuer,
           openAuthClient,
-          settings,
-          advice,
           secretsAccess: config.secretsAccess,
           namespaces: config.namespaces,
           workers: config.workers,
           instance,
-          metrics,
           clock: systemClock,
           random: Math.random,
-          logger,
           onReady: (queue) => {
             state.queue = queue;
           },
@@ -226,7 +211,7 @@ async function detectClusterDomain(
 }
 
 function settingsOf(config: OperatorConfig, minor: number, clusterDomain: string): ResourceSettings {
-  const { sidecarMode } = config;
+  const { sidecarMode, podNamespace: namespace } = config;
   const native = minor >= NATIVE_SIDECARS_SINCE ? 'native' : 'ordinary';
   return {
     agent: {
@@ -239,7 +224,8 @@ function settingsOf(config: OperatorConfig, minor: number, clusterDomain: string
     sidecarMode: sidecarMode === 'auto' ? native : sidecarMode,
     kubernetesMinor: minor,
     proxy: proxyIn(process.env),
-    operator: operatorPodsIn(config.podNamespace),
+    // Outside a cluster, the operator has no Pods that a NetworkPolicy could select.
+    operator: namespace === undefined ? undefined : { namespace, labels: OPERATOR_LABELS },
   };
 }
 
@@ -257,11 +243,6 @@ const OPERATOR_LABELS = {
   'app.kubernetes.io/name': 'quorate',
   'app.kubernetes.io/component': 'operator',
 } as const;
-
-/** Returns undefined outside a cluster, because the operator then has no Pods that a NetworkPolicy could select. */
-function operatorPodsIn(namespace: string | undefined): ResourceSettings['operator'] {
-  return namespace === undefined ? undefined : { namespace, labels: OPERATOR_LABELS };
-}
 
 type Listener = { readonly address: ListenAddress; readonly endpoints: Endpoints };
 

@@ -44,7 +44,7 @@ import type { Issuer } from './tls/certificate-issuer-interface.ts';
 import { CertificateReconciler } from './tls/certificate-reconciler.ts';
 import { OperatorIdentities } from './tls/operator-client-certificates.ts';
 
-type OperateDeps = {
+export type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
   /** The client for requests to agents. */
   readonly http: HttpClient;

@@ -53,21 +53,17 @@ export async function runOperatorCommand(options: OperatorArguments): Promise<nu
 function configOf(options: OperatorArguments): OperatorConfig {
   const { leaseNamespace = 'default', leaseName, leaderElect } = options;
   return {
+    ...options,
     namespaces: options.namespaces,
     kubeconfig: options.kubeconfig,
     podNamespace: process.env['POD_NAMESPACE'],
     podUid: process.env['QUORATE_POD_UID'] || undefined,
     secretsAccess: secretsAccessOf(options),
     leaderElection: leaderElect ? { namespace: leaseNamespace, name: leaseName } : undefined,
-    agentImage: options.agentImage,
-    agentImagePullPolicy: options.agentImagePullPolicy,
-    clusterDomain: options.clusterDomain,
-    sidecarMode: options.sidecarMode,
-    workers: options.workers,
+
     metricsAddress: options.metricsBindAddress,
     healthAddress: options.healthProbeBindAddress,
     webhook: options.webhook === true ? webhookOf(options) : undefined,
-    logLevel: options.logLevel,
   };
 }
 

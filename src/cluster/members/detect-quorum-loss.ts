@@ -77,7 +77,8 @@ function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
   }
   const status = freshStatus(observed, pod);
   return status === undefined
-    ? !isStuck(observed, pod) && (!isAgentUnresponsive(observed, pod) || mayAgentBeStarting(observed, pod))
+    ? !needsIntervention(observed, pod) &&
+        (!isAgentUnresponsive(observed, pod) || mayAgentBeStarting(observed, pod))
     : !waitsWithoutData(observed, status) || status.data !== null;
 }
 
@@ -90,6 +91,6 @@ function mayAgentBeStarting({ nowMs }: ObservedCluster, { ready, agent }: Observ
  * Returns whether the Pod requires intervention. A warning about a new Pod, such as a failed mount that the kubelet
  * retries, does not count yet.
  */
-function isStuck({ nowMs }: ObservedCluster, { problem, createdAtMs }: ObservedPod): boolean {
+function needsIntervention({ nowMs }: ObservedCluster, { problem, createdAtMs }: ObservedPod): boolean {
   return problem !== undefined && (problem.warned !== true || nowMs - createdAtMs > START_MS_MAX);
 }

@@ -5,9 +5,8 @@ import { AuthCache } from '../../cluster/auth/auth-cache.ts';
 import type { PasswordProblem, Passwords } from '../../cluster/auth/passwords.ts';
 import { type AuthSyncOptions, type AuthSyncOutcome, syncAuth } from '../../cluster/auth/sync-auth.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
-import { errorText } from '../../runtime/error-text.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
-import { SecretsError, type SecretsFailure } from '../objects/cluster-secrets.ts';
+import { failureOfError, type SecretsFailure } from '../objects/cluster-secrets.ts';
 import { type PasswordRequest, readPasswords } from './read-passwords.ts';
 
 /** A member that the operator can send authentication requests to. */
@@ -99,10 +98,8 @@ export class AuthReconciler {
     }
     state.lastResult = undefined;
     const changes: AuthChange[] = [];
-    const outcome = this.#applyGracePeriod(
-      state,
-      await this.#tryReconcile(cluster, state.cache, changes, signal),
-    );
+    const result = await this.#reconcileOnce(cluster, state.cache, changes, signal).catch(outcomeOfError);
+    const outcome = this.#applyGracePeriod(state, result);
     const againAtMs = this.#deps.nowMs() + REQUEUE_MS[outcome.kind];
     if (outcome.kind === 'on' || outcome.kind === 'off') {
       state.lastResult = { requestKey, outcome, againAtMs };
@@ -123,21 +120,6 @@ export class AuthReconciler {
     const fresh = { cache: new AuthCache(clusterId), lastResult: undefined, failingSinceMs: undefined };
     this.#states.set(key, fresh);
     return fresh;
-  }
-
-  async #tryReconcile(
-    cluster: AuthReconcileRequest,
-    cache: AuthCache,
-    changes: AuthChange[],
-    signal: AbortSignal,
-  ): Promise<AuthOutcome> {
-    try {
-      return await this.#reconcileOnce(cluster, cache, changes, signal);
-    } catch (error) {
-      const failure: SecretsFailure =
-        error instanceof SecretsError ? error.failure : { kind: 'failed', why: errorText(error) };
-      return failure.kind === 'failed' ? { kind: 'delayed', why: failure.why } : failure;
-    }
   }
 
   async #reconcileOnce(
@@ -194,4 +176,9 @@ function authOutcomeOf(outcome: AuthSyncOutcome, { problems }: Passwords): AuthO
     default:
       return outcome;
   }
+}
+
+function outcomeOfError(error: unknown): AuthOutcome {
+  const failure = failureOfError(error);
+  return failure.kind === 'failed' ? { kind: 'delayed', why: failure.why } : failure;
 }

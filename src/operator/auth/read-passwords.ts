@@ -8,9 +8,8 @@ import { newPassword, PASSWORD_KEY, passwordIn } from '../../cluster/auth/passwo
 import { ROOT } from '../../model/etcd-auth.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import { opaqueSecret } from '../../resources/connection-secret.ts';
-import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
-import { ClusterSecrets, SecretsError, secretsFailureOf } from '../objects/cluster-secrets.ts';
+import { ClusterSecrets, readSecret } from '../objects/cluster-secrets.ts';
 
 export type PasswordRequest = {
   readonly namespace: string;
@@ -31,24 +30,17 @@ export async function readPasswords(
   signal: AbortSignal,
 ): Promise<Passwords> {
   const { users = [], rootPasswordSecret } = cluster.auth;
-  const references = [{ name: ROOT, passwordSecret: rootPasswordSecret }, ...users].flatMap(
-    ({ name: user, passwordSecret }) =>
-      passwordSecret === undefined
-        ? []
-        : [
-            {
-              user,
-              secret: passwordSecret.name,
-              key: (user === ROOT ? rootPasswordSecret?.key : undefined) ?? PASSWORD_KEY,
-            },
-          ],
+  const ofRoot = rootPasswordSecret && {
+    user: ROOT,
+    secret: rootPasswordSecret.name,
+    key: rootPasswordSecret.key,
+  };
+  const ofUsers = users.flatMap(({ name: user, passwordSecret }) =>
+    passwordSecret === undefined ? [] : { user, secret: passwordSecret.name, key: PASSWORD_KEY },
   );
-  const secretsByName = await readAll(
-    secrets,
-    cluster.namespace,
-    new Set(references.map(({ secret }) => secret)),
-    signal,
-  );
+  const references = ofRoot === undefined ? ofUsers : [ofRoot, ...ofUsers];
+  const names = new Set(references.map(({ secret }) => secret));
+  const secretsByName = await readAll(secrets, cluster.namespace, names, signal);
   const byUser = new Map<string, string>();
   const problems: PasswordProblem[] = [];
   for (const { user, secret, key } of references) {
@@ -88,18 +80,13 @@ async function readAll(
   namespace: string,
   names: ReadonlySet<string>,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, LiveObject>> {
-  const found = new Map<string, LiveObject>();
+): Promise<ReadonlyMap<string, LiveObject | undefined>> {
+  const found = new Map<string, LiveObject | undefined>();
   const waiting = [...names];
   while (waiting.length > 0) {
     await Promise.all(
       waiting.splice(0, CONCURRENT_READS_MAX).map(async (name) => {
-        const outcome = await secrets.read(SECRET, { namespace, name }, signal);
-        if (outcome.kind === 'done') {
-          found.set(name, outcome.value);
-        } else if (outcome.kind !== 'not-found') {
-          throw new SecretsError(secretsFailureOf(outcome));
-        }
+        found.set(name, await readSecret(secrets, { namespace, name }, signal));
       }),
     );
   }

@@ -2,9 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import type { RecordClient } from '../../adapters/kube/object-client-interface.ts';
-import { errorText } from '../../runtime/error-text.ts';
 import type { SecretsFailure } from '../objects/cluster-secrets.ts';
-import { SecretsError } from '../objects/cluster-secrets.ts';
+import { failureOfError } from '../objects/cluster-secrets.ts';
 import type { ConnectionSecretsRequest } from './write-connection-secrets.ts';
 import { writeConnectionSecrets } from './write-connection-secrets.ts';
 
@@ -48,7 +47,7 @@ export class ConnectionReconciler {
       this.#written.set(key, { inputs, againAtMs });
       return { kind: 'written', againAtMs };
     } catch (error) {
-      return error instanceof SecretsError ? error.failure : { kind: 'failed', why: errorText(error) };
+      return failureOfError(error);
     }
   }
 

@@ -4,6 +4,7 @@ import type { RecordClient } from '../../adapters/kube/object-client-interface.t
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
 import { alternateSecretName } from '../../resources/object-names.ts';
+import { errorText } from '../../runtime/error-text.ts';
 import { isOwnedByOtherCluster, ownerUidOf } from './ownership.ts';
 
 /** Why Secrets could not be read or written. */
@@ -24,6 +25,11 @@ export class SecretsError extends Error {
     this.name = 'SecretsError';
     this.failure = failure;
   }
+}
+
+/** Returns the failure that a caught error stands for. */
+export function failureOfError(error: unknown): SecretsFailure {
+  return error instanceof SecretsError ? error.failure : { kind: 'failed', why: errorText(error) };
 }
 
 /** Reads a Secret, regardless of its owner. Returns undefined if it does not exist. @throws SecretsError */
@@ -132,7 +138,7 @@ function replacementFor(before: LiveObject, object: KubeObject): KubeObject {
 }
 
 /** Converts a failed API call to a `SecretsFailure`. */
-export function secretsFailureOf(failure: Failure): SecretsFailure {
+function secretsFailureOf(failure: Failure): SecretsFailure {
   const why = failureText(failure);
   // Kubernetes also responds with 403 if a ResourceQuota is exceeded, which no RoleBinding can fix.
   return failure.kind === 'refused' && failure.status === 403 && !why.includes('exceeded quota')

@@ -3,33 +3,22 @@
  * step, because all members must confirm a step before the next.
  */
 
+import type { OwnCaOptions } from './advance-operator-ca-rotation.ts';
 import { advanceOwnCa } from './advance-operator-ca-rotation.ts';
-import type { MembersReport, RotationStep } from './ca-rotation-steps.ts';
-import type { Issuer } from './certificate-issuer-interface.ts';
+import type { RotationStep } from './ca-rotation-steps.ts';
+import type { CertificateDeps } from './certificate-reconcile-types.ts';
 import { type ClusterCa, withKeyOf } from './cluster-ca.ts';
 import { withoutKeyOf } from './parse-and-build-tls-secrets.ts';
 import { type StoredSecrets, storedSides } from './read-secrets.ts';
 import type { CertificateSourceResult } from './read-user-certificates.ts';
 import { advanceTrust, type TrustOptions } from './switch-to-or-from-user-certificates.ts';
 
-type AdvanceDeps = {
-  readonly issuer: Pick<Issuer, 'ca'>;
-  readonly nowMs: () => number;
-  readonly random: () => number;
-};
-
-type AdvanceView = {
+type AdvanceView = Omit<OwnCaOptions, 'stored' | 'provided'> & {
   readonly storedSecrets: StoredSecrets;
   readonly sourceResult: CertificateSourceResult;
-  readonly members: MembersReport;
   /** Whether the spec names a signing CA, even if that CA cannot be used at the moment. */
   readonly isCaProvided: boolean;
-  /** See `ClusterCertificateOptions`. */
-  readonly request: string;
-  readonly isRotated: boolean;
   readonly isRenewOnly: boolean;
-  /** See `OwnCaView`. */
-  readonly missingSinceMs: number | undefined;
 };
 
 export type AdvancedCas = {
@@ -43,7 +32,7 @@ export type AdvancedCas = {
   readonly trustOptions: TrustOptions;
 };
 
-export async function advanceCas(deps: AdvanceDeps, view: AdvanceView): Promise<AdvancedCas> {
+export async function advanceCas(deps: CertificateDeps, view: AdvanceView): Promise<AdvancedCas> {
   const { storedSecrets, sourceResult, isCaProvided, isRenewOnly, members, missingSinceMs } = view;
   const pair = sourceResult.kind === 'ca' ? sourceResult.pair : undefined;
   const known =

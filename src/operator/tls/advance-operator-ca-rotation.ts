@@ -1,26 +1,15 @@
 /** Creates, rotates and removes the cluster's own CAs, one step at a time. */
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
-import type { MembersReport, RotationStep } from './ca-rotation-steps.ts';
-import type { Issuer } from './certificate-issuer-interface.ts';
+import type { RotationStep } from './ca-rotation-steps.ts';
+import type { CertificateDeps } from './certificate-reconcile-types.ts';
 import { type ClusterCa, caFacts, factsOf } from './cluster-ca.ts';
+import type { OwnCaView } from './plan-operator-ca-rotation.ts';
 import { planOwnCa } from './plan-operator-ca-rotation.ts';
 
-type OwnCaDeps = {
-  readonly issuer: Pick<Issuer, 'ca'>;
-  readonly nowMs: () => number;
-  readonly random: () => number;
-};
-
-type OwnCaOptions = {
+/** An `OwnCaView` with the CAs themselves in place of the facts about them. */
+export type OwnCaOptions = Omit<OwnCaView, 'nowMs' | 'stored' | 'provided'> & {
   readonly stored: ClusterCa | undefined;
-  readonly members: MembersReport;
-  /** The user-provided CA. `unknown` if it cannot be used at the moment; undefined if the operator creates the CA. */
   readonly provided: KeyPair | 'unknown' | undefined;
-  /** The value of the annotation that requests a CA rotation. */
-  readonly request: string;
-  readonly isRotated: boolean;
-  /** See `OwnCaView`. */
-  readonly missingSinceMs: number | undefined;
 };
 
 type Advanced = { readonly ca: ClusterCa; readonly step: RotationStep };
@@ -29,7 +18,7 @@ const DAY_MS = 86_400_000;
 const CA_LIFE_MS = 3_650 * DAY_MS;
 
 /** Returns the next step, and the CAs after that step. All members must confirm a step before the next. */
-export async function advanceOwnCa(deps: OwnCaDeps, options: OwnCaOptions): Promise<Advanced> {
+export async function advanceOwnCa(deps: CertificateDeps, options: OwnCaOptions): Promise<Advanced> {
   const { stored, provided, request } = options;
   const nowMs = deps.nowMs();
   const step = planOwnCa({
@@ -48,7 +37,7 @@ export async function advanceOwnCa(deps: OwnCaDeps, options: OwnCaOptions): Prom
 
 async function applyStep(
   step: RotationStep,
-  deps: OwnCaDeps,
+  deps: CertificateDeps,
   { provided, request }: OwnCaOptions,
   stored: ClusterCa,
 ): Promise<ClusterCa> {
@@ -81,7 +70,7 @@ async function applyStep(
  * distinguish the CAs in a bundle.
  */
 async function nextCa(
-  { issuer, random }: OwnCaDeps,
+  { issuer, random }: CertificateDeps,
   provided: OwnCaOptions['provided'],
   nowMs: number,
 ): Promise<KeyPair> {

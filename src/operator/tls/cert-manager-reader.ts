@@ -16,7 +16,7 @@ import {
   unreadyMessageOf,
   withCertificateOwner,
 } from './cert-manager-objects.ts';
-import type { CertificateSourceRequest, SourceReaderDeps } from './certificate-reader-inputs.ts';
+import type { CertificateDeps, CertificateSourceRequest } from './certificate-reconcile-types.ts';
 import type { CertificateSource } from './certificate-source.ts';
 import { secretMissing, type Unusable, unusableBecause } from './unusable-certificate-messages.ts';
 
@@ -33,7 +33,7 @@ type Issued = {
  * @throws SecretsError
  */
 export async function readIssued(
-  deps: SourceReaderDeps,
+  deps: CertificateDeps,
   source: IssuerSource,
   request: CertificateSourceRequest,
   signal: AbortSignal,
@@ -55,7 +55,7 @@ type IssuedSide = {
 };
 
 async function readSide(
-  deps: SourceReaderDeps,
+  deps: CertificateDeps,
   source: IssuerSource,
   side: ProvidedSide,
   request: CertificateSourceRequest,
@@ -99,7 +99,7 @@ async function readSide(
  * used.
  */
 async function findSecret(
-  { secrets }: SourceReaderDeps,
+  { secrets }: CertificateDeps,
   side: ProvidedSide,
   { names, namespace }: CertificateSourceRequest,
   signal: AbortSignal,
@@ -121,7 +121,7 @@ type TargetSecret = {
 
 /** Applies the Certificate. Returns why it is not issued, or undefined if there is no problem. */
 async function requestCertificate(
-  deps: SourceReaderDeps,
+  deps: CertificateDeps,
   { issuer }: IssuerSource,
   { side, name, secret }: TargetSecret,
   { desiredLeaves, metadataOf }: CertificateSourceRequest,

@@ -1,14 +1,26 @@
+import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import type { TlsSpec } from '../../api/types/security-spec.ts';
-import type { CertificateUser } from '../../cluster/desired-leaves.ts';
+import type { CertificateUser, DesiredLeaf } from '../../cluster/desired-leaves.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { Side } from '../../model/mounted-certificate-state.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import type { RotationStep } from './ca-rotation-steps.ts';
+import type { Issuer } from './certificate-issuer-interface.ts';
 import type { ClusterCa } from './cluster-ca.ts';
 import type { Expiry } from './expiry.ts';
 import type { Unusable } from './unusable-certificate-messages.ts';
+
+export type CertificateDeps = {
+  readonly secrets: RecordClient;
+  /** Applies cert-manager Certificates. */
+  readonly writer: Pick<ObjectWriter, 'apply'>;
+  readonly issuer: Issuer;
+  /** The wall clock, which determines whether certificates are valid. */
+  readonly nowMs: () => number;
+  readonly random: () => number;
+};
 
 export type ClusterCertificateOptions = {
   readonly names: ObjectNames;
@@ -24,10 +36,18 @@ export type ClusterCertificateOptions = {
   readonly statuses: readonly (AgentStatus | undefined)[];
   /** Whether members are running with certificates. If so, they would not trust a CA that replaces a lost one. */
   readonly isInUse: boolean;
-  /** Whether existing certificates are only renewed and nothing else is changed, as in a paused cluster. */
+  /**
+   * Whether existing certificates are only renewed and nothing else is changed, as in a paused cluster. No new request
+   * is sent to cert-manager, but the certificates that it renews automatically are still used.
+   */
   readonly isRenewOnly: boolean;
   /** Returns the metadata for the object `name`. */
   readonly metadataOf: (name: string) => AppliedMetadata;
+};
+
+/** The cluster for which user-provided certificates are read. */
+export type CertificateSourceRequest = ClusterCertificateOptions & {
+  readonly desiredLeaves: readonly DesiredLeaf[];
 };
 
 export type ReconciledCertificates = {

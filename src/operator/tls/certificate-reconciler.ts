@@ -4,12 +4,15 @@
  */
 
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
-import { errorText } from '../../runtime/error-text.ts';
-import { SecretsError, type SecretsFailure } from '../objects/cluster-secrets.ts';
+import { failureOfError, type SecretsFailure } from '../objects/cluster-secrets.ts';
 import { isRotationInProgress } from './ca-rotation-steps.ts';
-import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-reconcile-types.ts';
+import type {
+  CertificateDeps,
+  ClusterCertificateOptions,
+  ReconciledCertificates,
+} from './certificate-reconcile-types.ts';
 import type { Expiry } from './expiry.ts';
-import { type CertificateCache, type ReconcileSecretsDeps, reconcileSecrets } from './reconcile-secrets.ts';
+import { type CertificateCache, reconcileSecrets } from './reconcile-secrets.ts';
 import type { Unusable } from './unusable-certificate-messages.ts';
 
 export type CertificateOutcome = ReconciledCertificates | SecretsFailure | Unusable;
@@ -19,11 +22,11 @@ type CachedResult = { readonly inputKey: string; readonly outcome: ReconciledCer
 const EMPTY_CACHE: CertificateCache = { ca: undefined, expiries: [], missingSinceMs: undefined };
 
 export class CertificateReconciler {
-  readonly #deps: ReconcileSecretsDeps;
+  readonly #deps: CertificateDeps;
   readonly #cachedResults = new Map<string, CachedResult>();
   readonly #caches = new Map<string, CertificateCache>();
 
-  constructor(deps: ReconcileSecretsDeps) {
+  constructor(deps: CertificateDeps) {
     this.#deps = deps;
   }
 
@@ -72,21 +75,14 @@ export class CertificateReconciler {
       this.#caches.set(key, cache);
       return outcome;
     } catch (error) {
-      return error instanceof SecretsError ? error.failure : { kind: 'failed', why: errorText(error) };
+      return failureOfError(error);
     }
   }
 }
 
 /** Returns a cache key of all inputs to the result, except for the Secrets and the time. */
-function inputKeyOf({
-  statuses,
-  tls,
-  users,
-  hosts,
-  request,
-  isRenewOnly,
-  isInUse,
-}: ClusterCertificateOptions): string {
+function inputKeyOf(cluster: ClusterCertificateOptions): string {
+  const { statuses, tls, users, hosts, request, isRenewOnly, isInUse } = cluster;
   const reported = statuses.map((status) =>
     status === undefined ? null : [status.peerUrl, status.certificates],
   );

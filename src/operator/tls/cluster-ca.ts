@@ -83,7 +83,7 @@ export function trustBundleOf(ca: ClusterCa, side: Side): string {
   }
 }
 
-function bundleOf(certificates: readonly string[]): string {
+export function bundleOf(certificates: readonly string[]): string {
   return [...new Set(certificates)].toSorted().join('');
 }
 

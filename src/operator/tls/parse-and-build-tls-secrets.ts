@@ -142,6 +142,5 @@ export function readLeaf(
 }
 
 function timeIn(text: string | undefined): number {
-  const ms = Date.parse(text ?? '');
-  return Number.isNaN(ms) ? 0 : ms;
+  return Date.parse(text ?? '') || 0;
 }

@@ -19,7 +19,7 @@ import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
 import { readIssued } from './cert-manager-reader.ts';
-import type { CertificateSourceRequest, SourceReaderDeps } from './certificate-reader-inputs.ts';
+import type { CertificateDeps, CertificateSourceRequest } from './certificate-reconcile-types.ts';
 import type { CertificateSource } from './certificate-source.ts';
 import { certificateUnusable, secretMissing, type Unusable } from './unusable-certificate-messages.ts';
 
@@ -37,7 +37,7 @@ export type CertificateSourceResult =
 
 /** Reads the current contents of `source`. @throws SecretsError if they cannot be read */
 export async function readSource(
-  deps: SourceReaderDeps,
+  deps: CertificateDeps,
   source: CertificateSource,
   request: CertificateSourceRequest,
   signal: AbortSignal,
@@ -58,7 +58,7 @@ export async function readSource(
 }
 
 async function readCa(
-  { secrets, nowMs }: SourceReaderDeps,
+  { secrets, nowMs }: CertificateDeps,
   caSecret: string,
   { namespace, names }: CertificateSourceRequest,
   signal: AbortSignal,
@@ -84,7 +84,7 @@ async function readCa(
 type PemsBySide = Readonly<Record<ProvidedSide, ProvidedPems>>;
 
 async function readSecrets(
-  { secrets }: SourceReaderDeps,
+  { secrets }: CertificateDeps,
   { certificateSecret, caSecret }: Extract<CertificateSource, { kind: 'secret' }>,
   { namespace, names }: CertificateSourceRequest,
   signal: AbortSignal,
@@ -116,7 +116,7 @@ async function readSecrets(
 }
 
 function validateBothSides(
-  { nowMs }: SourceReaderDeps,
+  { nowMs }: CertificateDeps,
   texts: PemsBySide | Unusable,
   { hosts }: CertificateSourceRequest,
 ): Exclude<CertificateSourceResult, { kind: 'own' | 'ca' }> {

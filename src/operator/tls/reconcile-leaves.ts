@@ -5,38 +5,24 @@ import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { CertificateFacts, KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
 import { type LeafStep, planLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
-import type { TlsSpec } from '../../api/types/security-spec.ts';
 import { type DesiredLeaf, rotationPeriodOf } from '../../cluster/desired-leaves.ts';
 import { leafSecret, pairOf } from '../../cluster/tls-secrets.ts';
 import type { LeafName } from '../../model/mounted-certificate-state.ts';
-import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
-import type { RotationStep } from './ca-rotation-steps.ts';
-import type { Issuer } from './certificate-issuer-interface.ts';
-import { type ClusterCa, caFacts, signerOf, trustBundleOf } from './cluster-ca.ts';
+import type { AdvancedCas } from './advance-ca-transitions.ts';
+import type { CertificateDeps, CertificateSourceRequest } from './certificate-reconcile-types.ts';
+import { caFacts, signerOf, trustBundleOf } from './cluster-ca.ts';
 import type { Expiry } from './expiry.ts';
 import { readLeaf } from './parse-and-build-tls-secrets.ts';
 import type { StoredSecrets } from './read-secrets.ts';
-import { chooseLeaf, type TrustOptions } from './switch-to-or-from-user-certificates.ts';
+import { chooseLeaf } from './switch-to-or-from-user-certificates.ts';
 
-type ReconcileLeavesDeps = {
-  readonly issuer: Pick<Issuer, 'leaf'>;
-  readonly secrets: ClusterSecrets;
-  readonly nowMs: () => number;
-  readonly tls: TlsSpec;
-  readonly metadataOf: (name: string) => AppliedMetadata;
-  /** See `ClusterCertificateOptions`. */
-  readonly isRenewOnly: boolean;
-};
-
-type LeavesOptions = {
-  readonly desiredLeaves: readonly DesiredLeaf[];
-  readonly storedSecrets: StoredSecrets;
-  /** The CAs as they are now stored. */
-  readonly ca: ClusterCa;
-  readonly trustOptions: TrustOptions;
-  readonly trustStep: RotationStep;
-};
+type LeavesContext = Pick<CertificateDeps, 'issuer' | 'nowMs'> &
+  Pick<CertificateSourceRequest, 'tls' | 'metadataOf' | 'isRenewOnly' | 'desiredLeaves'> &
+  Pick<AdvancedCas, 'ca' | 'trustOptions' | 'trustStep'> & {
+    readonly secrets: ClusterSecrets;
+    readonly storedSecrets: StoredSecrets;
+  };
 
 export type ReconciledLeaves = {
   readonly pairs: ReadonlyMap<LeafName, KeyPair>;
@@ -50,23 +36,22 @@ const NEVER_MS = Number.POSITIVE_INFINITY;
 
 /** Brings every leaf certificate up to date. @throws SecretsError */
 export async function reconcileLeaves(
-  deps: ReconcileLeavesDeps,
-  leaves: LeavesOptions,
+  context: LeavesContext,
   signal: AbortSignal,
 ): Promise<ReconciledLeaves> {
   const pairs = new Map<LeafName, KeyPair>();
   const expiries: Expiry[] = [];
   let againAtMs = NEVER_MS;
-  for (const desiredLeaf of leaves.desiredLeaves.filter((each) => shouldReconcile(deps, leaves, each))) {
+  for (const desiredLeaf of context.desiredLeaves.filter((each) => shouldReconcile(context, each))) {
     const { name, secret } = desiredLeaf;
-    const result = await reconcileLeaf(deps, leaves, desiredLeaf, signal);
+    const result = await reconcileLeaf(context, desiredLeaf, signal);
     const facts = readCertificate(result.pair?.certificate ?? '');
     againAtMs = Math.min(againAtMs, result.againAtMs);
     if (result.pair !== undefined && facts !== undefined) {
       pairs.set(name, result.pair);
       expiries.push({
         certificate: name,
-        secret: deps.secrets.nameOf(secret),
+        secret: context.secrets.nameOf(secret),
         notAfterMs: facts.notAfterMs,
       });
     }
@@ -75,59 +60,52 @@ export async function reconcileLeaves(
 }
 
 /** In renew-only mode, a lost certificate of the cluster is replaced, but a new user does not get a certificate. */
-function shouldReconcile(
-  { isRenewOnly }: ReconcileLeavesDeps,
-  { storedSecrets }: LeavesOptions,
-  { name }: DesiredLeaf,
-): boolean {
+function shouldReconcile({ isRenewOnly, storedSecrets }: LeavesContext, { name }: DesiredLeaf): boolean {
   return !isRenewOnly || storedSecrets.leaves.has(name) || !name.startsWith('user/');
 }
 
 function reconcileLeaf(
-  deps: ReconcileLeavesDeps,
-  leaves: LeavesOptions,
+  context: LeavesContext,
   leaf: DesiredLeaf,
   signal: AbortSignal,
 ): Promise<ReconciledLeaf> {
   const choice =
     leaf.name === 'server' || leaf.name === 'peer'
-      ? chooseLeaf(leaves.trustOptions, leaves.trustStep, leaf.name)
+      ? chooseLeaf(context.trustOptions, context.trustStep, leaf.name)
       : 'own';
   switch (choice) {
     case 'own':
-      return reconcileOwnLeaf(deps, leaves, leaf, signal);
+      return reconcileOwnLeaf(context, leaf, signal);
     case 'nothing':
       return Promise.resolve({ pair: undefined, againAtMs: NEVER_MS });
     default:
-      return storeLeaf(deps, leaves, leaf, choice, signal);
+      return storeLeaf(context, leaf, choice, signal);
   }
 }
 
 async function reconcileOwnLeaf(
-  deps: ReconcileLeavesDeps,
-  leaves: LeavesOptions,
+  context: LeavesContext,
   leaf: DesiredLeaf,
   signal: AbortSignal,
 ): Promise<ReconciledLeaf> {
-  const nowMs = deps.nowMs();
-  const signer = signerOf(leaves.ca);
-  const { pair, step, request } = planOwnLeaf(deps, leaves, leaf);
+  const nowMs = context.nowMs();
+  const signer = signerOf(context.ca);
+  const { pair, step, request } = planOwnLeaf(context, leaf);
   switch (step.kind) {
     case 'rest':
       return { pair, againAtMs: step.againAtMs };
     case 'store-trust':
-      return pair === undefined ? { pair, againAtMs: NEVER_MS } : storeLeaf(deps, leaves, leaf, pair, signal);
+      return pair === undefined ? { pair, againAtMs: NEVER_MS } : storeLeaf(context, leaf, pair, signal);
     case 'issue':
       // If the CA's key is lost, the CA must be replaced first.
       return caFacts(signer).canSign
-        ? storeLeaf(deps, leaves, leaf, await deps.issuer.leaf(signer, request, nowMs), signal)
+        ? storeLeaf(context, leaf, await context.issuer.leaf(signer, request, nowMs), signal)
         : { pair, againAtMs: NEVER_MS };
   }
 }
 
 function planOwnLeaf(
-  { nowMs, tls, isRenewOnly }: ReconcileLeavesDeps,
-  { storedSecrets, ca }: LeavesOptions,
+  { nowMs, tls, isRenewOnly, storedSecrets, ca }: LeavesContext,
   { name, request: desired }: DesiredLeaf,
 ): { readonly pair: KeyPair | undefined; readonly step: LeafStep; readonly request: LeafRequest } {
   const secret = storedSecrets.leaves.get(name);
@@ -154,8 +132,7 @@ function namesIn(facts: CertificateFacts | undefined): Partial<LeafRequest> {
 
 /** Writes the Secret only if the certificate or its trusted CAs have changed. */
 async function storeLeaf(
-  { secrets, metadataOf }: ReconcileLeavesDeps,
-  { storedSecrets, ca }: LeavesOptions,
+  { secrets, metadataOf, storedSecrets, ca }: LeavesContext,
   { name, secret }: DesiredLeaf,
   pair: KeyPair,
   signal: AbortSignal,

@@ -3,7 +3,6 @@
  * desired.
  */
 
-import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import { readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { type DesiredLeaf, desiredLeavesOf } from '../../cluster/desired-leaves.ts';
 import { pairOf } from '../../cluster/tls-secrets.ts';
@@ -12,8 +11,11 @@ import { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import { ownerUidOf } from '../objects/ownership.ts';
 import { type AdvancedCas, advanceCas } from './advance-ca-transitions.ts';
 import { isRotationInProgress } from './ca-rotation-steps.ts';
-import type { Issuer } from './certificate-issuer-interface.ts';
-import type { ClusterCertificateOptions, ReconciledCertificates } from './certificate-reconcile-types.ts';
+import type {
+  CertificateDeps,
+  ClusterCertificateOptions,
+  ReconciledCertificates,
+} from './certificate-reconcile-types.ts';
 import { type CertificateSource, sourceOf } from './certificate-source.ts';
 import { type ClusterCa, caFacts } from './cluster-ca.ts';
 import type { Expiry } from './expiry.ts';
@@ -28,16 +30,6 @@ import {
 import { type CertificateSourceResult, readSource } from './read-user-certificates.ts';
 import { type ReconciledLeaves, reconcileLeaves } from './reconcile-leaves.ts';
 import { type Unusable, unusableBecause } from './unusable-certificate-messages.ts';
-
-export type ReconcileSecretsDeps = {
-  readonly secrets: RecordClient;
-  /** Applies cert-manager Certificates. */
-  readonly writer: Pick<ObjectWriter, 'apply'>;
-  readonly issuer: Issuer;
-  /** The wall clock, which determines whether certificates are valid. */
-  readonly nowMs: () => number;
-  readonly random: () => number;
-};
 
 /** The state from the last reconcile of a cluster. It matches the Secrets unless they were deleted. */
 export type CertificateCache = {
@@ -66,13 +58,13 @@ const ROTATION_POLL_MS = 10_000;
 
 /** Returns the result, and the state to cache for the next reconcile. @throws SecretsError */
 export async function reconcileSecrets(
-  deps: ReconcileSecretsDeps,
+  deps: CertificateDeps,
   cluster: ClusterCertificateOptions,
   cache: CertificateCache,
   signal: AbortSignal,
 ): Promise<{ readonly outcome: ReconciledCertificates | Unusable; readonly cache: CertificateCache }> {
   const observed = await observeSecrets(deps, cluster, cache.ca, signal);
-  const { secrets, source, sourceResult, storedSecrets, desiredLeaves } = observed;
+  const { secrets, source, sourceResult, storedSecrets } = observed;
   const { tls, metadataOf, names } = cluster;
   const blocker = whyCaCannotBeCreated(cluster, observed);
   if (blocker !== undefined) {
@@ -94,14 +86,13 @@ export async function reconcileSecrets(
     missingSinceMs,
   });
   if (advanced.isToBeStored) {
-    await secrets.write(
-      storedSecrets.secret,
-      caSecretOf(metadataOf(names.caSecret), advanced.caToStore),
-      signal,
-    );
+    const caSecret = caSecretOf(metadataOf(names.caSecret), advanced.caToStore);
+    await secrets.write(storedSecrets.secret, caSecret, signal);
   }
-  const leafDeps = { ...deps, secrets, tls, metadataOf, isRenewOnly };
-  const leaves = await reconcileLeaves(leafDeps, { desiredLeaves, storedSecrets, ...advanced }, signal);
+  const leaves = await reconcileLeaves(
+    { ...deps, ...cluster, ...observed, ...advanced, isRenewOnly },
+    signal,
+  );
   const result = resultOf(deps, cluster, observed, advanced, leaves);
   const ca = isMissing && !advanced.isToBeStored ? undefined : advanced.caToStore;
   return {
@@ -111,7 +102,7 @@ export async function reconcileSecrets(
 }
 
 async function observeSecrets(
-  deps: ReconcileSecretsDeps,
+  deps: CertificateDeps,
   cluster: ClusterCertificateOptions,
   cachedCa: ClusterCa | undefined,
   signal: AbortSignal,
@@ -159,7 +150,7 @@ function whyCaCannotBeCreated(
 }
 
 function resultOf(
-  { nowMs }: ReconcileSecretsDeps,
+  { nowMs }: CertificateDeps,
   { names }: ClusterCertificateOptions,
   { secrets, source, sourceResult, desiredLeaves }: Observed,
   { ca, step, trustStep }: AdvancedCas,
@@ -206,15 +197,9 @@ function domainsInUse(
     const at = host.indexOf(infix);
     return at < 0 ? [] : [host.slice(at + infix.length)];
   };
-  const reported = statuses.flatMap((status) =>
-    status === undefined ? [] : domainIn(hostIn(status.peerUrl)),
-  );
+  const reported = statuses.flatMap((status) => domainIn(URL.parse(status?.peerUrl ?? '')?.hostname ?? ''));
   const inCertificate = statuses.includes(undefined)
     ? (readCertificate(pairOf(leaves.get('agent'))?.certificate ?? '')?.dnsNames ?? [])
     : [];
   return [...new Set([clusterDomain, ...reported, ...inCertificate.flatMap(domainIn)])];
-}
-
-function hostIn(url: string): string {
-  return URL.canParse(url) ? new URL(url).hostname : '';
 }

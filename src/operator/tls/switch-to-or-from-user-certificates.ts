@@ -15,7 +15,7 @@ import {
   type ProvidedSide,
 } from '../../adapters/pki/validate-user-certificates.ts';
 import type { MembersReport, RotationStep } from './ca-rotation-steps.ts';
-import { type ClusterCa, ownBundleOf, type ProvidedTrust } from './cluster-ca.ts';
+import { bundleOf, type ClusterCa, ownBundleOf, type ProvidedTrust } from './cluster-ca.ts';
 import { planTrust } from './plan-user-ca-switch.ts';
 
 /** The certificates in the members' Secrets. An entry is undefined if there is no usable certificate. */
@@ -98,7 +98,7 @@ function trustAfter(step: RotationStep, { nowMs, ca, desired }: TrustOptions): P
       return { bundle: external, isWithOwn: false, sinceMs: nowMs };
     case 'trust-both':
       return {
-        bundle: union(provided?.bundle ?? '', external),
+        bundle: bundleOf([provided?.bundle ?? '', external].flatMap((each) => certificatesIn(each))),
         isWithOwn: provided === undefined || provided.isWithOwn || desired === 'own',
         sinceMs: nowMs,
       };
@@ -147,8 +147,4 @@ function sharesCa({ ca, desired, stored }: TrustOptions, side: ProvidedSide): bo
 
 function fingerprintsOf(bundle: string): readonly string[] {
   return certificatesIn(bundle).flatMap((each) => readCertificate(each)?.fingerprint ?? []);
-}
-
-function union(...bundles: readonly string[]): string {
-  return [...new Set(bundles.flatMap((bundle) => certificatesIn(bundle)))].toSorted().join('');
 }

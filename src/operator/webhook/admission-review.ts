@@ -50,9 +50,7 @@ const objectSchema = v.object({
       generation: v.optional(v.number(), 1),
       migration: v.optional(v.object({ state: v.string() })),
     }),
-    {
-      generation: 1,
-    },
+    { generation: 1 },
   ),
 });
 type ReviewedObject = v.InferOutput<typeof objectSchema>;
@@ -99,7 +97,10 @@ export function readReview(text: string): ParsedReview {
 /** Returns whether the response depends on the administrator's limits. */
 export function needsLimits({ kind, next, isDeleting }: Review): boolean {
   return (
-    kind !== undefined && next !== undefined && !isDeleting && rulesOf(kind).requests.some(isAboutLimits)
+    kind !== undefined &&
+    next !== undefined &&
+    !isDeleting &&
+    rulesOf(kind).requests.some((rule) => rule.isAboutLimits)
   );
 }
 
@@ -136,10 +137,6 @@ function refusalIn(
  */
 function rulesOf(kind: KindName): KindRules<unknown> {
   return KIND_RULES[kind] as KindRules<unknown>;
-}
-
-function isAboutLimits(rule: { readonly isAboutLimits: boolean }): boolean {
-  return rule.isAboutLimits;
 }
 
 /** Converts a reviewed object to the input of the rules. A Scale object omits a size of 0. */

@@ -4,31 +4,20 @@
  */
 import type { Server } from 'node:https';
 import { failureText } from '../../adapters/kube/api-call-outcome.ts';
-import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
 import type { KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
+import { lazyIssuer } from '../../adapters/pki/lazy-issuer.ts';
 import { planLeaf } from '../../adapters/pki/plan-certificate-renewal.ts';
 import { isSignedBy, readCertificate } from '../../adapters/pki/read-certificate.ts';
+import { pause } from '../../runtime/abort-signals.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import { setServerTlsMaterial } from '../../runtime/http-server-with-limits.ts';
-import type { Logger } from '../../runtime/logger.ts';
-import { reconcileWebhookCa, type WebhookCaDeps } from './reconcile-ca.ts';
+import type { OpenWebhookDeps } from './open-webhook.ts';
+import { reconcileWebhookCa } from './reconcile-ca.ts';
 import type { WebhookCa } from './webhook-ca.ts';
 import { type WebhookConfig, webhookObjectNames } from './webhook-config.ts';
 import { WEBHOOK_CONFIGURATION, webhookConfiguration } from './webhook-registration.ts';
 
-type RunWebhookDeps = {
-  readonly server: Server;
-  readonly config: WebhookConfig;
-  /** Undefined means all namespaces. */
-  readonly namespaces: readonly string[] | undefined;
-  readonly records: RecordClient;
-  readonly writer: Pick<ObjectWriter, 'apply'>;
-  readonly issueCa: WebhookCaDeps['issueCa'];
-  readonly issueLeaf: (ca: KeyPair, request: LeafRequest, nowMs: number) => Promise<KeyPair>;
-  readonly nowMs: () => number;
-  readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
-  readonly logger: Logger;
-};
+type RunWebhookDeps = OpenWebhookDeps & { readonly server: Server; readonly config: WebhookConfig };
 
 /** Every process issues its own certificate, and holds the key in memory. */
 const LEAF_LIFE_MS = 30 * 86_400_000;
@@ -45,10 +34,10 @@ export async function runWebhook(deps: RunWebhookDeps, signal: AbortSignal): Pro
       if (!signal.aborted) {
         deps.logger.warn({ retryInMs: RETRY_MS }, `failed to set up the webhook: ${result}`);
       }
-      await deps.pause(RETRY_MS, signal);
+      await pause(RETRY_MS, signal);
     } else {
       leaf = result;
-      await deps.pause(POLL_MS, signal);
+      await pause(POLL_MS, signal);
     }
   }
 }
@@ -62,15 +51,17 @@ async function reconcileWebhook(
   leaf: KeyPair | undefined,
   signal: AbortSignal,
 ): Promise<KeyPair | string> {
-  const { config, namespaces, writer } = deps;
+  const { config, namespaces, api } = deps;
   const { secret } = webhookObjectNames(config);
-  const caResult = await reconcileWebhookCa(deps, { name: secret, namespace: config.namespace }, signal);
+  // Certificate validity is based on the wall clock.
+  const caDeps = { records: api, issueCa: lazyIssuer.ca, nowMs: Date.now };
+  const caResult = await reconcileWebhookCa(caDeps, { name: secret, namespace: config.namespace }, signal);
   if (caResult.kind === 'failed') {
     return caResult.why;
   }
   const { ca } = caResult;
   const desired = webhookConfiguration(config, ca.bundle, namespaces);
-  const applied = await writer.apply(WEBHOOK_CONFIGURATION, desired, signal);
+  const applied = await api.apply(WEBHOOK_CONFIGURATION, desired, signal);
   if (applied.kind !== 'done') {
     return `${WEBHOOK_CONFIGURATION.kind} ${desired.metadata.name}: ${failureText(applied)}`;
   }
@@ -78,7 +69,7 @@ async function reconcileWebhook(
 }
 
 async function ensureServingCertificate(
-  { server, config, issueLeaf, nowMs, logger }: RunWebhookDeps,
+  { server, config, logger }: RunWebhookDeps,
   { pair, bundle }: WebhookCa,
   leaf: KeyPair | undefined,
 ): Promise<KeyPair> {
@@ -86,11 +77,11 @@ async function ensureServingCertificate(
   const isCurrent = leaf !== undefined && isSignedBy(leaf.certificate, pair.certificate);
   const stored = facts === undefined ? null : { facts, hasItsKey: true, isCurrent, hasTrust: true };
   const request = leafRequestOf(config);
-  const step = planLeaf({ nowMs: nowMs(), stored, request, isRotated: true, periodMs: undefined });
+  const step = planLeaf({ nowMs: Date.now(), stored, request, isRotated: true, periodMs: undefined });
   if (leaf !== undefined && step.kind !== 'issue') {
     return leaf;
   }
-  const issued = await issueLeaf(pair, request, nowMs());
+  const issued = await lazyIssuer.leaf(pair, request, Date.now());
   setServerTlsMaterial(server, { ...issued, ca: bundle });
   logger.info(
     { why: step.kind === 'issue' ? step.why : undefined },

@@ -4,7 +4,6 @@ import type {
   ObjectWriter,
   RecordClient,
 } from '../../adapters/kube/object-client-interface.ts';
-import { pause } from '../../runtime/abort-signals.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { runWebhook } from './maintain-certificate-and-registration.ts';
 import { createReviewHandler, type ReviewOutcome } from './review-handler.ts';
@@ -27,26 +26,9 @@ export type Webhook = {
 };
 
 /** Starts the webhook server. Rejects if the address is in use. */
-export async function openWebhook(
-  config: WebhookConfig,
-  { api, namespaces, logger, onOutcome }: OpenWebhookDeps,
-): Promise<Webhook> {
+export async function openWebhook(config: WebhookConfig, deps: OpenWebhookDeps): Promise<Webhook> {
   const limits = { namespace: config.namespace, name: webhookObjectNames(config).limits };
-  const server = await openWebhookServer(
-    config.address,
-    createReviewHandler({ reader: api, limits, logger, onOutcome }),
-  );
-  return {
-    server,
-    run: async (signal) => {
-      // Loaded lazily, because only operators that issue certificates need it.
-      const { issueCa, issueLeaf } = await import('../../adapters/pki/x509-issuer.ts');
-      // Certificate validity is based on the wall clock.
-      const issuer = { issueCa, issueLeaf, nowMs: () => Date.now() };
-      await runWebhook(
-        { server, config, namespaces, records: api, writer: api, pause, logger, ...issuer },
-        signal,
-      );
-    },
-  };
+  const handler = createReviewHandler({ ...deps, reader: deps.api, limits });
+  const server = await openWebhookServer(config.address, handler);
+  return { server, run: (signal) => runWebhook({ ...deps, server, config }, signal) };
 }

@@ -1,10 +1,5 @@
-/**
- * The CA for the webhook's certificates. All replicas share it through a Secret and each issues its own certificate,
- * because the API server may call any replica. A new CA is created long before the old CA expires, and both are trusted
- * until then.
- */
-import * as v from 'valibot';
-import type { KubeObject } from '../../adapters/kube/kube-object.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
+import { dataIn } from '../../adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
 import { certificatesIn, isKeyOf, readCertificate } from '../../adapters/pki/read-certificate.ts';
 import { renewalMs } from '../../adapters/pki/validity.ts';
@@ -23,17 +18,11 @@ export const CA_LIFE_MS = 365 * DAY_MS;
 const TRUSTED_MAX = 2;
 
 const FIELDS = { bundle: 'ca.crt', key: 'ca.key' } as const;
-const secretSchema = v.looseObject({
-  data: v.object({ [FIELDS.bundle]: v.string(), [FIELDS.key]: v.string() }),
-});
 
 /** Returns the CA in a Secret, or undefined if the Secret has no CA that can sign. */
-export function caIn(secret: KubeObject): WebhookCa | undefined {
-  const parsed = v.safeParse(secretSchema, secret);
-  if (!parsed.success) {
-    return undefined;
-  }
-  const [bundle, key] = [decoded(parsed.output.data[FIELDS.bundle]), decoded(parsed.output.data[FIELDS.key])];
+export function caIn(secret: LiveObject): WebhookCa | undefined {
+  const data = dataIn(secret);
+  const [bundle = '', key = ''] = [data.get(FIELDS.bundle), data.get(FIELDS.key)];
   const [certificate] = certificatesIn(bundle);
   return certificate !== undefined && isKeyOf(certificate, key)
     ? { pair: { certificate, key }, bundle }
@@ -61,8 +50,4 @@ export function secretFields({ pair, bundle }: WebhookCa): { readonly data: Reco
 
 function encoded(text: string): string {
   return Buffer.from(text).toString('base64');
-}
-
-function decoded(text: string): string {
-  return Buffer.from(text, 'base64').toString('utf8');
 }

@@ -3,7 +3,7 @@
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import type { PassThrough } from '../../../api/types/kubernetes.ts';
 import { withTakeover } from '../../../cluster/takeover.ts';
-import { ORDINAL_MAX, podNameOf } from '../../../model/member-names-and-urls.ts';
+import { ORDINAL_MAX, ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObjectKey } from '../../../resources/kubernetes-resource-kinds.ts';
 import {
   appliedKindOf,
@@ -64,7 +64,7 @@ export type ObserveDeps = {
   readonly advice?: string | undefined;
 };
 
-const ORDINALS: readonly number[] = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) => ordinal);
+const ORDINALS = ordinalsOf(ORDINAL_MAX + 1);
 
 /**
  * Observes the cluster with this `key`. Returns undefined if the cluster does not exist. The operator's own writes take
@@ -80,11 +80,13 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
   }
   const part = (type: ResourceType, child: string): CachedPart | undefined =>
     views.child(type, namespace, child)?.part;
-  const set = part(STATEFUL_SET, name);
+  const setPart = part(STATEFUL_SET, name);
+  const set = setPart?.kind === 'set' ? setPart.value : undefined;
+  const check = part(CLAIM, volumeCheckNameOf(name));
   const record = part(CONFIG_MAP, objectNamesOf(name).formation);
   const claims = ORDINALS.flatMap((ordinal) => {
     const claim = part(CLAIM, claimNameOf(name, ordinal));
-    return claim?.kind === 'claim' ? [claim] : [];
+    return claim?.kind === 'claim' ? [claim.value] : [];
   });
   const pods = ORDINALS.flatMap((ordinal) => {
     const pod = part(POD, podNameOf(name, ordinal));
@@ -100,23 +102,25 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
     uid,
     nowMs,
     ...withTakeover(own.latest(key, cluster), schedules),
-    statefulSet: set?.kind === 'set' ? asApplied(deps, key, namespace, set.value.set) : undefined,
+    statefulSet: set && asApplied(deps, key, namespace, set.set),
     pods: own.withRemovals(key, pods).map((pod) => ({
       ...pod,
       problem: pod.problem ?? (pod.etcdRuns ? undefined : deps.warnings.of(key, pod.uid)),
       agent: agentReport(deps, key, pod.uid, nowMs),
     })),
-    claims: claims.map(({ value }) => {
+    claims: claims.map((value) => {
       const problem = value.hasVolume ? undefined : deps.warnings.of(key, value.uid);
       return problem === undefined ? value : { ...value, problem };
     }),
     record: recordOf(record, uid, cluster.status?.clusterID !== undefined),
     schedules,
     advice: deps.advice,
-    ...storageOf(set, part(CLAIM, volumeCheckNameOf(name))),
+    claimTemplates: set?.claimTemplates,
+    claimTemplate: set?.claimTemplate,
+    volumeCheck: check?.kind === 'volume-check' ? check.value : undefined,
     olderClaims: claims
-      .filter(({ value, createdAtMs }) => value.hasVolume && createdAtMs < clusterCreatedAtMs)
-      .map(({ value }) => value.name),
+      .filter(({ hasVolume, createdAtMs }) => hasVolume && createdAtMs < clusterCreatedAtMs)
+      .map((claim) => claim.name),
     markOf: (object) => views.child(appliedKindOf(object), namespace, object.metadata.name),
     hasPodLeft: () =>
       pods.some((before) => {
@@ -124,18 +128,6 @@ export function observeCluster(deps: ObserveDeps, key: string): ClusterObservati
         const isThere = now?.kind === 'pod' && now.value.uid === before.uid && !now.value.deleting;
         return !before.deleting && !isThere;
       }),
-  };
-}
-
-function storageOf(
-  set: CachedPart | undefined,
-  check: CachedPart | undefined,
-): Pick<ClusterObservation, 'claimTemplates' | 'claimTemplate' | 'volumeCheck'> {
-  const { claimTemplates, claimTemplate } = set?.kind === 'set' ? set.value : {};
-  return {
-    claimTemplates,
-    claimTemplate,
-    volumeCheck: check?.kind === 'volume-check' ? check.value : undefined,
   };
 }
 

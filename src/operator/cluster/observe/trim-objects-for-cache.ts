@@ -35,7 +35,7 @@ type CachedSet = {
 export type CachedPart =
   | { readonly kind: 'set'; readonly value: CachedSet }
   | { readonly kind: 'pod'; readonly value: PodFacts }
-  | { readonly kind: 'claim'; readonly value: ObservedClaim; readonly createdAtMs: number }
+  | { readonly kind: 'claim'; readonly value: ObservedClaim }
   | { readonly kind: 'volume-check'; readonly value: ObservedVolumeCheck }
   | {
       readonly kind: 'record';
@@ -70,8 +70,8 @@ export function toCachedPart(type: ResourceType, cluster: string, object: LiveOb
         return { kind: 'volume-check', value: check };
       }
       const value = readClaim(object, parts);
-      const createdAtMs = Date.parse(object.metadata.creationTimestamp ?? '');
-      return value === undefined ? MARK : { kind: 'claim', value, createdAtMs };
+
+      return value === undefined ? MARK : { kind: 'claim', value };
     }
     case CONFIG_MAP:
       return object.metadata.name === objectNamesOf(cluster).formation

@@ -18,10 +18,10 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
 
 /** `adoption` is absent if every volume with the data may start. */
 type Adopted = { readonly record: Omit<FormedRecord, 'clusterUid'>; readonly adoption?: AdoptionRecord };
-type Problem = { readonly problem: string };
+type Refusal = { readonly problem: string };
 
 /** Plans the adoption for the `value` of the annotation: `true`, a cluster ID, or the name of a Pod. */
-export function planAdoption(observed: ObservedCluster, survey: Survey, value: string): Adopted | Problem {
+export function planAdoption(observed: ObservedCluster, survey: Survey, value: string): Adopted | Refusal {
   if (ordinalOfPodName(observed.cluster.metadata.name, value) !== undefined) {
     const chosen = chooseSurvivor(value, survey.found);
     if (chosen === undefined) {
@@ -49,7 +49,7 @@ function volumesToAdopt(
   observed: ObservedCluster,
   { found, unreported, unreadable }: Survey,
   value: string,
-): readonly FoundVolume[] | Problem {
+): readonly FoundVolume[] | Refusal {
   const ids = [...new Set(found.map(({ data }) => data.clusterId))];
   const clusterId = value === 'true' ? ids[0] : etcdIdOfHex(value);
   if (value !== 'true' && clusterId === undefined) {
@@ -111,7 +111,7 @@ function commandFor({ cluster }: ObservedCluster, value: string): string {
 }
 
 /** Returns the records with which no member starts until a recovery has rebuilt the cluster from `chosen`. */
-function rebuildFrom(observed: ObservedCluster, { name, ordinal, data }: FoundVolume): Adopted | Problem {
+function rebuildFrom(observed: ObservedCluster, { name, ordinal, data }: FoundVolume): Adopted | Refusal {
   if (ordinal >= desiredSizeOf(observed)) {
     const { name: cluster, namespace = 'default' } = observed.cluster.metadata;
     // The size of an EtcdCluster must be odd.
@@ -137,7 +137,7 @@ function resume(
   { data: { clusterId } }: FoundVolume,
   volumes: readonly FoundVolume[],
   former: readonly FoundVolume[],
-): Adopted | Problem {
+): Adopted | Refusal {
   const generation = Math.max(1, ...volumes.map(({ data }) => data.generation ?? 1));
   const limits = new Set(volumes.map(({ data }) => data.maxLearners ?? 1));
   const [maxLearners = 1] = limits;

@@ -49,10 +49,8 @@ export function planAppliedIndexes(observed: ObservedCluster): AppliedPlan {
     .flatMap((pod) => reportOf(pod, clusterId) ?? [])
     .filter(({ memberId }) => voters.some(({ id }) => id === memberId));
   const changed = reports.filter((report) => appliedBy(before, report) !== report.index);
-  const isOld = !(
-    nowMs - Date.parse(before?.notedAt ?? observed.cluster.metadata.creationTimestamp ?? '') <
-    APPLIED_INDEX_INTERVAL_MS_MIN
-  );
+  const notedMs = Date.parse(before?.notedAt ?? observed.cluster.metadata.creationTimestamp ?? '');
+  const isOld = !(nowMs - notedMs < APPLIED_INDEX_INTERVAL_MS_MIN);
   if (!changed.some(({ pod }) => isOld || !mayServe(observed, pod))) {
     return { kind: 'none' };
   }

@@ -47,7 +47,7 @@ export function planOldData(observed: ObservedCluster): OldDataPlan {
   if (discard !== undefined) {
     const problem = whyNotDiscard(survey, discard);
     return problem === undefined
-      ? { kind: 'decided', record: discardingRecord(record.record), resourceVersion }
+      ? { kind: 'decided', record: { ...unformedRecord(record.record), discarding: true }, resourceVersion }
       : waiting(`${survey.text} ${problem}`);
   }
   if (adopt === undefined && survey.isAllEmpty) {
@@ -128,10 +128,6 @@ function whyNotDiscard({ found, unreported, unreadable }: Survey, value: string)
   return isAllThereIs
     ? undefined
     : `Discarding would quarantine the data on all volumes, which may include more than the data of cluster ${clusterId}. To discard all data, set ${DISCARD_ANNOTATION}=true.`;
-}
-
-function discardingRecord(record: BlockedRecord): FormationRecord {
-  return { ...unformedRecord(record), discarding: true };
 }
 
 function unformedRecord({ clusterUid, generation, maxLearners }: BlockedRecord): UnformedRecord {

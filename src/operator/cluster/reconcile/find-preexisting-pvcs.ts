@@ -3,7 +3,7 @@
  * or by an unrelated StatefulSet. A PVC that was never bound holds no data. The cache has only PVCs with the operator's
  * labels, so the others are read by name.
  */
-import { ORDINAL_MAX } from '../../../model/member-names-and-urls.ts';
+import { ORDINAL_MAX, ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import { CLAIM } from '../../../resources/kubernetes-resource-kinds.ts';
 import { selectorLabelsOf } from '../../../resources/labels.ts';
 import { claimNameOf } from '../../../resources/object-names.ts';
@@ -20,9 +20,9 @@ export async function findOldVolumes(
 ): Promise<OldVolumes | ReconcileStepResult> {
   const { observed } = context;
   const cached = new Set(observed.claims.map(({ name }) => name));
-  const uncached = Array.from({ length: ORDINAL_MAX + 1 }, (_, ordinal) =>
-    claimNameOf(observed.name, ordinal),
-  ).filter((name) => !cached.has(name));
+  const uncached = ordinalsOf(ORDINAL_MAX + 1)
+    .map((ordinal) => claimNameOf(observed.name, ordinal))
+    .filter((name) => !cached.has(name));
   const found = await Promise.all(uncached.map((name) => labelAndCheckPvc(context, name, signal)));
   const stopped = found.find((each) => typeof each === 'object');
   if (stopped !== undefined) {
@@ -54,7 +54,7 @@ async function labelAndCheckPvc(
   }
   const clusterCreatedAtMs = Date.parse(observed.cluster.metadata.creationTimestamp ?? '');
   const claim = toCachedPart(CLAIM, observed.name, found.value);
-  return claim.kind !== 'claim' || (claim.value.hasVolume && claim.createdAtMs < clusterCreatedAtMs)
+  return claim.kind !== 'claim' || (claim.value.hasVolume && claim.value.createdAtMs < clusterCreatedAtMs)
     ? name
     : undefined;
 }

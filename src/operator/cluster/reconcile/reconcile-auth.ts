@@ -57,23 +57,9 @@ export async function reconcileClusterAuth(
     // the next operator then knows that authentication may be on.
     return { result: { kind: 'held' }, changes: [], againAtMs: observed.nowMs };
   }
-  const { outcome, changes, againAtMs } = await deps.reconciler.reconcile(
-    authOf(deps, observed, version, clusterId, members),
-    signal,
-  );
-  return { result: resultOf(deps, observed, outcome), changes, againAtMs };
-}
-
-function authOf(
-  { encryption: { identities } }: ReconcileAuthDeps,
-  observed: ClusterObservation,
-  version: EtcdVersion,
-  clusterId: string,
-  members: readonly AuthMember[],
-): AuthReconcileRequest {
   const { key, namespace, name, uid: ownerUid } = observed;
   const names = objectNamesOf(name);
-  return {
+  const request: AuthReconcileRequest = {
     key,
     namespace,
     names,
@@ -82,8 +68,10 @@ function authOf(
     auth: isAuthDesired(observed) ? observed.cluster.spec.security?.auth : undefined,
     mayEnable: mayEnable(observed),
     metadataOf: (secret) => objectMetadata({ names, namespace, ownerUid, version }, secret),
-    identity: () => identities.asRoot(key),
+    identity: () => deps.encryption.identities.asRoot(key),
   };
+  const { outcome, changes, againAtMs } = await deps.reconciler.reconcile(request, signal);
+  return { result: resultOf(deps, observed, outcome), changes, againAtMs };
 }
 
 /** Returns whether all agents use their certificates. After authentication is enabled, they have no other access. */
@@ -105,16 +93,10 @@ function membersToQuery(
   return observed.pods
     .filter((pod) => pod.tls.client !== 'plain' && isHealthyVoter(observed, pod))
     .toSorted((a, b) => Number(isMember(observed, b, leaderId)) - Number(isMember(observed, a, leaderId)))
-    .flatMap(({ name: pod, podIP }) =>
-      podIP === undefined
-        ? []
-        : [
-            {
-              clientUrl: clientUrlOf(memberHostOf(names, pod, observed.namespace, clusterDomain)),
-              dialUrl: clientUrlOf(urlHostOf(podIP)),
-            },
-          ],
-    );
+    .flatMap(({ name, podIP }) => {
+      const clientUrl = clientUrlOf(memberHostOf(names, name, observed.namespace, clusterDomain));
+      return podIP === undefined ? [] : { clientUrl, dialUrl: clientUrlOf(urlHostOf(podIP)) };
+    });
 }
 
 function clientUrlOf(host: string): string {

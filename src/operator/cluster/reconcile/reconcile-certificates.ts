@@ -62,13 +62,8 @@ export async function reconcileClusterCertificates(
   if (needsNoCertificates(plan)) {
     return { result: resultOf(plan), resolved: 'plain', againAtMs: undefined };
   }
-  const outcome = await reconcileSecrets(
-    deps,
-    observed,
-    plan,
-    certificatesOf(deps, observed, version),
-    signal,
-  );
+  const request = certificatesOf(deps, observed, version);
+  const outcome = await reconcileSecrets(deps, observed, plan, request, signal);
   const { againAtMs } = outcome;
   return plan.isForClients && againAtMs !== undefined
     ? { ...outcome, againAtMs: Math.min(switchDeadlineMs, againAtMs) }

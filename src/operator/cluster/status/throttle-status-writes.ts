@@ -61,8 +61,7 @@ function write(status: EtcdClusterStatus, nowMs: number): StatusChange {
 
 /** Returns when the status was written. A status without a timestamp counts as written long ago. */
 function writtenAtMs(status: EtcdClusterStatus | undefined): number {
-  const ms = Date.parse(status?.lastUpdateTime ?? '');
-  return Number.isNaN(ms) ? 0 : ms;
+  return Date.parse(status?.lastUpdateTime ?? '') || 0;
 }
 
 /** Returns the part of the previous status that this operator writes. */
