@@ -6,7 +6,7 @@ import { storeSecretsOf } from '../../src/chart/take-backup.ts';
 import { chartLeavesOf } from '../../src/chart/write-certificates.ts';
 import { EXTRA_ARGS } from '../../src/model/etcd-extra-args.ts';
 import { formatEtcdVersion, SUPPORTED_MINORS } from '../../src/model/etcd-version.ts';
-import { certificateObject } from '../../src/operator/tls/cert-manager-objects.ts';
+import { certificateObject } from '../../src/operator/tls/cert-manager.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
 import type { StoreConfig } from '../../src/resources/backup/backup-job-config.ts';
 import {

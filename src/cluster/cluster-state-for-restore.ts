@@ -9,12 +9,10 @@ import { isAuthSettled } from './desired-auth-state.ts';
 import { desiredSizeOf, isEphemeral } from './desired-spec.ts';
 import { clusterIdOf, migrationOfCluster } from './members/cluster-formation-state.ts';
 import { confirmedMembersOf } from './members/confirmed-member-list.ts';
-import { mayQuorumReturn } from './members/detect-quorum-loss.ts';
-import { formatHealthGaps, healthGapsOf } from './members/find-unhealthy-members.ts';
-import { hasQuorum } from './members/has-quorum.ts';
+import { mayQuorumReturn, survivorsOf } from './members/detect-quorum-loss.ts';
+import { formatHealthGaps, hasQuorum, healthGapsOf } from './members/find-unhealthy-members.ts';
 import { mayHaveVoted, membershipOf } from './members/last-known-member-list.ts';
 import { freshStatus, isHealthyVoter, lastStatus, mayServe, raftNumber } from './members/member-health.ts';
-import { survivorsOf } from './members/quorum-loss-survivors.ts';
 import { findCondition } from './status-conditions.ts';
 
 /** The members of a migration's source are not observed, so a restart looks like a lost quorum at first. */

@@ -4,8 +4,7 @@ import { quorumOf } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import type { Problem } from '../model/problem-reason-and-message.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
-import { formatHealthGaps, healthGapAt } from './members/find-unhealthy-members.ts';
-import { hasQuorum } from './members/has-quorum.ts';
+import { formatHealthGaps, hasQuorum, healthGapAt } from './members/find-unhealthy-members.ts';
 import { type ListedMember, mayVote, membershipOf } from './members/last-known-member-list.ts';
 import { freshStatus } from './members/member-health.ts';
 

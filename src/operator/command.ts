@@ -2,8 +2,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../runtime/cli/option-values.ts';
 import { type ListenAddress, parseListenAddress } from '../runtime/listen-address.ts';
 import { LOG_LEVELS } from '../runtime/log-level.ts';
-import type { SidecarMode } from './operator-config.ts';
-import type { OperatorArguments } from './run-operator-command.ts';
+import type { OperatorArguments, SidecarMode } from './operator-config.ts';
 import type { WebhookTarget } from './webhook/webhook-config.ts';
 
 const WORKERS_MAX = 64;
@@ -20,7 +19,7 @@ export function operatorCommand(): Command {
     command.addOption(option);
   }
   return command.addHelpText('after', HELP).action(async (options: OperatorArguments) => {
-    const { runOperatorCommand } = await import('./run-operator-command.ts');
+    const { runOperatorCommand } = await import('./main.ts');
     process.exitCode = await runOperatorCommand(options);
   });
 }

@@ -1,4 +1,5 @@
 /** Builds the operator from its configuration, and runs it until shutdown. */
+
 import { readFile } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { hostname } from 'node:os';
@@ -25,18 +26,17 @@ import { IMAGE_NODE, IMAGE_PROGRAM } from '../resources/container-paths.ts';
 import type { ResourceSettings } from '../resources/operator-wide-settings.ts';
 import { PORTS } from '../resources/ports.ts';
 import { pause } from '../runtime/abort-signals.ts';
+import { EXIT } from '../runtime/cli/exit-code.ts';
 import { systemClock } from '../runtime/clock.ts';
+import { errorText } from '../runtime/error-text.ts';
 import { createHttpClient } from '../runtime/http-client.ts';
 import type { ListenAddress } from '../runtime/listen-address.ts';
 import { createLogger, type Logger } from '../runtime/logger.ts';
 import { LOW_MEMORY_ENVIRONMENT, LOW_MEMORY_NODE_FLAGS } from '../runtime/low-memory-settings.ts';
-import { withCallMetrics } from './api-request-metrics.ts';
 import { type ClusterDomain, findClusterDomain } from './cluster-domain.ts';
-import type { OperatorConfig } from './operator-config.ts';
-import { OperatorError } from './operator-error.ts';
-import { createOperatorMetrics, type OperatorMetrics } from './operator-metrics.ts';
-import type { OperateDeps } from './run-controllers.ts';
-import { runControllers } from './run-controllers.ts';
+import { configOf, type OperatorArguments, type OperatorConfig } from './operator-config.ts';
+import { createOperatorMetrics, type OperatorMetrics, withCallMetrics } from './operator-metrics.ts';
+import { type OperateDeps, runControllers } from './run-controllers.ts';
 import { openWebhook } from './webhook/open-webhook.ts';
 
 const FIELD_MANAGER = 'quorate';
@@ -268,4 +268,39 @@ function listenersOf(config: OperatorConfig, metrics: OperatorMetrics, state: St
   return candidates.flatMap(({ address, endpoints }) =>
     address === undefined ? [] : [{ address, endpoints }],
   );
+}
+
+/** Runs `quorate operator` and returns the exit code. */
+export async function runOperatorCommand(options: OperatorArguments): Promise<number> {
+  const stop = new AbortController();
+  for (const name of ['SIGTERM', 'SIGINT'] as const) {
+    process.once(name, () => stop.abort());
+  }
+  try {
+    if ((await runOperator(configOf(options), stop.signal)) === 'stopped') {
+      return EXIT.ok;
+    }
+    process.stderr.write(
+      'quorate operator: a reconciliation did not stop after the leader election Lease was lost, so the process exits to stop it. Check the load of the API server and of this node.\n',
+    );
+    return EXIT.failure;
+  } catch (error) {
+    process.stderr.write(`quorate operator: ${errorText(error)}\n`);
+    return EXIT.failure;
+  } finally {
+    stop.abort();
+  }
+}
+
+/** An error that prevents the operator from starting. */
+class OperatorError extends Error {
+  override readonly name = 'OperatorError';
+  /** A stable code that users can search for. */
+  readonly code: 'KUBECONFIG_UNUSABLE' | 'API_SERVER_UNREACHABLE';
+
+  /** `detail` is a clause that says what failed and what to do. */
+  constructor(code: OperatorError['code'], detail: string) {
+    super(`${code}: ${detail}`);
+    this.code = code;
+  }
 }

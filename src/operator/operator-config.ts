@@ -1,8 +1,9 @@
 /** The configuration of one operator process, from its command line and environment. */
 import type { ListenAddress } from '../runtime/listen-address.ts';
 import type { LogLevel } from '../runtime/log-level.ts';
-import type { SecretsAccess } from './cluster/reconcile/describe-tls-secret-failure.ts';
-import type { WebhookConfig } from './webhook/webhook-config.ts';
+import type { SecretsAccess } from './cluster/reconcile/reconcile-certificates.ts';
+import type { WebhookConfig, WebhookTarget } from './webhook/webhook-config.ts';
+import { webhookServiceOf } from './webhook/webhook-config.ts';
 
 /**
  * Whether agents run as native sidecars. `auto` uses them if every kubelet supports them, which is guaranteed with an
@@ -35,3 +36,54 @@ export type OperatorConfig = {
   readonly webhook: WebhookConfig | undefined;
   readonly logLevel: LogLevel;
 };
+
+export type OperatorArguments = {
+  readonly namespaces?: readonly string[];
+  readonly kubeconfig?: string;
+  readonly secretsRole?: string;
+  readonly serviceAccount?: string;
+  readonly agentImage: string;
+  readonly agentImagePullPolicy: OperatorConfig['agentImagePullPolicy'];
+  readonly clusterDomain: string;
+  readonly sidecarMode: SidecarMode;
+  readonly workers: number;
+  readonly leaderElect: boolean;
+  readonly leaseNamespace?: string;
+  readonly leaseName: string;
+  readonly metricsBindAddress?: ListenAddress;
+  readonly healthProbeBindAddress?: ListenAddress;
+  readonly webhook?: boolean;
+  readonly webhookBindAddress: ListenAddress;
+  readonly webhookService?: WebhookTarget;
+  readonly logLevel: LogLevel;
+};
+
+/** Builds the configuration from the parsed flags and the environment. */
+export function configOf(options: OperatorArguments): OperatorConfig {
+  const { leaseNamespace = 'default', leaseName, leaderElect } = options;
+  return {
+    ...options,
+    namespaces: options.namespaces,
+    kubeconfig: options.kubeconfig,
+    podNamespace: process.env['POD_NAMESPACE'],
+    podUid: process.env['QUORATE_POD_UID'] || undefined,
+    secretsAccess: secretsAccessOf(options),
+    leaderElection: leaderElect ? { namespace: leaseNamespace, name: leaseName } : undefined,
+    metricsAddress: options.metricsBindAddress,
+    healthAddress: options.healthProbeBindAddress,
+    webhook: options.webhook === true ? webhookOf(options) : undefined,
+  };
+}
+
+function secretsAccessOf({ secretsRole, serviceAccount }: OperatorArguments): SecretsAccess | undefined {
+  const { POD_NAMESPACE: namespace } = process.env;
+  return secretsRole === undefined || namespace === undefined || serviceAccount === undefined
+    ? undefined
+    : { clusterRole: secretsRole, serviceAccount: `${namespace}:${serviceAccount}` };
+}
+
+function webhookOf(options: OperatorArguments): WebhookConfig {
+  const { leaseName: name, leaseNamespace: namespace = 'default' } = options;
+  const target = options.webhookService ?? { kind: 'service', name: webhookServiceOf(name) };
+  return { address: options.webhookBindAddress, target, name, namespace };
+}

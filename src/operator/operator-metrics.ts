@@ -1,8 +1,10 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { QueueNotification } from '../adapters/controller-runtime/queue/work-queue.ts';
+import type { ApiTransport } from '../adapters/kube/api-transport.ts';
+import { pluralInPath } from '../adapters/kube/resource-type.ts';
+import type { CachedRestore } from '../resources/read/parse-restore-resource.ts';
 import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 import { createClusterMetrics, type ResettableClusterMetrics } from './cluster/cluster-metrics.ts';
-import { createRehearsalMetrics } from './rehearsal-metrics.ts';
 
 /** The metrics of the operator and of its clusters. */
 export type OperatorMetrics = ResettableClusterMetrics & {
@@ -73,5 +75,84 @@ export function createOperatorMetrics(
         durations.observe(notification.durationMs / 1_000);
       }
     },
+  };
+}
+
+/** Wraps a transport so that every request to the Kubernetes API is counted. */
+export function withCallMetrics(transport: ApiTransport, metrics: OperatorMetrics): ApiTransport {
+  return {
+    ...transport,
+    exchange: async (request, signal) => {
+      const answer = await transport.exchange(request, signal);
+      const outcome = answer.kind === 'answered' ? String(answer.status) : 'unknown';
+      metrics.apiCalls.inc({ resource: resourceOf(request), verb: request.method, outcome });
+      return answer;
+    },
+    stream: async (request, signal) => {
+      const answer = await transport.stream(request, signal);
+      metrics.apiCalls.inc({ resource: resourceOf(request), verb: 'WATCH', outcome: answer.kind });
+      return answer;
+    },
+  };
+}
+
+function resourceOf({ path }: { readonly path: string }): string {
+  return pluralInPath(path) ?? '';
+}
+
+type Rehearsals = () => readonly CachedRestore[];
+
+const GAUGES: readonly (readonly [
+  name: string,
+  help: string,
+  of: (restore: CachedRestore) => number | undefined,
+])[] = [
+  [
+    'data_age_seconds',
+    'Age of the newest restorable write at the last rehearsal.',
+    ({ status }) => status.rehearsal?.dataAgeSeconds,
+  ],
+  [
+    'duration_seconds',
+    'Time that the last rehearsal took to restore the data.',
+    ({ status }) => status.rehearsal?.durationSeconds,
+  ],
+  [
+    'timestamp_seconds',
+    'Time when a rehearsal last restored the data.',
+    ({ status }) => status.rehearsal && Date.parse(status.rehearsal.time) / 1_000,
+  ],
+  [
+    'failing',
+    'Whether a scheduled rehearsal failed, is overdue, or found only old data.',
+    ({ spec, status }) => (spec.schedule === undefined ? undefined : Number(status.phase === 'Failed')),
+  ],
+];
+
+/** Registers the gauges of rehearsals. Returns the function that sets their source, which is read at each scrape. */
+function createRehearsalMetrics(registers: Registry[]): (source: Rehearsals) => void {
+  let rehearsals: Rehearsals = () => [];
+  for (const [name, help, measure] of GAUGES) {
+    new Gauge({
+      name: `quorate_rehearsal_${name}`,
+      help,
+      labelNames: ['cluster', 'namespace', 'restore'],
+      registers,
+      collect() {
+        this.reset();
+        for (const restore of rehearsals()) {
+          const value = measure(restore);
+          if (value !== undefined) {
+            this.set(
+              { cluster: restore.spec.clusterName, namespace: restore.namespace, restore: restore.name },
+              value,
+            );
+          }
+        }
+      },
+    });
+  }
+  return (source) => {
+    rehearsals = source;
   };
 }

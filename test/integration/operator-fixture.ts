@@ -8,7 +8,7 @@ import type { ApiTransport } from '../../src/adapters/kube/api-transport.ts';
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { createHttpTransport } from '../../src/adapters/kube/http-transport.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
-import type { SecretsAccess } from '../../src/operator/cluster/reconcile/describe-tls-secret-failure.ts';
+import type { SecretsAccess } from '../../src/operator/cluster/reconcile/reconcile-certificates.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import { runControllers } from '../../src/operator/run-controllers.ts';
 import { PORTS } from '../../src/resources/ports.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planCluster } from '../../src/operator/cluster/plan/cluster-plan.ts';
 import { planOldData } from '../../src/operator/cluster/plan/plan-preexisting-data-handling.ts';
-import { planVolumeGrowth } from '../../src/operator/cluster/plan/volume-growth.ts';
+import { planVolumeGrowth } from '../../src/operator/cluster/plan/plan-storage-changes.ts';
 import { clusterStatus } from '../../src/operator/cluster/status/cluster-status.ts';
 import { findingsOf } from '../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { clusterEvents } from '../../src/operator/cluster/status/events/cluster-events.ts';

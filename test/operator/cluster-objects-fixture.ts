@@ -9,9 +9,9 @@ import { ADOPT_ANNOTATION, DISCARD_ANNOTATION } from '../../src/api/annotations.
 import { type FormationRecord, formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { podNameOf } from '../../src/model/member-names-and-urls.ts';
 import type { ClusterViews } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
-import { toCachedPart } from '../../src/operator/cluster/observe/trim-objects-for-cache.ts';
-import { FINALIZER } from '../../src/operator/cluster/reconcile/ensure-finalizer.ts';
-import { versionMarkOf } from '../../src/operator/objects/detect-external-changes.ts';
+import { toCachedPart } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
+import { FINALIZER } from '../../src/operator/cluster/reconcile/initialize-cluster.ts';
+import { versionMarkOf } from '../../src/operator/objects/skip-unchanged-applies.ts';
 import { CLAIM, CONFIG_MAP, STATEFUL_SET } from '../../src/resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { claimNameOf, objectNamesOf } from '../../src/resources/object-names.ts';

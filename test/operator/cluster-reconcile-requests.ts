@@ -8,16 +8,19 @@ import {
 import { createHttpObjectApi } from '../../src/adapters/kube/http-object-client.ts';
 import { lazyIssuer } from '../../src/adapters/pki/lazy-issuer.ts';
 import { AuthReconciler } from '../../src/operator/auth/auth-reconciler.ts';
-import { type ReconcileDeps, reconcileCluster } from '../../src/operator/cluster/controller.ts';
+import {
+  ClusterUidTracker,
+  type ReconcileDeps,
+  reconcileCluster,
+} from '../../src/operator/cluster/controller.ts';
 import { AgentWatch } from '../../src/operator/cluster/observe/agent-status-poller.ts';
-import { ClusterUidTracker } from '../../src/operator/cluster/observe/cluster-uid-tracker.ts';
 import { createClusterViews } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../../src/operator/cluster/observe/read-warning-events.ts';
 import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { ConnectionReconciler } from '../../src/operator/connection/connection-reconciler.ts';
 import { AppliedObjects } from '../../src/operator/objects/skip-unchanged-applies.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import type { Issuer } from '../../src/operator/tls/certificate-issuer-interface.ts';
+import type { Issuer } from '../../src/operator/tls/certificate-reconcile-types.ts';
 import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
 import { OperatorIdentities } from '../../src/operator/tls/operator-client-certificates.ts';
 import { CLUSTER_LABEL } from '../../src/resources/labels.ts';

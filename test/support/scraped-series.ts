@@ -3,7 +3,7 @@
 import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
 import { reportClusterState } from '../../src/operator/cluster/status/publish-status-events-metrics.ts';
 import { createOperatorMetrics, type OperatorMetrics } from '../../src/operator/operator-metrics.ts';
-import type { Expiry } from '../../src/operator/tls/expiry.ts';
+import type { Expiry } from '../../src/operator/tls/certificate-reconcile-types.ts';
 import type { ObservedSchedule } from '../../src/resources/read/observed-cluster.ts';
 import { readRestore } from '../../src/resources/read/parse-restore-resource.ts';
 import { type AnObservedCluster, SETTINGS } from './observed-cluster-fixture.ts';

@@ -4,8 +4,8 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import type { LogEnd } from '../../model/last-wal-entry.ts';
 import { ordinalsOf, podNameOf } from '../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../resources/read/observed-cluster.ts';
+import { logEndOf } from '../members/detect-quorum-loss.ts';
 import { freshStatus } from '../members/member-health.ts';
-import { logEndOf } from '../members/quorum-loss-survivors.ts';
 
 export type FoundVolume = {
   /** The name of the Pod. */

@@ -1,6 +1,6 @@
+import { createHmac, randomBytes } from 'node:crypto';
 import type { AuthStatus } from '../../adapters/etcd/auth-api.ts';
 import type { AuthChange } from '../../model/etcd-auth.ts';
-import { KnownCredentials } from './verified-credentials-cache.ts';
 
 /** Caches what is known about one cluster's users and roles. If the cache is lost, they are read from etcd again. */
 export class AuthCache {
@@ -63,5 +63,38 @@ export class AuthCache {
 
   isSettled(desired: string): boolean {
     return this.#settled === desired;
+  }
+}
+
+/** The placeholder for users without a password. A real password is never empty. */
+const CERTIFICATE = '';
+
+/**
+ * Caches the verified credentials of one cluster's users, because each check costs etcd a bcrypt computation. Passwords
+ * are stored as digests, with a key that only this process has.
+ */
+export class KnownCredentials {
+  readonly #key = randomBytes(32);
+  readonly #digests = new Map<string, string>();
+
+  /** Returns whether the user is known to have this password, or no password if `password` is undefined. */
+  has(user: string, password: string | undefined): boolean {
+    return this.#digests.get(user) === this.#digestOf(password);
+  }
+
+  record(user: string, password: string | undefined): void {
+    this.#digests.set(user, this.#digestOf(password));
+  }
+
+  forget(user: string): void {
+    this.#digests.delete(user);
+  }
+
+  clear(): void {
+    this.#digests.clear();
+  }
+
+  #digestOf(password = CERTIFICATE): string {
+    return createHmac('sha256', this.#key).update(password).digest('base64');
   }
 }

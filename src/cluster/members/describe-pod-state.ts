@@ -1,3 +1,4 @@
+import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { withRemedy } from '../../resources/diagnosis/append-advice-to-message.ts';
 import { needsManualIntervention } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
@@ -32,4 +33,23 @@ export function firstReport(observed: ObservedCluster, pods: readonly ObservedPo
 export function isStuck(observed: ObservedCluster, pod: ObservedPod): boolean {
   const reason = freshStatus(observed, pod)?.decision.reason;
   return pod.problem !== undefined || (reason !== undefined && needsManualIntervention(reason));
+}
+
+/**
+ * Returns why Pods are missing or cannot be scheduled, from the warnings about an unbound PVC or about the StatefulSet.
+ * Returns undefined if Kubernetes has reported no such warning.
+ */
+export function whyPodsAreMissing({ claims, pods, statefulSet }: ObservedCluster): Problem | undefined {
+  const claim = claims.find(({ problem }) => problem !== undefined);
+  if (claim?.problem !== undefined) {
+    const { reason, message } = claim.problem;
+    return { reason, message: withRemedy(`PVC ${claim.name} is not bound to a volume: ${message}`) };
+  }
+  const { problem, replicas = 0 } = statefulSet ?? {};
+  return problem === undefined || pods.length >= replicas
+    ? undefined
+    : {
+        reason: problem.reason,
+        message: withRemedy(`The StatefulSet cannot create a Pod: ${problem.message}`),
+      };
 }

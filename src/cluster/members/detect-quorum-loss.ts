@@ -1,13 +1,23 @@
-/** Distinguishes members that are still starting from a lost quorum. */
+/** Distinguishes members that are still starting from a lost quorum, and finds the surviving members. */
+
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
+import { rolledBackFrom } from '../../model/applied-index-record.ts';
+import type { LogEnd } from '../../model/last-wal-entry.ts';
 import { quorumOf } from '../../model/member.ts';
+import type { Survivor } from '../../model/surviving-member.ts';
 import { isNoQuorumReason } from '../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { findCondition } from '../status-conditions.ts';
 import { generationOf } from './cluster-formation-state.ts';
 import { mayHaveVoted, membershipOf } from './last-known-member-list.ts';
-import { freshStatus, freshStatuses, isAgentUnresponsive, waitsWithoutData } from './member-health.ts';
+import {
+  freshStatus,
+  freshStatuses,
+  isAgentUnresponsive,
+  raftNumber,
+  waitsWithoutData,
+} from './member-health.ts';
 
 /** Starting voters find each other within seconds. After this time, quorum is considered lost. */
 const START_MS_MAX = 30_000;
@@ -93,4 +103,38 @@ function mayAgentBeStarting({ nowMs }: ObservedCluster, { ready, agent }: Observ
  */
 function needsIntervention({ nowMs }: ObservedCluster, { problem, createdAtMs }: ObservedPod): boolean {
   return problem !== undefined && (problem.warned !== true || nowMs - createdAtMs > START_MS_MAX);
+}
+
+/**
+ * Returns the members whose agents respond and whose volumes hold data of this cluster. A removed member does not
+ * count: it cannot vote, and its retained data may be of any age.
+ */
+export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
+  const { record } = observed;
+  const formed = record.kind === 'present' && record.record.phase === 'Formed' ? record.record : undefined;
+  const applied = record.kind === 'present' ? record.applied : undefined;
+  return observed.pods.flatMap((pod) => {
+    const status = pod.deleting ? undefined : freshStatus(observed, pod);
+    if (formed === undefined || status?.data?.clusterId !== formed.clusterId || status.isRemoved === true) {
+      return [];
+    }
+    const last = logEndOf(status.lastEntry);
+    const from = rolledBackFrom(applied, status.data, last);
+    return {
+      name: pod.name,
+      ordinal: pod.ordinal,
+      isFenced: status.decision.reason === 'HeldForRecovery',
+      last,
+      ...(status.isCopy === true ? { isCopy: true as const } : {}),
+      ...(from === undefined ? {} : { rolledBackFrom: from }),
+    };
+  });
+}
+
+export function logEndOf(entry: AgentStatus['lastEntry']): LogEnd | undefined {
+  if (entry === undefined || 'unreadable' in entry) {
+    return entry;
+  }
+  const [term, index] = [raftNumber(entry.term), raftNumber(entry.index)];
+  return term === undefined || index === undefined ? undefined : { term, index };
 }

@@ -1,6 +1,7 @@
+import { quorumOf } from '../../model/member.ts';
 import { ordinalsOf, podNameOf } from '../../model/member-names-and-urls.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
-import { membershipOf } from './last-known-member-list.ts';
+import { mayVote, membershipOf } from './last-known-member-list.ts';
 import { freshStatus, isHealthyVoter, whyUnhealthy } from './member-health.ts';
 
 /** A member or Pod that keeps the cluster from being fully healthy. */
@@ -88,3 +89,12 @@ export function isSettled(observed: ObservedCluster): boolean {
     healthGapsOf(observed).length === 0
   );
 }
+
+/** Returns whether the healthy voters form a quorum now, so that the cluster does not depend on the other members. */
+export function hasQuorum(observed: ObservedCluster): boolean {
+  const voters = membershipOf(observed).members.filter(mayVote).length;
+  return observed.pods.filter((pod) => isHealthyVoter(observed, pod)).length >= quorumOf(voters);
+}
+
+/** With fewer voters, the cluster cannot accept writes while one of them restarts. */
+export const FAULT_TOLERANT_VOTERS_MIN = 3;

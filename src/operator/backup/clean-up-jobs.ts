@@ -7,8 +7,8 @@ import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { SUPPORTED_SINCE_MINOR } from '../../resources/operator-wide-settings.ts';
 import { deleteOrRetry } from '../objects/ownership.ts';
 import type { BackupDeps } from './controller-dependencies.ts';
-import { nowMsOf } from './observe-schedule.ts';
 import type { CachedJobPod } from './parse-jobs-and-deployments.ts';
+import { nowMsOf } from './reconcile-schedule.ts';
 
 type Cleanup =
   | { readonly kind: 'none' }

@@ -13,8 +13,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { KnownSchedules } from '../cluster/observe/backup-schedule-cache.ts';
 import type { Warnings } from '../cluster/observe/read-warning-events.ts';
-import type { VersionMark } from '../objects/detect-external-changes.ts';
-import type { AppliedObjects } from '../objects/skip-unchanged-applies.ts';
+import type { AppliedObjects, VersionMark } from '../objects/skip-unchanged-applies.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './parse-jobs-and-deployments.ts';
 
 export type BackupOptions = {

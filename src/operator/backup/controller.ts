@@ -1,28 +1,23 @@
 /** Watches EtcdBackups and the workloads that they own, and reconciles each backup. */
 
 import type { Change } from '../../adapters/controller-runtime/cache/object-store.ts';
-import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
-import { createWorkQueue } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { createReflector, type Reflector } from '../../adapters/controller-runtime/cache/reflector.ts';
+import { createWorkQueue, type WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
-import type { ResourceType } from '../../adapters/kube/resource-type.ts';
-import { POD } from '../../adapters/kube/resource-type.ts';
+import { POD, type ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import { DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
-import { readBackup } from '../../resources/read/parse-backup-resource.ts';
-import type { ControllerOptions } from '../cluster/observe/kubernetes-object-caches.ts';
+import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
+import { type ControllerOptions, splitKey } from '../cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../cluster/observe/read-warning-events.ts';
 import { AppliedObjects } from '../objects/skip-unchanged-applies.ts';
-import { ownerCheckingWriter } from './apply-owned.ts';
 import { finishJob } from './clean-up-jobs.ts';
 import type { BackupOptions, Workloads } from './controller-dependencies.ts';
-import type { OfCluster } from './objects-by-cluster-index.ts';
-import { ClusterIndex, clusterKeyOf } from './objects-by-cluster-index.ts';
-import type { ScheduleCache } from './observe-schedule.ts';
+import { ownerCheckingWriter } from './owned-objects.ts';
 import { readDeployment, readJob, readJobPod } from './parse-jobs-and-deployments.ts';
 import { reconcileSingle } from './reconcile-one-time-backup.ts';
-import { reconcileSchedule } from './reconcile-schedule.ts';
+import { reconcileSchedule, type ScheduleCache } from './reconcile-schedule.ts';
 
 type BackupController = {
   /** Reconciles the schedules and the unfinished backups of the cluster `namespace/name`. */
@@ -141,4 +136,57 @@ function createReconciler(options: BackupOptions) {
     return reconcileSchedule(deps, schedule, workloads, cache, signal);
   };
   return { deps, forget, reconcile };
+}
+
+type OfCluster = { readonly namespace: string; readonly cluster: string };
+
+function clusterKeyOf({ namespace, cluster }: OfCluster): string {
+  return `${namespace}/${cluster}`;
+}
+
+/** A cache of objects that is indexed by cluster, so that a change in one cluster does not scan the objects of all others. */
+class ClusterIndex<T extends OfCluster> {
+  readonly reflector: Reflector<T>;
+  readonly #byCluster = new Map<string, Map<string, T>>();
+
+  constructor(
+    options: Omit<Parameters<typeof createReflector<T>>[0], 'onChange'>,
+    onChange: (change: Change<T>, value: T) => void,
+  ) {
+    this.reflector = createReflector({
+      ...options,
+      onChange: (change) => {
+        this.#update(change);
+        onChange(change, ('now' in change ? change.now : change.old).value);
+      },
+    });
+  }
+
+  /** Returns the object `namespace/name`. */
+  get(key: string): T | undefined {
+    return this.reflector.get(...splitKey(key))?.value;
+  }
+
+  /** Returns the objects of the cluster `namespace/name`. */
+  of(cluster: string): readonly T[] {
+    return [...(this.#byCluster.get(cluster)?.values() ?? [])];
+  }
+
+  #update(change: Change<T>): void {
+    if ('old' in change) {
+      const cluster = clusterKeyOf(change.old.value);
+      const objects = this.#byCluster.get(cluster);
+      objects?.delete(change.key);
+      if (objects?.size === 0) {
+        this.#byCluster.delete(cluster);
+      }
+    }
+    if ('now' in change) {
+      const cluster = clusterKeyOf(change.now.value);
+      this.#byCluster.set(
+        cluster,
+        (this.#byCluster.get(cluster) ?? new Map()).set(change.key, change.now.value),
+      );
+    }
+  }
 }

@@ -1,9 +1,10 @@
 /** Derives, from its Pods and from Warning Events, why a Job or an archive makes no progress. */
 
-import type { BackupProblem } from '../../api/backup-reasons.ts';
+import type { BackupProblem, BackupReason } from '../../api/backup-reasons.ts';
 import { asExternalReason } from '../../api/condition-reasons.ts';
+import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
-import type { StuckObject } from '../cluster/observe/find-stuck-kubernetes-objects.ts';
+import type { StuckObject } from '../cluster/observe/read-warning-events.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './parse-jobs-and-deployments.ts';
 
 /** Returns the newest Warning about the object with this UID. */
@@ -105,4 +106,15 @@ function cannotStart(subject: string, cause: Problem | undefined): BackupProblem
 
 export function sentenceOf(text: string): string {
   return text.trim().replace(/\.*$/, '.');
+}
+
+/** These reasons name no cause: the Job is still running, or it exited without reporting an error. */
+const WITHOUT_CAUSE: ReadonlySet<string> = new Set<BackupReason>(['Running', 'JobFailed']);
+
+/** Returns why the last backup attempt failed, or undefined if no cause was reported. */
+export function failedAttemptOf({ conditions = [] }: EtcdBackupStatus): BackupProblem | undefined {
+  const failed = conditions.find(
+    ({ type, status, reason }) => type === 'Ready' && status === 'False' && !WITHOUT_CAUSE.has(reason),
+  );
+  return failed && { reason: asExternalReason(failed.reason), message: failed.message };
 }

@@ -1,4 +1,4 @@
-/** The parts of Jobs, their Pods and archive Deployments that the operator caches. */
+/** Reads the state of backup and restore Jobs, their Pods and archive Deployments, and the parts that are cached. */
 
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
@@ -8,10 +8,8 @@ import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { CHECKED_ANNOTATION } from '../../resources/backup/backup-store-check-job.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import { findPodProblem, maybe } from '../../resources/read/why-pod-is-not-running.ts';
-import type { VersionMark } from '../objects/detect-external-changes.ts';
-import { versionMarkOf } from '../objects/detect-external-changes.ts';
-import { failureOf, isComplete, statusOfPod, trueConditionOf } from './observe-job.ts';
+import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
+import { type VersionMark, versionMarkOf } from '../objects/skip-unchanged-applies.ts';
 
 type CachedObject = {
   readonly namespace: string;
@@ -124,9 +122,7 @@ export function readJobPod(object: LiveObject): CachedJobPod {
   return {
     ...identityOf(object, TARGET_CLUSTER_LABEL),
     job: job && { name: job.name, uid: job.uid },
-
     instance: labels['app.kubernetes.io/instance'] ?? '',
-
     phase: status?.phase ?? 'Pending',
     isDeleted: deletionTimestamp !== undefined,
     obstacle: status == null ? undefined : findPodProblem(status),
@@ -154,4 +150,48 @@ function exitOf(state: v.InferOutput<typeof stateSchema>): Exit | undefined {
     atMs: Date.parse(finishedAt ?? '') || 0,
     problem: code === 0 ? undefined : report.success ? report.output : otherwise,
   };
+}
+
+const jobSchema = v.object({
+  status: maybe(
+    v.object({
+      conditions: maybe(
+        v.array(v.object({ type: v.string(), status: v.string(), message: maybe(v.string()) })),
+      ),
+    }),
+  ),
+});
+const podWithStatusSchema = v.object({ status: maybe(podStatusSchema) });
+
+/** Returns why the Job failed, once Kubernetes has stopped retrying it (batch/v1 JobCondition). */
+export function failureOf(job: unknown): string | undefined {
+  const failed = trueConditionOf(job, 'Failed');
+  return failed === undefined ? undefined : (failed.message ?? 'Kubernetes reported no reason');
+}
+
+export function isComplete(job: unknown): boolean {
+  return trueConditionOf(job, 'Complete') !== undefined;
+}
+
+function trueConditionOf(job: unknown, conditionType: string) {
+  const parsed = v.safeParse(jobSchema, job);
+  const conditions = parsed.success ? parsed.output.status?.conditions : undefined;
+  return conditions?.find(({ type, status }) => type === conditionType && status === 'True');
+}
+
+/** Returns why a Pod cannot run. Failed Pods are skipped, because they report their own error and are replaced. */
+export function obstacleIn(pods: readonly unknown[]): string | undefined {
+  for (const pod of pods) {
+    const status = statusOfPod(pod);
+    const problem = status == null || status.phase === 'Failed' ? undefined : findPodProblem(status);
+    if (problem !== undefined) {
+      return `${problem.reason}: ${problem.message}`;
+    }
+  }
+  return undefined;
+}
+
+export function statusOfPod(pod: unknown): v.InferOutput<typeof podWithStatusSchema>['status'] {
+  const parsed = v.safeParse(podWithStatusSchema, pod);
+  return parsed.success ? parsed.output.status : undefined;
 }

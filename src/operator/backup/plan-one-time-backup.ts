@@ -6,8 +6,7 @@ import type { BackupPhase, EtcdBackupSpec, EtcdBackupStatus } from '../../api/ty
 import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
-import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
-import { failedAttemptOf } from './last-backup-failure-cause.ts';
+import { failedAttemptOf, sentenceOf } from './diagnose-stuck-backup-pods.ts';
 import type { CachedJob } from './parse-jobs-and-deployments.ts';
 
 export type ObservedBackup = Pick<

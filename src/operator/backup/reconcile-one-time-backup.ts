@@ -4,13 +4,12 @@ import { backupJob } from '../../resources/backup/backup-job.ts';
 import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { deleteOrRetry } from '../objects/ownership.ts';
-import { applyOwned } from './apply-owned.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
 import { POLL, writeStatus } from './controller-dependencies.ts';
-import { jobProblem, stuckObjects } from './diagnose-stuck-backup-pods.ts';
-import { failedAttemptOf } from './last-backup-failure-cause.ts';
-import { nowMsOf } from './observe-schedule.ts';
+import { failedAttemptOf, jobProblem, stuckObjects } from './diagnose-stuck-backup-pods.ts';
+import { applyOwned } from './owned-objects.ts';
 import { planBackup, planReport } from './plan-one-time-backup.ts';
+import { nowMsOf } from './reconcile-schedule.ts';
 
 /** Starts the Job of an EtcdBackup without a schedule, and reports what that Job cannot report itself. */
 export async function reconcileSingle(

@@ -3,7 +3,7 @@
 import { Gauge, type Registry } from 'prom-client';
 import { keyOf } from '../../adapters/controller-runtime/cache/object-store.ts';
 import type { ObservedSchedule } from '../../resources/read/observed-cluster.ts';
-import type { Expiry } from '../tls/expiry.ts';
+import type { Expiry } from '../tls/certificate-reconcile-types.ts';
 import type { ClusterStats } from './status/compute-metric-values.ts';
 import type { ClusterMetrics } from './status/publish-status-events-metrics.ts';
 

@@ -5,30 +5,27 @@ import type { ConditionReason } from '../../api/condition-reasons.ts';
 import { quorumStartupDeadlineMs } from '../../cluster/members/detect-quorum-loss.ts';
 import { readinessDoubtedUntilMs } from '../../cluster/members/member-health.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
+import { memberHostOf, objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import { resolveSpec } from '../../resources/resolve-spec.ts';
+import { isPlain } from '../../resources/tls-mode.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import type { AgentWatch } from './observe/agent-status-poller.ts';
-import type { ClusterUidTracker } from './observe/cluster-uid-tracker.ts';
-import { findStuckObjects } from './observe/find-stuck-kubernetes-objects.ts';
+import type { OperatorIdentities } from '../tls/operator-client-certificates.ts';
+import type { AgentWatch, FollowedPod } from './observe/agent-status-poller.ts';
 import { splitKey } from './observe/kubernetes-object-caches.ts';
 import { type ClusterObservation, type ObserveDeps, observeCluster } from './observe/observe-cluster.ts';
-import type { Warnings } from './observe/read-warning-events.ts';
-import { followAgents } from './observe/select-agents-to-poll.ts';
-import { type ClusterPlan, planCluster } from './plan/cluster-plan.ts';
-import { strandedMembers } from './plan/find-unschedulable-members.ts';
-import type { Announce, Reconciled } from './plan/reconcile-result.ts';
+import { findStuckObjects, type Warnings } from './observe/read-warning-events.ts';
+import { type Announce, type ClusterPlan, planCluster, type Reconciled } from './plan/cluster-plan.ts';
+import { strandedMembers } from './plan/find-lost-volumes.ts';
 import {
   type ApplyClusterPlanDeps,
   applyClusterPlan,
   type ClusterPlanOutcome,
 } from './reconcile/apply-plan.ts';
 import { renewCertificates } from './reconcile/reconcile-certificates.ts';
-import type { StepsOutcome } from './reconcile/run-reconcile-steps.ts';
-import { CONTINUE } from './reconcile/run-reconcile-steps.ts';
+import { CONTINUE, type StepsOutcome } from './reconcile/run-reconcile-steps.ts';
 import { LAST_STEP, tearDownCluster } from './reconcile/teardown.ts';
-import { authEvents } from './status/events/auth-events.ts';
-import { event } from './status/events/cluster-events.ts';
+import { authEvents, event } from './status/events/cluster-events.ts';
 import {
   type ClusterReportDeps,
   recordEvents,
@@ -209,4 +206,57 @@ function forget(deps: ReconcileDeps, key: string): void {
 /** Returns the function with which reconcile steps record Events about this cluster. */
 function announcerOf({ report }: ReconcileDeps, observed: ClusterObservation): Announce {
   return (reason, message) => recordEvents(report, observed, [event(reason, message)]);
+}
+
+type FollowAgentsDeps = {
+  readonly agents: Pick<AgentWatch, 'follow'>;
+  /** Loads the operator's client certificate for agents that are polled over TLS. */
+  readonly identities: Pick<OperatorIdentities, 'ensure'>;
+  readonly clusterDomain: string;
+};
+
+/** Polls the agents of the cluster's current Pods, and stops polling all others. */
+export async function followAgents(
+  { agents, identities, clusterDomain }: FollowAgentsDeps,
+  observed: Pick<ClusterObservation, 'key' | 'namespace' | 'name' | 'pods' | 'cluster'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { key, namespace, name, pods, cluster } = observed;
+  const names = objectNamesOf(name);
+  // While a new cluster domain is rolled out, each member keeps its old DNS name until its Pod is replaced.
+  const nameOf = (pod: string): string => {
+    const peerURL = cluster.status?.members?.find((member) => member.name === pod)?.peerURL ?? '';
+    const known = URL.parse(peerURL)?.hostname;
+    return known?.startsWith(memberHostOf(names, pod, namespace, '')) === true
+      ? known
+      : memberHostOf(names, pod, namespace, clusterDomain);
+  };
+  const followed = pods.flatMap(({ name: pod, uid, podIP: address, tls }): readonly FollowedPod[] => {
+    const secure = isPlain(tls) ? {} : { secureName: nameOf(pod) };
+    return address === undefined ? [] : [{ uid, address, ...secure }];
+  });
+  if (followed.some(({ secureName }) => secureName !== undefined)) {
+    await identities.ensure(key, namespace, name, signal);
+  }
+  agents.follow(key, followed);
+}
+
+/**
+ * Tracks the last UID of each cluster name. A cluster can be deleted and re-created under the same name between two
+ * reconciles.
+ */
+export class ClusterUidTracker {
+  readonly #uids = new Map<string, string>();
+
+  /** Returns whether the cluster with this `key` had a different UID at the previous call. */
+  wasRecreated(key: string, uid: string): boolean {
+    const last = this.#uids.get(key);
+    this.#uids.set(key, uid);
+    return last !== undefined && last !== uid;
+  }
+
+  /** Removes the entry of a deleted cluster. */
+  forget(key: string): void {
+    this.#uids.delete(key);
+  }
 }

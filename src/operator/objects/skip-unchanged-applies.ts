@@ -2,12 +2,21 @@
  * Applies objects and caches what was applied, so that an unchanged object is not sent again. If the cache is lost,
  * objects are applied once more, which is harmless.
  */
+
 import { createHash } from 'node:crypto';
 import type { Outcome } from '../../adapters/kube/api-call-outcome.ts';
+import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { appliedKindOf, type ObjectKey } from '../../resources/kubernetes-resource-kinds.ts';
-import { type VersionMark, versionMarkOf } from './detect-external-changes.ts';
+
+/** Detects external changes to an object. `mark` is its generation, or its resourceVersion if it has no generation. */
+export type VersionMark = { readonly uid: string; readonly mark: string };
+
+/** Returns the version mark of an object that was read from the API server. */
+export function versionMarkOf({ metadata }: Pick<LiveObject, 'metadata'>): VersionMark {
+  return { uid: metadata.uid, mark: String(metadata.generation ?? metadata.resourceVersion) };
+}
 
 type LastApplied = VersionMark & { readonly hash: string };
 

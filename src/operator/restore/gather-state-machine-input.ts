@@ -13,11 +13,10 @@ import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import { ensureSafetyBackup } from '../backup/ensure-safety-backup.ts';
 import { operationIdOf } from '../backup/safety-backup-status.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
-import { type ChosenBackup, chooseBackup } from './choose-backup.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 import { resolveRestore } from './resolve-restore-job-inputs.ts';
 import { observeRestoreJob } from './restore-jobs.ts';
-import { nameConflictOf, requestOf } from './restore-request.ts';
+import { type ChosenBackup, chooseBackup, nameConflictOf, requestOf } from './restore-request.ts';
 
 export type Gathered = {
   readonly facts: RestoreFacts;

@@ -26,7 +26,7 @@ import { specForVersion } from '../../resources/spec-for-version.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
-import type { ChosenBackup } from './choose-backup.ts';
+import type { ChosenBackup } from './restore-request.ts';
 
 export type RestoreStage = NonNullable<RestoreJobConfig['stage']>;
 

@@ -20,7 +20,7 @@ import {
   targetDigestOf,
 } from '../../resources/restore/restore-job.ts';
 import { urlHostOf } from '../../runtime/ip-address.ts';
-import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backup/observe-job.ts';
+import { failureOf, isComplete, obstacleIn, statusOfPod } from '../backup/parse-jobs-and-deployments.ts';
 import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { RestoreDeps } from './controller-dependencies.ts';
 

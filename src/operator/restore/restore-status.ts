@@ -77,9 +77,7 @@ export function statusOf(
   nowMs: number,
 ): EtcdRestoreStatus {
   const { phase, reason, message, active, data, rehearsal } = desired;
-
   const ready = { type: 'Ready', status: phase === 'Completed' ? 'True' : 'False' } as const;
-
   const startTime = active === undefined ? status.startTime : timestampOf(Date.parse(active.startedAt));
   const isRestored = phase === 'Completed' && spec.dryRun !== true;
   return {

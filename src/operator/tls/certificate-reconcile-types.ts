@@ -1,16 +1,29 @@
+/** The dependencies, inputs and results of reconciling a cluster's certificates. */
+
 import type { ObjectWriter, RecordClient } from '../../adapters/kube/object-client-interface.ts';
-import type { KeyPair } from '../../adapters/pki/certificate-types.ts';
+import type { KeyPair, LeafRequest } from '../../adapters/pki/certificate-types.ts';
 import type { TlsSpec } from '../../api/types/security-spec.ts';
 import type { CertificateUser, DesiredLeaf } from '../../cluster/desired-leaves.ts';
 import type { AgentStatus } from '../../model/agent-status.ts';
-import type { Side } from '../../model/mounted-certificate-state.ts';
+import type { LeafName, Side } from '../../model/mounted-certificate-state.ts';
 import type { AppliedMetadata } from '../../resources/applied-object-types.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
-import type { RotationStep } from './ca-rotation-steps.ts';
-import type { Issuer } from './certificate-issuer-interface.ts';
+import type { Unusable } from './certificate-source.ts';
 import type { ClusterCa } from './cluster-ca.ts';
-import type { Expiry } from './expiry.ts';
-import type { Unusable } from './unusable-certificate-messages.ts';
+import type { RotationStep } from './plan-ca-rotation.ts';
+
+/** Issues certificates. It is injected because the X.509 library is large. */
+export type Issuer = {
+  ca(commonName: string, nowMs: number, lifeMs: number): Promise<KeyPair>;
+  leaf(ca: KeyPair, request: LeafRequest, nowMs: number): Promise<KeyPair>;
+};
+
+/** The expiry time of a certificate. */
+export type Expiry = {
+  readonly certificate: 'authority' | LeafName;
+  readonly secret: string;
+  readonly notAfterMs: number;
+};
 
 export type CertificateDeps = {
   readonly secrets: RecordClient;

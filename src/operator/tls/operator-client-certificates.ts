@@ -12,9 +12,8 @@ import { objectNamesOf } from '../../resources/object-names.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';
 import type { TlsMaterial } from '../../runtime/tls-material.ts';
 import { ClusterSecrets, SecretsError } from '../objects/cluster-secrets.ts';
-import type { Issuer } from './certificate-issuer-interface.ts';
-import { type ClusterCa, signerOf, trustBundleOf } from './cluster-ca.ts';
-import { readCa } from './parse-and-build-tls-secrets.ts';
+import type { Issuer } from './certificate-reconcile-types.ts';
+import { type ClusterCa, readCa, signerOf, trustBundleOf } from './cluster-ca.ts';
 
 type OperatorIdentitiesDeps = {
   readonly secrets: RecordClient;

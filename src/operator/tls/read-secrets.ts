@@ -8,9 +8,8 @@ import type { AgentStatus } from '../../model/agent-status.ts';
 import type { LeafName, Side } from '../../model/mounted-certificate-state.ts';
 import type { ObjectNames } from '../../resources/object-names.ts';
 import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
-import type { MembersReport } from './ca-rotation-steps.ts';
-import { type ClusterCa, caFacts, trustBundleOf } from './cluster-ca.ts';
-import { readCa, recoverCaFromLeaves } from './parse-and-build-tls-secrets.ts';
+import { type ClusterCa, caFacts, readCa, recoverCaFromLeaves, trustBundleOf } from './cluster-ca.ts';
+import type { MembersReport } from './plan-ca-rotation.ts';
 import type { StoredSides } from './switch-to-or-from-user-certificates.ts';
 
 export type StoredSecrets = {

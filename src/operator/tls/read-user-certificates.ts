@@ -18,10 +18,10 @@ import {
 import { isValidAt, validityText } from '../../adapters/pki/validity.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
 import { readSecret } from '../objects/cluster-secrets.ts';
-import { readIssued } from './cert-manager-reader.ts';
+import { readIssued } from './cert-manager.ts';
 import type { CertificateDeps, CertificateSourceRequest } from './certificate-reconcile-types.ts';
 import type { CertificateSource } from './certificate-source.ts';
-import { certificateUnusable, secretMissing, type Unusable } from './unusable-certificate-messages.ts';
+import { certificateUnusable, secretMissing, type Unusable } from './certificate-source.ts';
 
 export type CertificateSourceResult =
   /** Nothing is provided, so the operator issues everything. */

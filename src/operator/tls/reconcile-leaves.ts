@@ -10,10 +10,8 @@ import { leafSecret, pairOf } from '../../cluster/tls-secrets.ts';
 import type { LeafName } from '../../model/mounted-certificate-state.ts';
 import type { ClusterSecrets } from '../objects/cluster-secrets.ts';
 import type { AdvancedCas } from './advance-ca-transitions.ts';
-import type { CertificateDeps, CertificateSourceRequest } from './certificate-reconcile-types.ts';
-import { caFacts, signerOf, trustBundleOf } from './cluster-ca.ts';
-import type { Expiry } from './expiry.ts';
-import { readLeaf } from './parse-and-build-tls-secrets.ts';
+import type { CertificateDeps, CertificateSourceRequest, Expiry } from './certificate-reconcile-types.ts';
+import { caFacts, readLeaf, signerOf, trustBundleOf } from './cluster-ca.ts';
 import type { StoredSecrets } from './read-secrets.ts';
 import { chooseLeaf } from './switch-to-or-from-user-certificates.ts';
 

@@ -14,9 +14,9 @@ import {
   type ProvidedCertificates,
   type ProvidedSide,
 } from '../../adapters/pki/validate-user-certificates.ts';
-import type { MembersReport, RotationStep } from './ca-rotation-steps.ts';
 import { bundleOf, type ClusterCa, ownBundleOf, type ProvidedTrust } from './cluster-ca.ts';
-import { planTrust } from './plan-user-ca-switch.ts';
+import type { MembersReport, RotationStep } from './plan-ca-rotation.ts';
+import { planTrust } from './plan-ca-rotation.ts';
 
 /** The certificates in the members' Secrets. An entry is undefined if there is no usable certificate. */
 export type StoredSides = Readonly<Record<ProvidedSide, KeyPair | undefined>>;

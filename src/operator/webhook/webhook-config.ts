@@ -1,4 +1,7 @@
-/** The configuration of one operator's webhook. */
+/** The configuration of one operator's webhook, and the object that registers it with the API server. */
+
+import type { KubeObject } from '../../adapters/kube/kube-object.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { ListenAddress } from '../../runtime/listen-address.ts';
 
 /** How the API server reaches the webhook: through a Service in the operator's namespace, or by URL. */
@@ -34,4 +37,65 @@ export function webhookObjectNames({ name, namespace }: Pick<WebhookConfig, 'nam
 /** Returns the default name of the webhook's Service. */
 export function webhookServiceOf(name: string): string {
   return `${name}-webhook`;
+}
+
+export const WEBHOOK_CONFIGURATION: ResourceType = {
+  apiVersion: 'admissionregistration.k8s.io/v1',
+  kind: 'ValidatingWebhookConfiguration',
+  plural: 'validatingwebhookconfigurations',
+};
+
+export const REVIEW_PATH = '/validate';
+
+/**
+ * A review takes a millisecond plus one read of the limits. A hanging operator should not delay requests for longer
+ * than this.
+ */
+const TIMEOUT_SECONDS = 5;
+const HTTPS_PORT = 443;
+
+/**
+ * Builds the object that registers the webhook with the API server. `bundle` contains the trusted CAs in PEM format. If
+ * `namespaces` is undefined, all are selected. docs/adr/0011-admission.md explains why failures are ignored.
+ */
+export function webhookConfiguration(
+  config: WebhookConfig,
+  bundle: string,
+  namespaces: readonly string[] | undefined,
+): KubeObject {
+  const caBundle = Buffer.from(bundle).toString('base64');
+  const common = { apiGroups: ['etcd.etcd.io'], apiVersions: ['v1alpha1'], scope: 'Namespaced' };
+  const resources = ['etcdclusters', 'etcdclusters/scale', 'etcdbackups', 'etcdrestores'];
+  return {
+    apiVersion: WEBHOOK_CONFIGURATION.apiVersion,
+    kind: WEBHOOK_CONFIGURATION.kind,
+    metadata: { name: webhookObjectNames(config).configuration },
+    webhooks: [
+      {
+        name: 'validate.etcd.etcd.io',
+        admissionReviewVersions: ['v1'],
+        sideEffects: 'None',
+        failurePolicy: 'Ignore',
+        matchPolicy: 'Equivalent',
+        timeoutSeconds: TIMEOUT_SECONDS,
+        clientConfig: { caBundle, ...clientOf(config) },
+        rules: [
+          { ...common, resources, operations: ['CREATE', 'UPDATE'] },
+          { ...common, resources: ['etcdclusters'], operations: ['DELETE'] },
+        ],
+        ...(namespaces === undefined ? {} : { namespaceSelector: selectorOf(namespaces) }),
+      },
+    ],
+  };
+}
+
+function clientOf({ target, namespace }: WebhookConfig): object {
+  return target.kind === 'service'
+    ? { service: { name: target.name, namespace, path: REVIEW_PATH, port: HTTPS_PORT } }
+    : { url: new URL(REVIEW_PATH, target.url).href };
+}
+
+/** Selects namespaces by a label that Kubernetes sets automatically (since 1.21). */
+function selectorOf(namespaces: readonly string[]): object {
+  return { matchExpressions: [{ key: 'kubernetes.io/metadata.name', operator: 'In', values: namespaces }] };
 }

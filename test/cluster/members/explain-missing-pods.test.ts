@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { whyPodsAreMissing } from '../../../src/cluster/members/explain-missing-pods.ts';
+import { whyPodsAreMissing } from '../../../src/cluster/members/describe-pod-state.ts';
 import { assertFacts } from '../../operator/cluster/message-facts.ts';
 import { aNewCluster, anObservedCluster } from '../../support/observed-cluster-fixture.ts';
 

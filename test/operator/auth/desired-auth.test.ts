@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { desiredAuthOf } from '../../../src/cluster/auth/desired-auth.ts';
+import { desiredAuthOf } from '../../../src/cluster/auth/plan-auth.ts';
 import fc from '../../support/fast-check.ts';
 
 const NONE_WITHHELD: ReadonlySet<string> = new Set();

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { DesiredAuth, DesiredUser } from '../../../src/cluster/auth/desired-auth.ts';
+import type { DesiredAuth, DesiredUser } from '../../../src/cluster/auth/plan-auth.ts';
 import { type CredentialsVerdict, type ObservedAuth, planAuth } from '../../../src/cluster/auth/plan-auth.ts';
 import type { AuthChange } from '../../../src/model/etcd-auth.ts';
 import { textOf } from '../../support/fake-auth-api.ts';

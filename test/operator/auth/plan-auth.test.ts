@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AuthSpec } from '../../../src/api/types/security-spec.ts';
-import { desiredAuthOf, rangeName } from '../../../src/cluster/auth/desired-auth.ts';
+import { desiredAuthOf, rangeName } from '../../../src/cluster/auth/plan-auth.ts';
 import { type AuthChange, ROOT } from '../../../src/model/etcd-auth.ts';
 import { textOf } from '../../support/fake-auth-api.ts';
 import { FakeAuthStore } from '../../support/fake-auth-store.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { applyOwned } from '../../../src/operator/backup/apply-owned.ts';
 import type { BackupDeps, Workloads } from '../../../src/operator/backup/controller-dependencies.ts';
+import { applyOwned } from '../../../src/operator/backup/owned-objects.ts';
 import { backupRbacObjects } from '../../../src/resources/backup/backup-rbac.ts';
 import type { CachedBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 import { aResolvedBackup } from '../../resources/backup/resolved-backup-fixture.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import { removeOwnedObject } from '../../../src/operator/backup/remove-owned.ts';
+import { removeOwnedObject } from '../../../src/operator/backup/owned-objects.ts';
 import { DEPLOYMENT } from '../../../src/resources/kubernetes-resource-kinds.ts';
 
 const BACKUP = { namespace: 'team', uid: 'uid-b' };

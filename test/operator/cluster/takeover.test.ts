@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { REVOKE_TAKEOVER_ANNOTATION } from '../../../src/api/annotations.ts';
-import { withTakeover } from '../../../src/cluster/takeover.ts';
+import { withTakeover } from '../../../src/cluster/desired-spec.ts';
 import { readCluster } from '../../../src/resources/read/parse-cluster-resource.ts';
 
 const MARK = { clusterID: 'a1', time: '2026-03-01T12:00:00Z', revision: 7 };

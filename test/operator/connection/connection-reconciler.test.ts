@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
+import type { ConnectionSecretsRequest } from '../../../src/operator/connection/connection-reconciler.ts';
 import { ConnectionReconciler } from '../../../src/operator/connection/connection-reconciler.ts';
-import type { ConnectionSecretsRequest } from '../../../src/operator/connection/write-connection-secrets.ts';
 import { opaqueSecret } from '../../../src/resources/connection-secret.ts';
 import { objectNamesOf } from '../../../src/resources/object-names.ts';
 import { resolveSpec } from '../../../src/resources/resolve-spec.ts';

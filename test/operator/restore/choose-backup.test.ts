@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { chooseBackup, type KnownBackup } from '../../../src/operator/restore/choose-backup.ts';
+import { chooseBackup, type KnownBackup } from '../../../src/operator/restore/restore-request.ts';
 
 const STORE = { storageType: 'S3', s3: { bucket: 'backups', path: 'etcd' } } as const;
 const ONE: KnownBackup = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { certificatesIn, isSignedBy, readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import type { AgentStatus } from '../../../src/model/agent-status.ts';
-import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/ca-rotation-steps.ts';
+import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/plan-ca-rotation.ts';
 import { aTlsCluster, DAY_MS, digestOf, START_MS, statusOf } from './tls-cluster-fixture.ts';
 
 /** The interval at which the reconciler checks operator-issued Secrets again. */

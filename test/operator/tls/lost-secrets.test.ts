@@ -3,8 +3,7 @@ import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { dataIn } from '../../../src/adapters/kube/kube-object.ts';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
-import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/ca-rotation-steps.ts';
-import { MISSING_SECRET_GRACE_MS } from '../../../src/operator/tls/plan-operator-ca-rotation.ts';
+import { CLIENT_RELOAD_MS, MISSING_SECRET_GRACE_MS } from '../../../src/operator/tls/plan-ca-rotation.ts';
 import { aTlsCluster } from './tls-cluster-fixture.ts';
 
 /** The interval at which the reconciler checks operator-issued Secrets again. */

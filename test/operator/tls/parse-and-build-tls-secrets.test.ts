@@ -7,13 +7,15 @@ import { readCertificate } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
 import { desiredLeavesOf } from '../../../src/cluster/desired-leaves.ts';
 import { leafSecret } from '../../../src/cluster/tls-secrets.ts';
-import { type ClusterCa, factsOf, trustBundleOf } from '../../../src/operator/tls/cluster-ca.ts';
 import {
+  type ClusterCa,
   caSecretOf,
+  factsOf,
   readCa,
   readLeaf,
+  trustBundleOf,
   withoutKeyOf,
-} from '../../../src/operator/tls/parse-and-build-tls-secrets.ts';
+} from '../../../src/operator/tls/cluster-ca.ts';
 import { objectNamesOf } from '../../../src/resources/object-names.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/ca-rotation-steps.ts';
 import {
   type CaFacts,
+  CLIENT_RELOAD_MS,
   MISSING_SECRET_GRACE_MS,
   type OwnCaView,
   planOwnCa,
   type StoredCa,
-} from '../../../src/operator/tls/plan-operator-ca-rotation.ts';
+} from '../../../src/operator/tls/plan-ca-rotation.ts';
 import fc from '../../support/fast-check.ts';
 
 const YEAR_MS = 365 * 86_400_000;

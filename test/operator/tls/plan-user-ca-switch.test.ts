@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/ca-rotation-steps.ts';
-import { planTrust, type TrustView } from '../../../src/operator/tls/plan-user-ca-switch.ts';
+import { CLIENT_RELOAD_MS, planTrust, type TrustView } from '../../../src/operator/tls/plan-ca-rotation.ts';
 
 const NOW_MS = 1_000_000_000;
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
-import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/ca-rotation-steps.ts';
 import type { ReconciledCertificates } from '../../../src/operator/tls/certificate-reconcile-types.ts';
 import type { CertificateOutcome } from '../../../src/operator/tls/certificate-reconciler.ts';
+import { CLIENT_RELOAD_MS } from '../../../src/operator/tls/plan-ca-rotation.ts';
 import type { aTlsCluster } from './tls-cluster-fixture.ts';
 
 export type Cluster = ReturnType<typeof aTlsCluster>;

@@ -2,8 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { reconcileWebhookCa, type WebhookCaResult } from '../../../src/operator/webhook/reconcile-ca.ts';
-import { CA_LIFE_MS, type WebhookCa } from '../../../src/operator/webhook/webhook-ca.ts';
+import {
+  CA_LIFE_MS,
+  reconcileWebhookCa,
+  type WebhookCa,
+  type WebhookCaResult,
+} from '../../../src/operator/webhook/webhook-ca.ts';
 import { SECRET } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import { anEmptySecret, type FakeSecrets, fakeSecrets } from './fake-secrets.ts';
 

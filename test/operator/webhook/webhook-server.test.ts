@@ -7,8 +7,11 @@ import type { Outcome } from '../../../src/adapters/kube/api-call-outcome.ts';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import type { KeyPair } from '../../../src/adapters/pki/certificate-types.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { createReviewHandler, type ReviewOutcome } from '../../../src/operator/webhook/review-handler.ts';
-import { openWebhookServer } from '../../../src/operator/webhook/webhook-server.ts';
+import {
+  createReviewHandler,
+  openWebhookServer,
+  type ReviewOutcome,
+} from '../../../src/operator/webhook/webhook-server.ts';
 import { setServerTlsMaterial } from '../../../src/runtime/http-server-with-limits.ts';
 import { captureLog } from '../../support/captured-log.ts';
 import { valueAt } from '../../support/real-api-server-client.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AzureStore } from '../../../src/api/types/backup-store.ts';
 import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
-import { chooseBackup } from '../../../src/operator/restore/choose-backup.ts';
+import { chooseBackup } from '../../../src/operator/restore/restore-request.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
 import { parseBackupJobConfig } from '../../../src/resources/backup/backup-job-config.ts';
 import { checkJob } from '../../../src/resources/backup/backup-store-check-job.ts';

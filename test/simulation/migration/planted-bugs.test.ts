@@ -7,7 +7,7 @@ const JOIN = 'agent/decide/migration/join-source.ts';
 const WAITS = 'model/migration/migration-waits.ts';
 const RETIRE = 'agent/decide/migration/retire-source.ts';
 const LOST = 'agent/decide/migration/detect-lost-source-data.ts';
-const DELETION = 'operator/cluster/reconcile/leave-source-before-deletion.ts';
+const DELETION = 'operator/cluster/reconcile/reconcile-migration.ts';
 const MACHINE = 'model/migration/migration-state-machine.ts';
 
 const BUGS: readonly (PlantedBug & { readonly simulator: 'agents' | 'operator' })[] = [

@@ -2,7 +2,7 @@
 
 import { lazyIssuer } from '../../../src/adapters/pki/lazy-issuer.ts';
 import type { OpenAuthClient } from '../../../src/operator/auth/auth-reconciler.ts';
-import type { Issuer } from '../../../src/operator/tls/certificate-issuer-interface.ts';
+import type { Issuer } from '../../../src/operator/tls/certificate-reconcile-types.ts';
 import { addressOf } from './member-objects.ts';
 import type { Json } from './object-store.ts';
 import { type Stage, sleep } from './stage.ts';

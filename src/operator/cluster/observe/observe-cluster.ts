@@ -2,7 +2,7 @@
 
 import { POD, type ResourceType } from '../../../adapters/kube/resource-type.ts';
 import type { PassThrough } from '../../../api/types/kubernetes.ts';
-import { withTakeover } from '../../../cluster/takeover.ts';
+import { withTakeover } from '../../../cluster/desired-spec.ts';
 import { ORDINAL_MAX, ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObjectKey } from '../../../resources/kubernetes-resource-kinds.ts';
 import {
@@ -20,14 +20,14 @@ import type {
 } from '../../../resources/read/observed-cluster.ts';
 import { volumeCheckNameOf } from '../../../resources/volume-check.ts';
 import type { Clock } from '../../../runtime/clock.ts';
-import type { VersionMark } from '../../objects/detect-external-changes.ts';
 import { isOwnedByOtherCluster } from '../../objects/ownership.ts';
+import type { VersionMark } from '../../objects/skip-unchanged-applies.ts';
 import type { AgentWatch } from './agent-status-poller.ts';
 import type { KnownSchedules } from './backup-schedule-cache.ts';
+import type { CachedPart } from './kubernetes-object-caches.ts';
 import { type ClusterViews, splitKey } from './kubernetes-object-caches.ts';
 import type { Warnings } from './read-warning-events.ts';
 import type { OwnWrites } from './track-uncached-writes.ts';
-import type { CachedPart } from './trim-objects-for-cache.ts';
 
 /** An observed cluster, with the details that are needed to change its objects. */
 export type ClusterObservation = ObservedCluster & {

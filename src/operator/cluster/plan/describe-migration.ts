@@ -9,8 +9,8 @@ import { isSourceUntouched, sourceIn } from '../../../model/migration/migration-
 import type { MigrationRecord, MigrationState } from '../../../model/migration/migration-record.ts';
 import { isCommitted } from '../../../model/migration/migration-record.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import type { Reconciled } from './cluster-plan.ts';
 import { planMigration } from './plan-migration.ts';
-import type { Reconciled } from './reconcile-result.ts';
 
 /** Returns the status of the migration. It is kept after completion until `spec.migration` is removed. */
 export function migrationStatusOf(

@@ -2,9 +2,9 @@
  * Decides when to record the voters' applied indexes. Agents use this record to detect a volume that was rolled back.
  */
 
+import { survivorsOf } from '../../../cluster/members/detect-quorum-loss.ts';
 import { mayHaveVoted, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { lastStatus, mayServe, raftNumber } from '../../../cluster/members/member-health.ts';
-import { survivorsOf } from '../../../cluster/members/quorum-loss-survivors.ts';
 import { type AppliedIndexRecord, appliedBy } from '../../../model/applied-index-record.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';

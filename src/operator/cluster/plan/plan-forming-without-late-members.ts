@@ -58,7 +58,6 @@ function waitingSinceMs(observed: ObservedCluster): number | undefined {
 
 function newWithoutReport(observed: ObservedCluster): readonly string[] {
   const { cluster, statefulSet, pods, claims } = observed;
-
   return ordinalsOf(statefulSet?.replicas ?? 0)
     .filter((ordinal) => {
       const pod = pods.find((each) => each.ordinal === ordinal);

@@ -5,8 +5,8 @@ import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-
 import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
-import { podReport } from '../../../cluster/members/describe-pod-state.ts';
-import { whyPodsAreMissing } from '../../../cluster/members/explain-missing-pods.ts';
+import { podReport, whyPodsAreMissing } from '../../../cluster/members/describe-pod-state.ts';
+import { FAULT_TOLERANT_VOTERS_MIN } from '../../../cluster/members/find-unhealthy-members.ts';
 import { freshStatus, freshStatuses, isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
@@ -27,7 +27,6 @@ import { nextMigrationStep } from '../../../model/migration/migration-state-mach
 import { notJoined } from '../../../model/migration/migration-waits.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import { isSameMode, tlsGoalOf } from './plan-tls.ts';
-import { FAULT_TOLERANT_VOTERS_MIN } from './replace-pods-while-degraded.ts';
 
 /** Returns whether the Pods must be prepared for a migration, including one whose record is about to be created. */
 export function isMigrating(observed: ObservedCluster): boolean {

@@ -6,7 +6,7 @@ import type { SizePlan } from '../../../cluster/scale-down.ts';
 import { blocked, planShrink } from '../../../cluster/scale-down.ts';
 import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import { isTooSmallToRoll } from './replace-pods-while-degraded.ts';
+import { isTooSmallToRoll } from './plan-rollout.ts';
 
 /**
  * Plans the replica count. The StatefulSet normally gets the desired size immediately, and the agents join and leave

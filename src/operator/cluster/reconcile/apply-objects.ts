@@ -9,12 +9,12 @@ import type { ObservedCluster } from '../../../resources/read/observed-cluster.t
 import { timestampOf } from '../../../runtime/timestamp.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
 import { volumesToDelete } from '../plan/volumes-to-delete-after-scale-down.ts';
-import { nameTaken } from './object-name-conflict.ts';
 import type { ReconcileContext, ReconcileStep, StepContext } from './run-reconcile-steps.ts';
 import {
   blockedBy,
   CONTINUE,
   failed,
+  nameTaken,
   type ReconcileStepResult,
   runForEach,
   unlessChanged,

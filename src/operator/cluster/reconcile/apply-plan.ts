@@ -7,37 +7,39 @@ import type { ConnectionReconciler } from '../../connection/connection-reconcile
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
-import { bytesWhileGrowing } from '../plan/volume-growth.ts';
-import { advanceMigration } from './advance-migration.ts';
-import { confirmNewVolumes } from './allow-forming-without-late-members.ts';
+import { bytesWhileGrowing } from '../plan/plan-storage-changes.ts';
 import { applyDefragSchedule, applyObjects, removeSurplus } from './apply-objects.ts';
-import { applyOldDataDecision } from './apply-preexisting-data-decision.ts';
-import { awaitRestore, freezeForRestore } from './await-restore.ts';
-import { backUpBeforeUpgrade } from './back-up-before-upgrade.ts';
 import { checkNewVolume } from './check-new-volume.ts';
-import { checkSigningKey } from './check-signing-key.ts';
-import { createMemberPvcs } from './create-pvcs.ts';
-import { deleteScaledVolumes } from './delete-volumes.ts';
-import { ensureClusterFinalizer } from './ensure-finalizer.ts';
-import { ensureRecord } from './ensure-formation-config-map.ts';
-import { growVolumes } from './grow-volumes.ts';
-import { migrationOwnerUidOf, reconcileMigrationOwner } from './migration-owner.ts';
-import { protectPvcsFromPruning } from './protect-pvcs.ts';
-import { type ClusterAuthOutcome, type ReconcileAuthDeps, reconcileClusterAuth } from './reconcile-auth.ts';
+import { ensureClusterFinalizer, ensureRecord } from './initialize-cluster.ts';
 import {
   type ClusterTlsOutcome,
   type ReconcileCertificatesDeps,
   reconcileClusterCertificates,
 } from './reconcile-certificates.ts';
-import { reconcileConnections } from './reconcile-connections.ts';
-import { recordAppliedIndexes } from './record-applied-indexes.ts';
-import { correctStorage } from './recreate-storage-before-first-start.ts';
-import { replaceLostVolume } from './replace-lost-volumes.ts';
-import { replaceClaimTemplate, replaceVolumes } from './replace-volumes.ts';
-import { rollOut } from './rollout.ts';
+import {
+  type ClusterAuthOutcome,
+  type ReconcileAuthDeps,
+  reconcileClusterAuth,
+  reconcileConnections,
+} from './reconcile-client-access.ts';
+import { advanceMigration, migrationOwnerUidOf, reconcileMigrationOwner } from './reconcile-migration.ts';
+import {
+  createMemberPvcs,
+  deleteScaledVolumes,
+  growVolumes,
+  protectPvcsFromPruning,
+} from './reconcile-pvcs.ts';
+import {
+  correctStorage,
+  replaceClaimTemplate,
+  replaceLostVolume,
+  replaceVolumes,
+} from './replace-volumes.ts';
+import { awaitRestore, beginRecovery, freezeForRestore } from './restore-steps.ts';
+import { backUpBeforeUpgrade, checkSigningKey, rollOut } from './rollout.ts';
 import type { NamedStep, ReconcileContext, StepsOutcome } from './run-reconcile-steps.ts';
 import { blockedBy, type ReconcileStepResult, runSteps } from './run-reconcile-steps.ts';
-import { beginRecovery } from './start-quorum-loss-recovery.ts';
+import { applyOldDataDecision, confirmNewVolumes, recordAppliedIndexes } from './update-formation-record.ts';
 
 export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 'resolved'> & {
   readonly settings: ResourceSettings;

@@ -15,18 +15,20 @@ import {
   volumeCheckClaim,
   volumeCheckJob,
 } from '../../../resources/volume-check.ts';
-import { failureOf, isComplete, obstacleIn } from '../../backup/observe-job.ts';
-import { POD_STARTS_MS } from '../observe/find-stuck-kubernetes-objects.ts';
-import { readNewestWarning } from '../observe/read-warning-events.ts';
-import { currentVolumeCheckOf, volumeCheckSubjectOf } from '../plan/find-outdated-volumes.ts';
-import { planVolumeReplacement } from '../plan/plan-volume-replacement.ts';
-import { nameTaken } from './object-name-conflict.ts';
+import { failureOf, isComplete, obstacleIn } from '../../backup/parse-jobs-and-deployments.ts';
+import { POD_STARTS_MS, readNewestWarning } from '../observe/read-warning-events.ts';
+import {
+  currentVolumeCheckOf,
+  planVolumeReplacement,
+  volumeCheckSubjectOf,
+} from '../plan/plan-volume-replacement.ts';
 import type { ReconcileContext, ReconcileStep, StepContext } from './run-reconcile-steps.ts';
 import {
   blockedBy,
   CONTINUE,
   deleteObject,
   failed,
+  nameTaken,
   type ReconcileStepResult,
   unlessChanged,
 } from './run-reconcile-steps.ts';

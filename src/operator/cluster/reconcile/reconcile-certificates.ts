@@ -1,5 +1,6 @@
 /** Reconciles the certificates of a cluster, and plans the next step of a switch to or from TLS. */
 
+import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import { mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { certificateUsersOf } from '../../../cluster/desired-leaves.ts';
 import { desiredSizeOf } from '../../../cluster/desired-spec.ts';
@@ -8,23 +9,24 @@ import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
 import { freshStatus } from '../../../cluster/members/member-health.ts';
 import type { EtcdVersion } from '../../../model/etcd-version.ts';
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
+import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { objectMetadata } from '../../../resources/object-metadata.ts';
 import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type ResolvedTls } from '../../../resources/tls-mode.ts';
-import { CLIENT_RELOAD_MS, rotationText } from '../../tls/ca-rotation-steps.ts';
 import type {
   ClusterCertificateOptions,
   ReconciledCertificates,
 } from '../../tls/certificate-reconcile-types.ts';
-import type { CertificateReconciler } from '../../tls/certificate-reconciler.ts';
+import type { CertificateOutcome, CertificateReconciler } from '../../tls/certificate-reconciler.ts';
 import type { OperatorIdentities } from '../../tls/operator-client-certificates.ts';
+import { CLIENT_RELOAD_MS, rotationText } from '../../tls/plan-ca-rotation.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { TlsResult } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
 import { needsNoCertificates, planTls, type TlsPlan, tlsGoalOf } from '../plan/plan-tls.ts';
-import type { TlsResult } from '../plan/reconcile-result.ts';
-import { certificateProblem, type SecretsAccess } from './describe-tls-secret-failure.ts';
-import { migrationOwnerUidOf } from './migration-owner.ts';
+import { migrationOwnerUidOf } from './reconcile-migration.ts';
+import { nameTaken } from './run-reconcile-steps.ts';
 
 export type ReconcileCertificatesDeps = {
   readonly certificates: CertificateReconciler;
@@ -165,4 +167,42 @@ function resolveTls(
 
 function rotationOf({ step, trustStep }: ReconciledCertificates): string | undefined {
   return [step, trustStep].flatMap((each) => rotationText(each) ?? []).join('; ') || undefined;
+}
+
+/** The names for a RoleBinding that lets the operator manage Secrets in a namespace. */
+export type SecretsAccess = {
+  readonly clusterRole: string;
+  /** `NAMESPACE:NAME`. */
+  readonly serviceAccount: string;
+};
+
+/** Returns the problem to report in the status when the certificate Secrets could not be reconciled. */
+export function certificateProblem(
+  failure: Exclude<CertificateOutcome, ReconciledCertificates>,
+  namespace: string,
+  access: SecretsAccess | undefined,
+): Problem<ConditionReason> {
+  switch (failure.kind) {
+    case 'unusable':
+      return failure.problem;
+    case 'forbidden':
+      return {
+        reason: 'SecretsForbidden',
+        message: `The operator is not permitted to access Secrets in namespace ${namespace}, because its RoleBinding is missing. To grant access, ${bindingText(namespace, access)}`,
+      };
+    case 'name-taken':
+      return nameTaken(`Secret ${failure.secret}`);
+    case 'failed':
+      return {
+        reason: 'CertificatesDelayed',
+        message: `Failed to read or write the certificate Secrets (${failure.why}). The operator keeps retrying.`,
+      };
+  }
+}
+
+/** Returns how to grant the operator access, as a command if the names are known. */
+function bindingText(namespace: string, access: SecretsAccess | undefined): string {
+  return access === undefined
+    ? 'bind the ServiceAccount of the operator to a Role in that namespace with the verbs get, create and update on secrets.'
+    : `run: kubectl --namespace ${namespace} create rolebinding ${access.clusterRole} --clusterrole=${access.clusterRole} --serviceaccount=${access.serviceAccount}`;
 }

@@ -1,8 +1,21 @@
+/** Replaces Pods one at a time, and checks what must be in place before the Pod template changes. */
+
 import { POD } from '../../../adapters/kube/resource-type.ts';
-import { keyOfSet } from '../../../resources/kubernetes-resource-kinds.ts';
+import { signingKeyProblem } from '../../../cluster/auth/signing-keys.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { keyOfSet, SECRET } from '../../../resources/kubernetes-resource-kinds.ts';
 import type { ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import type { ReconcileContext, ReconcileStep, ReconcileStepResult } from './run-reconcile-steps.ts';
-import { CONTINUE, unlessChanged } from './run-reconcile-steps.ts';
+import { jwtOf, signingKeyOf } from '../../../resources/token-signing-key.ts';
+import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
+import {
+  blockedBy,
+  CONTINUE,
+  failed,
+  type ReconcileContext,
+  type ReconcileStep,
+  type ReconcileStepResult,
+  unlessChanged,
+} from './run-reconcile-steps.ts';
 
 /** Replaces the next Pod of a rollout, if there is one. The Pod's preStop hook transfers leadership. */
 export const rollOut: ReconcileStep = async (context, signal) => {
@@ -34,3 +47,54 @@ export async function deleteMemberPod(
   }
   return unlessChanged(`the deletion of Pod ${name}`, outcome);
 }
+
+/** Stops the steps that replace Pods while a new Pod could not start with the key that signs JWTs. */
+export const checkSigningKey: ReconcileStep = async ({ resolved: { spec, namespace }, records }, signal) => {
+  const jwt = jwtOf(spec);
+  if (jwt === undefined) {
+    return CONTINUE;
+  }
+  const key = signingKeyOf(jwt);
+  const outcome = await records.read(SECRET, { namespace, name: key.name }, signal);
+  if (outcome.kind !== 'done' && outcome.kind !== 'not-found') {
+    return failed(`Secret ${key.name}`, outcome);
+  }
+  const problem = signingKeyProblem(outcome.kind === 'done' ? outcome.value : undefined, key);
+  return problem === undefined
+    ? CONTINUE
+    : blockedBy({ ...problem, message: `${problem.message} Until then, the operator replaces no Pod.` });
+};
+
+const POLL_MS = 2_000;
+
+/**
+ * Takes a safety backup before a minor upgrade if the cluster has a backup schedule, because data that a newer minor
+ * version has written cannot be downgraded.
+ */
+export const backUpBeforeUpgrade: ReconcileStep = async (context, signal) => {
+  const { observed, plan, announce } = context;
+  const { statefulSet, namespace, name, nowMs, cluster } = observed;
+  const from = statefulSet?.templateVersion;
+  const to = plan.version.version;
+  const isMinorUpgrade = from !== undefined && to.minor > from.minor && statefulSet?.replicas !== 0;
+  if (!isMinorUpgrade || formationOf(observed) !== 'Formed') {
+    return CONTINUE;
+  }
+  const operationId = `before-3-${to.minor}-g${cluster.metadata.generation ?? 1}`;
+  const request = { namespace, cluster: name, operationId, templateName: undefined, nowMs };
+  const backup = await ensureSafetyBackup(context, request, signal);
+  if (backup?.kind === 'under-way') {
+    const message = `Waiting for a safety backup of ${name} to complete before upgrading to 3.${to.minor}.`;
+    const awaited = { reason: 'BackingUp' as const, message };
+    return {
+      kind: 'wait',
+      why: 'waiting for the safety backup before the upgrade',
+      afterMs: POLL_MS,
+      awaited,
+    };
+  }
+  if (backup?.kind === 'given-up') {
+    announce('WithoutBackup', `Upgrading to 3.${to.minor} without a safety backup: ${backup.why}`);
+  }
+  return CONTINUE;
+};

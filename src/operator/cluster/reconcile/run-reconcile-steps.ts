@@ -1,7 +1,11 @@
 /** The steps that apply a plan, and their possible results. */
 
-import type { Failure, Outcome } from '../../../adapters/kube/api-call-outcome.ts';
-import { failureText, isNamespaceTerminating } from '../../../adapters/kube/api-call-outcome.ts';
+import {
+  type Failure,
+  failureText,
+  isNamespaceTerminating,
+  type Outcome,
+} from '../../../adapters/kube/api-call-outcome.ts';
 import type {
   ObjectReader,
   ObjectWriter,
@@ -16,8 +20,7 @@ import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
 import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/track-uncached-writes.ts';
-import type { ClusterPlan } from '../plan/cluster-plan.ts';
-import type { Announce } from '../plan/reconcile-result.ts';
+import type { Announce, ClusterPlan } from '../plan/cluster-plan.ts';
 
 export type ReconcileStepResult =
   | { readonly kind: 'continue' }
@@ -145,4 +148,12 @@ function isTransient(status: number): boolean {
 
 function rejectionText(what: string, failure: Failure): string {
   return `${withRemedy(`Kubernetes rejected the request for ${what}: ${failureText(failure)}`)} The operator keeps retrying.`;
+}
+
+/** Returns the problem for a name conflict. `what` is the kind and name of an object that belongs to another owner. */
+export function nameTaken(what: string): Problem<'NameTaken'> {
+  return {
+    reason: 'NameTaken',
+    message: `${what} already exists and does not belong to this cluster. The operator does not modify it. Use a different name for the cluster.`,
+  };
 }

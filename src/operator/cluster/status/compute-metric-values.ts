@@ -7,7 +7,7 @@ import { freshStatus, freshStatuses, isAgentUnresponsive } from '../../../cluste
 import { quorumOf } from '../../../model/member.ts';
 import { ordinalsOf, podNameOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
-import type { Reconciled } from '../plan/reconcile-result.ts';
+import type { Reconciled } from '../plan/cluster-plan.ts';
 import { failureOf } from './conditions/failed-phase-cause.ts';
 import { featuresOf, knownBugsOf } from './conditions/known-bugs.ts';
 

@@ -8,8 +8,8 @@ import type { MigrationReason } from '../../../model/migration/migration-facts.t
 import { silentIn, sourceIn } from '../../../model/migration/migration-facts.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import type { Reconciled } from '../plan/cluster-plan.ts';
 import { migrationStatusOf } from '../plan/describe-migration.ts';
-import type { Reconciled } from '../plan/reconcile-result.ts';
 import type { Finding } from './conditions/format-status-conditions.ts';
 
 /** Reasons that only the user can resolve, and that stop the migration. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ClusterUidTracker } from '../../../../src/operator/cluster/observe/cluster-uid-tracker.ts';
+import { ClusterUidTracker } from '../../../../src/operator/cluster/controller.ts';
 
 describe('an observed cluster', () => {
   it('counts as re-created each time its name has a different UID', () => {

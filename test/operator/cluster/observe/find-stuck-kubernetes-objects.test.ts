@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { findStuckObjects } from '../../../../src/operator/cluster/observe/find-stuck-kubernetes-objects.ts';
+import { findStuckObjects } from '../../../../src/operator/cluster/observe/read-warning-events.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 

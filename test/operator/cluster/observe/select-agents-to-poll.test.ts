@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { followAgents } from '../../../../src/operator/cluster/controller.ts';
 import type { FollowedPod } from '../../../../src/operator/cluster/observe/agent-status-poller.ts';
-import { followAgents } from '../../../../src/operator/cluster/observe/select-agents-to-poll.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 const TLS = { client: 'tls', peer: 'tls' } as const;

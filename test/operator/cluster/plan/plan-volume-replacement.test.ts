@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { volumeCheckSubjectOf } from '../../../../src/operator/cluster/plan/find-outdated-volumes.ts';
 import {
   planVolumeReplacement,
+  volumeCheckSubjectOf,
   whyDataDoesNotFit,
 } from '../../../../src/operator/cluster/plan/plan-volume-replacement.ts';
 import type {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { StorageSpec } from '../../../../src/api/types/storage-spec.ts';
-import { planStorageCorrection } from '../../../../src/operator/cluster/plan/storage-change-before-first-start.ts';
+import { planStorageCorrection } from '../../../../src/operator/cluster/plan/plan-storage-changes.ts';
 import { claimTemplateOf } from '../../../../src/resources/claim-template.ts';
 import { aResolvedSpec } from '../../../resources/resolved-spec-fixture.ts';
 import { blocked, unformed } from '../../../support/member-view-fixture.ts';

@@ -4,7 +4,7 @@ import {
   bytesWhileGrowing,
   planVolumeGrowth,
   volumesGrowing,
-} from '../../../../src/operator/cluster/plan/volume-growth.ts';
+} from '../../../../src/operator/cluster/plan/plan-storage-changes.ts';
 import { AnObservedCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 const GIB = 1024 ** 3;

@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Outcome } from '../../../../src/adapters/kube/api-call-outcome.ts';
 import type { KubeObject, LiveObject } from '../../../../src/adapters/kube/kube-object.ts';
-import { versionMarkOf } from '../../../../src/operator/objects/detect-external-changes.ts';
-import { AppliedObjects } from '../../../../src/operator/objects/skip-unchanged-applies.ts';
+import { AppliedObjects, versionMarkOf } from '../../../../src/operator/objects/skip-unchanged-applies.ts';
 import type { AppliedObject } from '../../../../src/resources/applied-object-types.ts';
 
 const KEY = 'ns/demo';

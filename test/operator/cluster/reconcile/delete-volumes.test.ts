@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
-import { deleteScaledVolumes } from '../../../../src/operator/cluster/reconcile/delete-volumes.ts';
+import { deleteScaledVolumes } from '../../../../src/operator/cluster/reconcile/reconcile-pvcs.ts';
 import type { ReconcileStepResult } from '../../../../src/operator/cluster/reconcile/run-reconcile-steps.ts';
 import { VOLUMES_TO_DELETE_ANNOTATION } from '../../../../src/resources/volumes-to-delete-annotation.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';

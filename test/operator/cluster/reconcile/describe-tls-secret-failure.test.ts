@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { certificateProblem } from '../../../../src/operator/cluster/reconcile/describe-tls-secret-failure.ts';
+import { certificateProblem } from '../../../../src/operator/cluster/reconcile/reconcile-certificates.ts';
 
 const FORBIDDEN = { kind: 'forbidden', message: 'secrets "demo-ca" is forbidden' } as const;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { DISCARD_ANNOTATION } from '../../../../src/api/annotations.ts';
-import { waitForSimilarPvcs } from '../../../../src/operator/cluster/reconcile/find-similar-pvcs.ts';
+import { waitForSimilarPvcs } from '../../../../src/operator/cluster/reconcile/initialize-cluster.ts';
 import { aNewCluster } from '../../../support/observed-cluster-fixture.ts';
 import { pagedList } from '../../../support/paged-list.ts';
 

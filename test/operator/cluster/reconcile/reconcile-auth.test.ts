@@ -10,10 +10,10 @@ import type { ClusterObservation } from '../../../../src/operator/cluster/observ
 import {
   type ReconcileAuthDeps,
   reconcileClusterAuth,
-} from '../../../../src/operator/cluster/reconcile/reconcile-auth.ts';
+} from '../../../../src/operator/cluster/reconcile/reconcile-client-access.ts';
 import { clusterStatus } from '../../../../src/operator/cluster/status/cluster-status.ts';
 import { findingsOf } from '../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
-import { authEvents } from '../../../../src/operator/cluster/status/events/auth-events.ts';
+import { authEvents } from '../../../../src/operator/cluster/status/events/cluster-events.ts';
 import { OperatorIdentities } from '../../../../src/operator/tls/operator-client-certificates.ts';
 import { fakeRecords } from '../../../adapters/controller-runtime/election/fake-records.ts';
 import { fakeAuthApi } from '../../../support/fake-auth-api.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { replaceLostVolume } from '../../../../src/operator/cluster/reconcile/replace-lost-volumes.ts';
+import { replaceLostVolume } from '../../../../src/operator/cluster/reconcile/replace-volumes.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 import { pagedList } from '../../../support/paged-list.ts';

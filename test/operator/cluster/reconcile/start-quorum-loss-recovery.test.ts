@@ -4,8 +4,8 @@ import type { KubeObject } from '../../../../src/adapters/kube/kube-object.ts';
 import type { RecoverySpec } from '../../../../src/api/types/etcd-cluster.ts';
 import { RESTORE_RULES } from '../../../../src/api/validation/restore-rules.ts';
 import { findViolatedRule } from '../../../../src/api/validation/rule-definition.ts';
+import { beginRecovery } from '../../../../src/operator/cluster/reconcile/restore-steps.ts';
 import type { ReconcileContext } from '../../../../src/operator/cluster/reconcile/run-reconcile-steps.ts';
-import { beginRecovery } from '../../../../src/operator/cluster/reconcile/start-quorum-loss-recovery.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 /**

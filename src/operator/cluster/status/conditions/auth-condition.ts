@@ -3,8 +3,8 @@
 import type { ConditionReason } from '../../../../api/condition-reasons.ts';
 import { isAuthDesired, lastAuthCondition, mayAuthBeOn } from '../../../../cluster/desired-auth-state.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
+import type { AuthResult } from '../../plan/cluster-plan.ts';
 import { isMigrating } from '../../plan/plan-migration.ts';
-import type { AuthResult } from '../../plan/reconcile-result.ts';
 import type { Verdict } from './format-status-conditions.ts';
 import { verdict } from './format-status-conditions.ts';
 

@@ -1,8 +1,7 @@
 import { asExternalReason } from '../../../../api/condition-reasons.ts';
 import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
 import { formationOf } from '../../../../cluster/members/cluster-formation-state.ts';
-import { podReport } from '../../../../cluster/members/describe-pod-state.ts';
-import { whyPodsAreMissing } from '../../../../cluster/members/explain-missing-pods.ts';
+import { podReport, whyPodsAreMissing } from '../../../../cluster/members/describe-pod-state.ts';
 import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
 import {
   agentReportsServing,

@@ -1,30 +1,31 @@
 /** Derives all conditions of a cluster from the observation, the plan and the results of the reconcile. */
 
 import type { ClusterConditionType } from '../../../../api/types/cluster-status.ts';
+import type { EtcdClusterSpec } from '../../../../api/types/etcd-cluster.ts';
 import { desiredSizeOf } from '../../../../cluster/desired-spec.ts';
-import { firstReport } from '../../../../cluster/members/describe-pod-state.ts';
-import { whyPodsAreMissing } from '../../../../cluster/members/explain-missing-pods.ts';
+import { firstReport, whyPodsAreMissing } from '../../../../cluster/members/describe-pod-state.ts';
 import { mayVote, membershipOf } from '../../../../cluster/members/last-known-member-list.ts';
 import {
   freshStatus,
   isMember,
+  lastStatus,
   leaderIdOf,
   servesClients,
 } from '../../../../cluster/members/member-health.ts';
 import { formatEtcdVersion } from '../../../../model/etcd-version.ts';
+import { patchCommand } from '../../../../resources/diagnosis/patch-command.ts';
+import { COMPACTION_PATCH } from '../../../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
+import type { Reconciled } from '../../plan/cluster-plan.ts';
 import { describeSurvey } from '../../plan/plan-preexisting-data-handling.ts';
 import { versionToReplace } from '../../plan/plan-version.ts';
 import { planVolumeReplacement } from '../../plan/plan-volume-replacement.ts';
-import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { withMigration } from '../migration-status.ts';
 import { authVerdict } from './auth-condition.ts';
 import { backupVerdict, predecessorVerdict, supersededVerdict } from './backup-condition.ts';
-import { compactionVerdict } from './compaction-condition.ts';
 import { degradedCondition } from './degraded.ts';
 import { failureOf, lossOfData } from './failed-phase-cause.ts';
-import type { Finding, Verdict } from './format-status-conditions.ts';
-import { verdict } from './format-status-conditions.ts';
+import { type Finding, type Verdict, verdict } from './format-status-conditions.ts';
 import { featuresOf, knownBugsOf } from './known-bugs.ts';
 import { progressingCondition } from './progressing.ts';
 import { quorumLostCondition } from './quorum-loss.ts';
@@ -200,4 +201,22 @@ function whyWritesAreRejected(observed: ObservedCluster): string | undefined {
   }
   const leader = observed.pods.filter((pod) => isMember(observed, pod, leaderIdOf(observed)));
   return `etcd is rejecting writes because the ${alarm} alarm is active. ${firstReport(observed, leader) ?? ''}`.trimEnd();
+}
+
+/** Returns the CompactionNeeded verdict, which exists only while it is true. */
+function compactionVerdict(observed: ObservedCluster): Verdict | undefined {
+  const { metadata, spec } = observed.cluster;
+  // The last report counts, so that the condition does not flap while an agent restarts.
+  const isUncompacted = observed.pods.some((pod) => lastStatus(pod)?.isUncompacted === true);
+  if (!isUncompacted || compactsAutomatically(spec)) {
+    return undefined;
+  }
+  const command = patchCommand(`kubectl -n ${metadata.namespace}`, metadata.name, COMPACTION_PATCH);
+  const message = `Nothing compacts the key history, and the database already uses more than a quarter of its quota. etcd rejects writes when the quota is full. To keep only one hour of history, run: ${command}`;
+  return verdict('True', 'HistoryGrowing', message);
+}
+
+/** For etcd, a retention of zero disables compaction. */
+function compactsAutomatically({ etcd }: EtcdClusterSpec): boolean {
+  return /[1-9]/.test(etcd?.autoCompactionRetention ?? '');
 }

@@ -15,8 +15,8 @@ import { quorumOf } from '../../../../model/member.ts';
 import type { Problem } from '../../../../model/problem-reason-and-message.ts';
 import { restoreInEffect } from '../../../../resources/read/active-restore.ts';
 import type { ObservedCluster, ObservedPod } from '../../../../resources/read/observed-cluster.ts';
+import type { Reconciled } from '../../plan/cluster-plan.ts';
 import { planOldData } from '../../plan/plan-preexisting-data-handling.ts';
-import type { Reconciled } from '../../plan/reconcile-result.ts';
 import { migrationFailureOf } from '../migration-status.ts';
 
 /** Reasons for a blocked plan that are not failures, because the user requested them. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { isAuthAnnounced } from '../../../../../src/cluster/desired-auth-state.ts';
-import type { AuthResult } from '../../../../../src/operator/cluster/plan/reconcile-result.ts';
-import { clusterPhase } from '../../../../../src/operator/cluster/status/cluster-phase.ts';
+import type { AuthResult } from '../../../../../src/operator/cluster/plan/cluster-plan.ts';
+import { clusterPhase } from '../../../../../src/operator/cluster/status/cluster-status.ts';
 import { authVerdict } from '../../../../../src/operator/cluster/status/conditions/auth-condition.ts';
 import { findingsOf } from '../../../../../src/operator/cluster/status/conditions/evaluate-all-conditions.ts';
 import { type AnObservedCluster, anObservedCluster } from '../../../../support/observed-cluster-fixture.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { expiryVerdict } from '../../../../../src/operator/cluster/status/conditions/certificate-expiry.ts';
-import type { Expiry } from '../../../../../src/operator/tls/expiry.ts';
+import { expiryVerdict } from '../../../../../src/operator/cluster/status/conditions/tls-condition.ts';
+import type { Expiry } from '../../../../../src/operator/tls/certificate-reconcile-types.ts';
 
 const NOW_MS = Date.parse('2026-05-01T12:00:00Z');
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AuthChange } from '../../../../../src/model/etcd-auth.ts';
-import { authEvents } from '../../../../../src/operator/cluster/status/events/auth-events.ts';
+import { authEvents } from '../../../../../src/operator/cluster/status/events/cluster-events.ts';
 
 const RANGE = { key: '61', rangeEnd: '' };
 

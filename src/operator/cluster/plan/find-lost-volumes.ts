@@ -1,7 +1,44 @@
-/** Finds the node that a local volume is bound to, and checks whether that node is permanently gone. */
+/**
+ * Finds members whose Pods cannot be scheduled, for example because their volumes are on a lost node's local disk.
+ * While a quorum serves without these members, the rest of the cluster has all of their data.
+ */
+
 import * as v from 'valibot';
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { hasQuorum } from '../../../cluster/members/find-unhealthy-members.ts';
+import type {
+  ObservedClaim,
+  ObservedCluster,
+  ObservedPod,
+} from '../../../resources/read/observed-cluster.ts';
 import { maybe } from '../../../resources/read/why-pod-is-not-running.ts';
+
+export type StrandedMember = { readonly pod: ObservedPod; readonly claim: ObservedClaim };
+
+/**
+ * Returns the stranded members. Returns none without a quorum, because each volume may then hold the last copy of the
+ * data.
+ */
+export function strandedMembers(observed: ObservedCluster): readonly StrandedMember[] {
+  const { statefulSet, pods, claims } = observed;
+  if (statefulSet === undefined || statefulSet.deleting) {
+    return [];
+  }
+  const stranded = pods.flatMap((pod) => {
+    const claim = claims.find(({ ordinal }) => ordinal === pod.ordinal);
+    const isStranded =
+      pod.ordinal < statefulSet.replicas &&
+      pod.nodeName === undefined &&
+      !pod.deleting &&
+      pod.problem?.reason === 'Unschedulable';
+    return isStranded && claim?.hasVolume === true && !claim.deleting ? [{ pod, claim }] : [];
+  });
+  // Check the quorum last, because very few clusters have such a Pod.
+  return stranded.length > 0 && formationOf(observed) === 'Formed' && hasQuorum(observed) ? stranded : [];
+}
+
+// Finds the node that a local volume is bound to, and checks whether that node is permanently gone.
 
 /** Labels with a unique value per node. Local volume drivers bind each volume to a node by one of these labels. */
 const PER_NODE_LABELS: readonly string[] = [

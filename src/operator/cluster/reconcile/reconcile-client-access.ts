@@ -1,4 +1,4 @@
-/** Reconciles etcd authentication with the spec: selects the members to connect to, and reports the result. */
+/** Reconciles how clients get access: etcd's authentication, and the connection Secrets. */
 
 import { isAuthAnnounced, isAuthDesired, mayAuthBeOn } from '../../../cluster/desired-auth-state.ts';
 import { clusterIdOf } from '../../../cluster/members/cluster-formation-state.ts';
@@ -10,6 +10,7 @@ import { objectMetadata } from '../../../resources/object-metadata.ts';
 import { memberHostOf, objectNamesOf } from '../../../resources/object-names.ts';
 import { PORTS } from '../../../resources/ports.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
+import { isPlain, type TlsMode } from '../../../resources/tls-mode.ts';
 import { urlHostOf } from '../../../runtime/ip-address.ts';
 import type {
   AuthMember,
@@ -17,11 +18,24 @@ import type {
   AuthReconcileRequest,
   AuthReconciler,
 } from '../../auth/auth-reconciler.ts';
+import type {
+  ConnectionReconciler,
+  ConnectionSecretsRequest,
+} from '../../connection/connection-reconciler.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { AuthResult } from '../plan/cluster-plan.ts';
 import { isMigrating } from '../plan/plan-migration.ts';
-import type { AuthResult } from '../plan/reconcile-result.ts';
-import { certificateProblem } from './describe-tls-secret-failure.ts';
-import type { ReconcileCertificatesDeps } from './reconcile-certificates.ts';
+import {
+  type ClusterTlsOutcome,
+  certificateProblem,
+  type ReconcileCertificatesDeps,
+} from './reconcile-certificates.ts';
+import {
+  blockedBy,
+  CONTINUE,
+  type ReconcileContext,
+  type ReconcileStepResult,
+} from './run-reconcile-steps.ts';
 
 export type ReconcileAuthDeps = {
   readonly reconciler: AuthReconciler;
@@ -117,4 +131,57 @@ function resultOf(
     default:
       return outcome;
   }
+}
+
+type ReconcileConnectionsDeps = {
+  readonly connections: ConnectionReconciler;
+  readonly encryption: Pick<ReconcileCertificatesDeps, 'clusterDomain' | 'secretsAccess'>;
+};
+
+type EarlierOutcomes = { readonly tls: ClusterTlsOutcome; readonly auth: ClusterAuthOutcome };
+
+/** Reconciles the connection Secrets, after the certificates and the passwords that they contain. */
+export async function reconcileConnections(
+  { connections, encryption: { clusterDomain, secretsAccess } }: ReconcileConnectionsDeps,
+  { observed, resolved, plan }: Pick<ReconcileContext, 'observed' | 'resolved' | 'plan'>,
+  { tls, auth }: EarlierOutcomes,
+  signal: AbortSignal,
+): Promise<{ readonly end: ReconcileStepResult; readonly againAtMs?: number }> {
+  const { key, namespace, uid, statefulSet } = observed;
+  const { security, connectionSecret } = resolved.spec;
+  // A cluster that has had certificates may have a connection Secret, which must follow the switch to plain text.
+  const usesSecrets = resolved.tls !== undefined || observed.pods.some((pod) => !isPlain(pod.tls));
+  if (statefulSet === undefined || (!usesSecrets && connectionSecret === undefined)) {
+    return { end: CONTINUE };
+  }
+  if (auth.changes.length > 0) {
+    connections.forget(key);
+  }
+  const request: ConnectionSecretsRequest = {
+    names: resolved.names,
+    namespace,
+    uid,
+    clusterDomain,
+    // A hibernated cluster keeps one member in the list, because clients reject an empty list.
+    size: Math.max(1, plan.size.replicas),
+    requiresTls: requiresTls(tls.result.goal, [statefulSet, ...observed.pods]),
+    spec: { ...(security && { security }), ...(connectionSecret && { connectionSecret }) },
+    metadataOf: (name) => objectMetadata(resolved, name),
+  };
+  const certificates = [resolved.tls?.trust.client, tls.result.expiries];
+  const outcome = await connections.reconcile(key, request, certificates, signal);
+  switch (outcome.kind) {
+    case 'written':
+      return { end: CONTINUE, againAtMs: outcome.againAtMs };
+    case 'failed':
+      return { end: { kind: 'failed', why: `the connection Secrets: ${outcome.why}` } };
+    default:
+      return { end: blockedBy(certificateProblem(outcome, namespace, secretsAccess)) };
+  }
+}
+
+/** During a switch, the Secrets change as soon as all members accept the new scheme, so that clients can follow in time. */
+function requiresTls(goal: TlsMode, users: readonly { readonly tls: TlsMode }[]): boolean {
+  const modes = users.map(({ tls }) => tls.client);
+  return goal.client === 'tls' ? !modes.includes('plain') : modes.includes('tls');
 }

@@ -1,12 +1,14 @@
-/** Applies the objects of an EtcdBackup, without touching objects of the same name that have another owner. */
+/** Applies and removes the objects of an EtcdBackup, without touching objects of the same name that have another owner. */
 
-import { failureText, isNamespaceTerminating } from '../../adapters/kube/api-call-outcome.ts';
+import { failureText, isNamespaceTerminating, valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
+import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { appliedKindOf, CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { MANAGED_BY } from '../../resources/labels.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { deleteOrRetry, isOwnedBy } from '../objects/ownership.ts';
 import type { BackupDeps, Workloads } from './controller-dependencies.ts';
 import { sentenceOf } from './diagnose-stuck-backup-pods.ts';
 
@@ -78,4 +80,23 @@ export async function applyOwned(
     }
   }
   return problem;
+}
+
+/** Removes an object that this EtcdBackup owns. An object with the same name and another owner is left alone. */
+export async function removeOwnedObject(
+  deps: { readonly reader: Pick<ObjectReader, 'read'>; readonly writer: Pick<ObjectWriter, 'remove'> },
+  type: ResourceType,
+  name: string,
+  { namespace, uid }: Pick<CachedBackup, 'namespace' | 'uid'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const found = valueOrRetry(
+    `${type.kind} ${name}`,
+    await deps.reader.read(type, { namespace, name }, signal),
+  );
+  if (found !== undefined && isOwnedBy(found, uid)) {
+    await deleteOrRetry(deps, type, { namespace, name, uid: found.metadata.uid }, signal, {
+      propagation: 'Background',
+    });
+  }
 }
