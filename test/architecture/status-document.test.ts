@@ -30,10 +30,10 @@ describe('docs/reference/status.md', () => {
     });
   }
 
-  it('lists exactly the Events of a cluster, with the type and meaning from the source', () => {
+  it('lists exactly the Events of a cluster, with the type from the source, a meaning and an action', () => {
     const rows = rowsUnder(PAGE, '### Cluster Events');
     assert.deepEqual(
-      rows.map(([reason, type, meaning]) => [reason, { type, meaning }]).toSorted(),
+      rows.map(([reason, type]) => [reason, type]).toSorted(),
       Object.entries(EVENT_REASONS).toSorted(),
     );
     assertMeaningAndAction(rows.map(([reason, _type, ...cells]): Row => [reason, ...cells]));

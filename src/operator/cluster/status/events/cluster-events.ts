@@ -219,7 +219,7 @@ function phaseEvents({ before, after }: Transition): readonly ClusterEvent[] {
 
 /** Creates an Event with the type that belongs to its reason. */
 export function event(reason: EventReason, message: string): ClusterEvent {
-  return { type: EVENT_REASONS[reason].type, reason, message };
+  return { type: EVENT_REASONS[reason], reason, message };
 }
 
 /** Further names are only counted. The spec has the full list. */

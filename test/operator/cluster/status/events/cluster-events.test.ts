@@ -257,10 +257,9 @@ describe('Events', () => {
 });
 
 describe('Event reasons', () => {
-  it('are single words with a sentence each, and do not clash with agent reasons', () => {
-    for (const [reason, { meaning }] of Object.entries(EVENT_REASONS)) {
+  it('are single words, and do not clash with agent reasons', () => {
+    for (const reason of Object.keys(EVENT_REASONS)) {
       assert.match(reason, /^[A-Z][A-Za-z]+$/);
-      assert.match(meaning, /^[A-Z].*\.$/);
       assert.ok(reason === 'QuorumLost' || !REASONS.some((each) => each === reason), reason);
     }
   });
