@@ -7,7 +7,7 @@ import { chartLeavesOf } from '../../src/chart/write-certificates.ts';
 import { EXTRA_ARGS } from '../../src/model/etcd-extra-args.ts';
 import { OPTION_ROWS } from '../../src/model/etcd-options.ts';
 import { formatEtcdVersion, SUPPORTED_MINORS } from '../../src/model/etcd-version.ts';
-import { certificateObject } from '../../src/operator/tls/cert-manager-objects.ts';
+import { certificateObject } from '../../src/operator/tls/cert-manager.ts';
 import { agentRole } from '../../src/resources/agent-role.ts';
 import {
   BACKUPS_PATH,

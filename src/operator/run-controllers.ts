@@ -27,24 +27,23 @@ import type { Logger } from '../runtime/logger.ts';
 import { AuthReconciler, type OpenAuthClient } from './auth/auth-reconciler.ts';
 import { clusterToBackUp } from './backup/cluster-to-back-up.ts';
 import { createBackupController } from './backup/controller.ts';
-import { type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
+import { ClusterUidTracker, type ReconcileDeps, reconcileCluster } from './cluster/controller.ts';
 import { AgentWatch } from './cluster/observe/agent-status-poller.ts';
 import { KnownSchedules } from './cluster/observe/backup-schedule-cache.ts';
-import { ClusterUidTracker } from './cluster/observe/cluster-uid-tracker.ts';
 import { type ClusterViews, createClusterViews } from './cluster/observe/kubernetes-object-caches.ts';
 import { observeCluster } from './cluster/observe/observe-cluster.ts';
 import { Warnings } from './cluster/observe/read-warning-events.ts';
 import { OwnWrites } from './cluster/observe/track-uncached-writes.ts';
-import type { SecretsAccess } from './cluster/reconcile/describe-tls-secret-failure.ts';
+import type { SecretsAccess } from './cluster/reconcile/reconcile-certificates.ts';
 import { ConnectionReconciler } from './connection/connection-reconciler.ts';
 import { AppliedObjects } from './objects/skip-unchanged-applies.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
-import type { Issuer } from './tls/certificate-issuer-interface.ts';
+import type { Issuer } from './tls/certificate-reconcile-types.ts';
 import { CertificateReconciler } from './tls/certificate-reconciler.ts';
 import { OperatorIdentities } from './tls/operator-client-certificates.ts';
 
-type OperateDeps = {
+export type OperateDeps = {
   readonly api: ObjectReader & ObjectWriter & RecordClient & ObjectDryRunner;
   /** The client for requests to agents. */
   readonly http: HttpClient;
@@ -81,7 +80,10 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     workers: deps.workers,
     clock,
     random,
-    onNotification: (notification) => reportQueue(deps, notification),
+    onNotification: (notification) => {
+      deps.metrics.observeQueue(notification);
+      logQueue(deps.logger, notification);
+    },
   });
   const onChange = (cluster: string): void => {
     queue.add(cluster);
@@ -101,6 +103,7 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     clock,
     random,
     onNotification,
+    onQueueNotification: (notification: QueueNotification) => logQueue(deps.logger, notification),
     settings: deps.settings,
   };
   // Until the caches are synced, an object that is missing from them may still exist.
@@ -117,7 +120,6 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     records: api,
     observe,
     signalAgent: (cluster, podUid, scope) => reconcile.agents.signal(cluster, podUid, scope),
-    onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   const backups = createBackupController({
     ...common,
@@ -126,7 +128,6 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     childOf: views.child,
     schedules: reconcile.schedules,
     logger: deps.logger,
-    onQueueNotification: (notification) => logQueue(deps.logger, notification),
   });
   deps.metrics.followRehearsals(() => (signal.aborted ? [] : restores.rehearsals()));
   await Promise.all([
@@ -181,11 +182,6 @@ function reconcileDepsOf(
     schedules: new KnownSchedules(onChange),
     report: { writer: api, events, metrics, own, clusterDomain },
   };
-}
-
-function reportQueue({ logger, metrics }: OperateDeps, notification: QueueNotification): void {
-  metrics.observeQueue(notification);
-  logQueue(logger, notification);
 }
 
 function logQueue(logger: Logger, notification: QueueNotification): void {

@@ -1,11 +1,11 @@
 import type { EventRecorder } from '../../adapters/controller-runtime/events/event-recorder.ts';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
-import type { Outcome } from '../../adapters/kube/api-call-outcome.ts';
-import { failureText } from '../../adapters/kube/api-call-outcome.ts';
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { ObjectReader, ObjectWriter } from '../../adapters/kube/object-client-interface.ts';
 import type { ResourceType } from '../../adapters/kube/resource-type.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
 import type { EtcdBackupStatus } from '../../api/types/etcd-backup.ts';
+import { findCondition } from '../../cluster/status-conditions.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
@@ -13,8 +13,7 @@ import type { Clock } from '../../runtime/clock.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { KnownSchedules } from '../cluster/observe/backup-schedule-cache.ts';
 import type { Warnings } from '../cluster/observe/read-warning-events.ts';
-import type { VersionMark } from '../objects/detect-external-changes.ts';
-import type { AppliedObjects } from '../objects/skip-unchanged-applies.ts';
+import type { AppliedObjects, VersionMark } from '../objects/skip-unchanged-applies.ts';
 import type { CachedDeployment, CachedJob, CachedJobPod } from './parse-jobs-and-deployments.ts';
 
 export type BackupOptions = {
@@ -62,11 +61,11 @@ export async function writeStatus(
     signal,
   );
   if (outcome.kind !== 'done') {
-    throwUnlessChanged(`the status of EtcdBackup ${name}`, outcome);
+    valueOrRetry(`the status of EtcdBackup ${name}`, outcome);
     return;
   }
   for (const { type, status: conditionStatus, reason, message } of status.conditions ?? []) {
-    const before = backup.status.conditions?.find((each) => each.type === type);
+    const before = findCondition(backup.status, type);
     const isProblem =
       type === 'Ready'
         ? conditionStatus === 'False' && reason !== 'ClusterMissing'
@@ -79,15 +78,5 @@ export async function writeStatus(
       events.record({ apiVersion, kind, namespace, name, uid }, { type: 'Warning', reason, message });
       logger.warn({ backup: `${namespace}/${name}`, reason }, message);
     }
-  }
-}
-
-/**
- * Throws for any failure except not-found and conflict. In those cases, the change to the object triggers another
- * reconcile.
- */
-export function throwUnlessChanged(what: string, outcome: Outcome<unknown>): void {
-  if (outcome.kind !== 'done' && outcome.kind !== 'not-found' && outcome.kind !== 'conflict') {
-    throw new Error(`${what}: ${failureText(outcome)}`);
   }
 }

@@ -1,4 +1,4 @@
-/** The parts of Jobs, their Pods and archive Deployments that the operator caches. */
+/** Reads the state of backup and restore Jobs, their Pods and archive Deployments, and the parts that are cached. */
 
 import * as v from 'valibot';
 import type { LiveObject } from '../../adapters/kube/kube-object.ts';
@@ -8,21 +8,22 @@ import type { Problem } from '../../model/problem-reason-and-message.ts';
 import { CHECKED_ANNOTATION } from '../../resources/backup/backup-store-check-job.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
-import { findPodProblem, maybe } from '../../resources/read/why-pod-is-not-running.ts';
-import type { VersionMark } from '../objects/detect-external-changes.ts';
-import { versionMarkOf } from '../objects/detect-external-changes.ts';
-import { failureOf, isComplete, statusOfPod, trueConditionOf } from './observe-job.ts';
+import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';
+import { type VersionMark, versionMarkOf } from '../objects/skip-unchanged-applies.ts';
 
-export type CachedJob = {
+type CachedObject = {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** The name of the cluster that the Job belongs to. */
+  /** The name of the cluster that the object belongs to. */
   readonly cluster: string;
+  readonly createdAtMs: number;
+};
+
+export type CachedJob = CachedObject & {
   /** Kind and name of its owner, such as `CronJob/nightly`. */
   readonly owner: string;
   readonly ownerUid: string | undefined;
-  readonly createdAtMs: number;
   /** Set once Kubernetes has stopped retrying. */
   readonly failure: string | undefined;
   readonly isComplete: boolean;
@@ -33,14 +34,9 @@ export type CachedJob = {
 /** How the main container of a Pod exited. `problem` is undefined for exit code 0. */
 type Exit = { readonly code: number; readonly atMs: number; readonly problem: BackupProblem | undefined };
 
-export type CachedJobPod = {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-  readonly cluster: string;
+export type CachedJobPod = CachedObject & {
   readonly instance: string;
   readonly job: { readonly name: string; readonly uid: string } | undefined;
-  readonly createdAtMs: number;
   readonly phase: string;
   readonly isDeleted: boolean;
   /** Why Kubernetes cannot run the Pod, according to its status. */
@@ -57,27 +53,26 @@ export type CachedDeployment = VersionMark & {
   readonly failure: string | undefined;
 };
 
-export function readJob(object: LiveObject): CachedJob {
-  const {
-    name,
-    namespace = '',
-    uid,
-    labels,
-    annotations,
-    ownerReferences: [owner] = [],
-    creationTimestamp,
-  } = object.metadata;
+function identityOf({ metadata }: LiveObject, clusterLabel: string): CachedObject {
+  const { name, namespace = '', uid, labels, creationTimestamp = '' } = metadata;
   return {
     name,
     namespace,
     uid,
-    cluster: labels?.[CLUSTER_LABEL] ?? '',
+    cluster: labels?.[clusterLabel] ?? '',
+    createdAtMs: Date.parse(creationTimestamp),
+  };
+}
+
+export function readJob(object: LiveObject): CachedJob {
+  const { annotations, ownerReferences: [owner] = [] } = object.metadata;
+  return {
+    ...identityOf(object, CLUSTER_LABEL),
     owner: `${owner?.kind}/${owner?.name}`,
     ownerUid: owner?.uid,
     failure: failureOf(object),
     isComplete: isComplete(object),
     checked: annotations?.[CHECKED_ANNOTATION],
-    createdAtMs: Date.parse(creationTimestamp ?? ''),
   };
 }
 
@@ -117,15 +112,7 @@ const reportSchema = v.pipe(
 );
 
 export function readJobPod(object: LiveObject): CachedJobPod {
-  const {
-    name,
-    namespace = '',
-    uid,
-    labels = {},
-    ownerReferences,
-    creationTimestamp,
-    deletionTimestamp,
-  } = object.metadata;
+  const { labels = {}, ownerReferences, deletionTimestamp } = object.metadata;
   const { spec, status: containers } = v.parse(podSchema, { spec: object['spec'], status: object['status'] });
   const main = containers?.containerStatuses?.find(
     (each) => each.name === labels['app.kubernetes.io/component'],
@@ -133,13 +120,9 @@ export function readJobPod(object: LiveObject): CachedJobPod {
   const status = statusOfPod(object);
   const job = ownerReferences?.find(({ kind }) => kind === JOB.kind);
   return {
-    name,
-    namespace,
-    uid,
+    ...identityOf(object, TARGET_CLUSTER_LABEL),
     job: job && { name: job.name, uid: job.uid },
-    cluster: labels[TARGET_CLUSTER_LABEL] ?? '',
     instance: labels['app.kubernetes.io/instance'] ?? '',
-    createdAtMs: Date.parse(creationTimestamp ?? ''),
     phase: status?.phase ?? 'Pending',
     isDeleted: deletionTimestamp !== undefined,
     obstacle: status == null ? undefined : findPodProblem(status),
@@ -167,4 +150,48 @@ function exitOf(state: v.InferOutput<typeof stateSchema>): Exit | undefined {
     atMs: Date.parse(finishedAt ?? '') || 0,
     problem: code === 0 ? undefined : report.success ? report.output : otherwise,
   };
+}
+
+const jobSchema = v.object({
+  status: maybe(
+    v.object({
+      conditions: maybe(
+        v.array(v.object({ type: v.string(), status: v.string(), message: maybe(v.string()) })),
+      ),
+    }),
+  ),
+});
+const podWithStatusSchema = v.object({ status: maybe(podStatusSchema) });
+
+/** Returns why the Job failed, once Kubernetes has stopped retrying it (batch/v1 JobCondition). */
+export function failureOf(job: unknown): string | undefined {
+  const failed = trueConditionOf(job, 'Failed');
+  return failed === undefined ? undefined : (failed.message ?? 'Kubernetes reported no reason');
+}
+
+export function isComplete(job: unknown): boolean {
+  return trueConditionOf(job, 'Complete') !== undefined;
+}
+
+function trueConditionOf(job: unknown, conditionType: string) {
+  const parsed = v.safeParse(jobSchema, job);
+  const conditions = parsed.success ? parsed.output.status?.conditions : undefined;
+  return conditions?.find(({ type, status }) => type === conditionType && status === 'True');
+}
+
+/** Returns why a Pod cannot run. Failed Pods are skipped, because they report their own error and are replaced. */
+export function obstacleIn(pods: readonly unknown[]): string | undefined {
+  for (const pod of pods) {
+    const status = statusOfPod(pod);
+    const problem = status == null || status.phase === 'Failed' ? undefined : findPodProblem(status);
+    if (problem !== undefined) {
+      return `${problem.reason}: ${problem.message}`;
+    }
+  }
+  return undefined;
+}
+
+export function statusOfPod(pod: unknown): v.InferOutput<typeof podWithStatusSchema>['status'] {
+  const parsed = v.safeParse(podWithStatusSchema, pod);
+  return parsed.success ? parsed.output.status : undefined;
 }

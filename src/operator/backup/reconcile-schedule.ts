@@ -2,32 +2,41 @@
 
 import { createHash } from 'node:crypto';
 import type { WorkResult } from '../../adapters/controller-runtime/queue/work-queue.ts';
+import { valueOrRetry } from '../../adapters/kube/api-call-outcome.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { ETCD_BACKUP } from '../../api/custom-resource-kinds.ts';
-import { transitionTime } from '../../api/transition-time.ts';
+import { findCondition, stampCondition } from '../../cluster/status-conditions.ts';
 import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
 import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
 import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
 import { CHECKED_ANNOTATION, checkJob, checkNameOf } from '../../resources/backup/backup-store-check-job.ts';
 import { archiveDeployment, archiveNameOf } from '../../resources/backup/continuous-backup-deployment.ts';
-import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
-import { isPaused } from '../../resources/backup/resolved-backup-spec.ts';
+import { isPaused, type ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import { drillCronJob, drillNameOf } from '../../resources/backup/restore-test-job.ts';
 import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
-import { timestampOf } from '../../runtime/timestamp.ts';
-import { applyOwned } from './apply-owned.ts';
-import type { BackupDeps, Workloads } from './controller-dependencies.ts';
-import { POLL, throwUnlessChanged, writeStatus } from './controller-dependencies.ts';
-import { isFinishedJob } from './diagnose-stuck-backup-pods.ts';
-import type { ScheduleCache } from './observe-schedule.ts';
-import { nowMsOf, observeSchedule, timesOf } from './observe-schedule.ts';
+import { type BackupDeps, POLL, type Workloads, writeStatus } from './controller-dependencies.ts';
+import {
+  archivePodProblem,
+  failedAttemptOf,
+  isFinishedJob,
+  jobProblem,
+  stuckObjects,
+} from './diagnose-stuck-backup-pods.ts';
+import { applyOwned, removeOwnedObject } from './owned-objects.ts';
 import type { CachedJob } from './parse-jobs-and-deployments.ts';
 import { clusterMissing } from './plan-one-time-backup.ts';
-import { removeOwnedObject } from './remove-owned.ts';
-import type { ScheduleFacts } from './schedule-health.ts';
-import { ARCHIVE_SILENT, backupDueMs, SILENCE_MS_MAX, scheduleProblems } from './schedule-health.ts';
+import {
+  ARCHIVE_SILENT,
+  backupDueMs,
+  type ObservedRun,
+  type ScheduleFacts,
+  type ScheduleProblems,
+  SILENCE_MS_MAX,
+  START_MS_MAX,
+  scheduleProblems,
+} from './schedule-health.ts';
 import {
   currentCatalog,
   isWritten,
@@ -36,9 +45,6 @@ import {
   predecessorText,
   scheduleStatusOf,
 } from './schedule-status.ts';
-
-type Schedule = CachedBackup & { readonly spec: ScheduleFacts['spec'] };
-type Cluster = ResolvedBackup['cluster'];
 
 const SLOW_POLL_MS = 30_000;
 
@@ -86,7 +92,7 @@ export async function reconcileSchedule(
 async function applyAndCheckHealth(
   deps: BackupDeps,
   backup: Schedule,
-  cluster: Cluster | undefined,
+  cluster: BackedUpCluster | undefined,
   workloads: Workloads,
   cache: ScheduleCache,
   signal: AbortSignal,
@@ -114,20 +120,10 @@ async function applyAndCheckHealth(
     backup.spec.continuous === undefined &&
     !isPaused(resolved) &&
     currentCatalog(backup, cluster) === undefined;
-  const check = await currentCheck(
-    deps,
-    needsCheck ? checkJob(resolved) : undefined,
-    backup,
-    workloads,
-    signal,
-  );
-  const rejection = await applyOwned(
-    deps,
-    backup,
-    [...objects, ...(needsCheck ? [checkJob(resolved)] : [])],
-    workloads,
-    signal,
-  );
+  const desiredCheck = needsCheck ? checkJob(resolved) : undefined;
+  const check = await currentCheck(deps, desiredCheck, backup, workloads, signal);
+  const desired = desiredCheck === undefined ? objects : [...objects, desiredCheck];
+  const rejection = await applyOwned(deps, backup, desired, workloads, signal);
   if (isPaused(resolved)) {
     return rejection;
   }
@@ -146,26 +142,18 @@ function objectsOf(resolved: ResolvedBackup, schedule: string): readonly Applied
   ];
 }
 
-async function removeUndesired(
-  { reader, writer }: BackupDeps,
-  backup: CachedBackup,
-  signal: AbortSignal,
-): Promise<void> {
-  const undesired = [
-    ...(backup.spec.continuous === undefined ? [[DEPLOYMENT, archiveNameOf(backup)] as const] : []),
-    ...(backup.spec.drill === undefined ? [[CRON_JOB, drillNameOf(backup)] as const] : []),
-  ];
-  for (const [type, name] of undesired) {
-    throwUnlessChanged(
-      `${type.kind} ${name}`,
-      await removeOwnedObject(reader, writer, type, name, backup, signal),
-    );
+async function removeUndesired(deps: BackupDeps, backup: CachedBackup, signal: AbortSignal): Promise<void> {
+  if (backup.spec.continuous === undefined) {
+    await removeOwnedObject(deps, DEPLOYMENT, archiveNameOf(backup), backup, signal);
+  }
+  if (backup.spec.drill === undefined) {
+    await removeOwnedObject(deps, CRON_JOB, drillNameOf(backup), backup, signal);
   }
 }
 
 /** Returns the check Job if it is still the desired one. Any other check is removed, unless it is just completing. */
 async function currentCheck(
-  { reader, writer }: BackupDeps,
+  deps: BackupDeps,
   desired: AppliedObject | undefined,
   backup: CachedBackup,
   { jobs }: Workloads,
@@ -178,10 +166,7 @@ async function currentCheck(
     return job;
   }
   if (desired !== undefined || backup.status.catalog?.observedGeneration !== backup.generation) {
-    throwUnlessChanged(
-      `Job ${job.name}`,
-      await removeOwnedObject(reader, writer, JOB, job.name, backup, signal),
-    );
+    await removeOwnedObject(deps, JOB, job.name, backup, signal);
   }
   return undefined;
 }
@@ -193,12 +178,12 @@ async function currentCheck(
 async function expireArchiveStatus(
   deps: BackupDeps,
   backup: CachedBackup,
-  cluster: Cluster | undefined,
+  cluster: BackedUpCluster | undefined,
   { report }: ScheduleCache,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, namespace, uid, resourceVersion, generation, spec, status } = backup;
-  const archiving = status.conditions?.find(({ type }) => type === 'Archiving');
+  const { name, namespace, uid, resourceVersion, spec, status } = backup;
+  const archiving = findCondition(status, 'Archiving');
   const nowMs = nowMsOf(deps);
   const verdict: BackupProblem =
     cluster !== undefined && isPaused({ backup, cluster })
@@ -221,18 +206,114 @@ async function expireArchiveStatus(
     return;
   }
   const { lagSeconds: _lag, ...archive } = status.archive ?? {};
-  const stopped = { type: 'Archiving', status: 'False' } as const;
-  const lastTransitionTime = transitionTime(status.conditions, stopped, timestampOf(nowMs));
-  const expired = {
-    archive,
-    conditions: [{ ...stopped, ...verdict, observedGeneration: generation, lastTransitionTime }],
-  };
+  const stopped = stampCondition(backup, { type: 'Archiving', status: 'False', ...verdict }, nowMs);
+  const expired = { archive, conditions: [stopped] };
   const object = {
     metadata: { name, namespace, uid, resourceVersion },
     ...(spec.continuous === undefined ? {} : { status: expired }),
   };
-  throwUnlessChanged(
+  valueOrRetry(
     `the status of EtcdBackup ${name}`,
     await deps.writer.applyStatus(ETCD_BACKUP, object, signal, STATUS_OWNERS.archive),
   );
 }
+
+// Gathers the facts from which the health of a schedule is derived.
+
+type Schedule = CachedBackup & { readonly spec: ScheduleFacts['spec'] };
+type BackedUpCluster = ResolvedBackup['cluster'];
+
+type ScheduleContext = {
+  readonly backup: Schedule;
+  readonly cluster: BackedUpCluster;
+  readonly workloads: Workloads;
+  readonly cache: ScheduleCache;
+  readonly needsCheck: boolean;
+  readonly check: CachedJob | undefined;
+};
+
+export function nowMsOf({ clock }: Pick<BackupDeps, 'clock'>): number {
+  return Date.parse(clock.timestamp());
+}
+
+function timesOf(
+  backup: Schedule,
+  cluster: BackedUpCluster,
+): Pick<ScheduleFacts, 'spec' | 'lastSuccessMs' | 'sinceMs'> {
+  // If a schedule has no backup in its current store, one is due counting from the time that store was first listed.
+  const listedMs = Date.parse(currentCatalog(backup, cluster)?.time ?? '') || 0;
+  return {
+    spec: backup.spec,
+    lastSuccessMs: lastSuccessMsOf(backup, cluster),
+    sinceMs: Math.max(backup.createdAtMs, cluster.createdAtMs ?? 0, listedMs),
+  };
+}
+
+async function observeSchedule(
+  deps: BackupDeps,
+  context: ScheduleContext,
+  signal: AbortSignal,
+): Promise<ScheduleFacts> {
+  const { backup, cluster, workloads, cache, needsCheck, check } = context;
+  const { name, namespace, uid, status } = backup;
+  const nowMs = nowMsOf(deps);
+  const times = timesOf(backup, cluster);
+  const jobsOf = (cronJob: string): readonly CachedJob[] =>
+    workloads.jobs.filter(({ owner }) => owner === `${CRON_JOB.kind}/${cronJob}`);
+  const [backups, drills] = [jobsOf(name), jobsOf(drillNameOf(backup))];
+  const jobs = [...backups, ...drills, ...(check === undefined ? [] : [check])];
+  const archivePods = workloads.pods.filter(
+    ({ instance, job }) => instance === archiveNameOf(backup) && job === undefined,
+  );
+  const pods = [
+    ...archivePods,
+    ...workloads.pods.filter((pod) => jobs.some((job) => job.uid === pod.job?.uid)),
+  ];
+  const cronJob = deps.childOf(CRON_JOB, namespace, name);
+  const isOverdue = nowMs - (backupDueMs(times) ?? nowMs) > START_MS_MAX / 2 && backups.every(isFinishedJob);
+  const suspects = [
+    ...stuckObjects(jobs, pods, nowMs),
+    ...(cronJob !== undefined && isOverdue ? [{ name, uid: cronJob.uid }] : []),
+  ];
+  await deps.warnings.lookUp(uid, namespace, suspects, signal);
+  const ofPods = { pods, nowMs, warningOf: (each: string) => deps.warnings.of(uid, each) };
+  const runOf =
+    (title: string) =>
+    (job: CachedJob): ObservedRun => {
+      const run = workloads.backups.find(({ jobName, isCarriedOut }) => isCarriedOut && jobName === job.name);
+      const problem = jobProblem(title, job, run && failedAttemptOf(run.status), ofPods);
+      return { name: job.name, createdAtMs: job.createdAtMs, isFinished: isFinishedJob(job), problem };
+    };
+  const time = status.archive?.reportTime;
+  if (backup.spec.continuous !== undefined && (cache.report === undefined || cache.report.time !== time)) {
+    cache.report = { time, seenAtMs: nowMs };
+  }
+  return {
+    ...times,
+    nowMs,
+    status,
+    previous: cache.problems,
+    isSettling: nowMs - (cache.desired?.sinceMs ?? nowMs) < START_MS_MAX,
+    backups: backups.map(runOf('The backup Job')),
+    drills: drills.map(runOf('The restore test')),
+    check: needsCheck ? { problem: check && runOf('The backup store check')(check).problem } : undefined,
+    cronWarning: cronJob && ofPods.warningOf(cronJob.uid)?.message,
+    archivePod: archivePodProblem(workloads.deploymentOf(archiveNameOf(backup)), {
+      ...ofPods,
+      pods: archivePods,
+    }),
+    archiveSilentMs: nowMs - (cache.report?.seenAtMs ?? nowMs),
+  };
+}
+
+/**
+ * The cached state of a schedule. After an operator restart, an archive that has stopped reporting is noticed up to a
+ * minute later.
+ */
+export type ScheduleCache = {
+  /** A digest of the desired objects, and the time when they last changed. */
+  desired: { readonly digest: string; readonly sinceMs: number } | undefined;
+  /** The last `reportTime` of the archive, and when the operator first saw it. The two clocks may differ. */
+  report: { readonly time: string | undefined; readonly seenAtMs: number } | undefined;
+  problems: Partial<ScheduleProblems>;
+};

@@ -26,7 +26,7 @@ import { specForVersion } from '../../resources/spec-for-version.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';
-import type { ChosenBackup } from './choose-backup.ts';
+import type { ChosenBackup } from './restore-request.ts';
 
 export type RestoreStage = NonNullable<RestoreJobConfig['stage']>;
 
@@ -57,19 +57,9 @@ export function resolveRestore({
   const running = statefulSet?.templateVersion;
   const targetVersion =
     running === undefined ? (version ?? DEFAULT_ETCD_VERSION) : formatEtcdVersion(running);
-  const resolved = resolveSpec(
-    {
-      name,
-      namespace,
-      uid,
-      spec:
-        running === undefined
-          ? cluster.spec
-          : specForVersion(cluster.spec, running, statefulSet?.templateImage),
-    },
-    settings,
-    'plain',
-  );
+  const runningSpec =
+    running === undefined ? cluster.spec : specForVersion(cluster.spec, running, statefulSet?.templateImage);
+  const resolved = resolveSpec({ name, namespace, uid, spec: runningSpec }, settings, 'plain');
   if ('reason' in resolved) {
     return resolved.message;
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
-import { removeOwnedObject } from '../../../src/operator/backup/remove-owned.ts';
+import { removeOwnedObject } from '../../../src/operator/backup/owned-objects.ts';
 import { DEPLOYMENT } from '../../../src/resources/kubernetes-resource-kinds.ts';
 
 const BACKUP = { namespace: 'team', uid: 'uid-b' };
@@ -18,11 +18,13 @@ async function removedOf(owner: string): Promise<readonly unknown[]> {
     },
   } as unknown as LiveObject;
   await removeOwnedObject(
-    { read: async () => ({ kind: 'done', value }) },
     {
-      remove: async (_, { name }, { uid }) => {
-        removed.push([name, uid]);
-        return { kind: 'done', value: 'accepted' };
+      reader: { read: async () => ({ kind: 'done', value }) },
+      writer: {
+        remove: async (_, { name }, { uid }) => {
+          removed.push([name, uid]);
+          return { kind: 'done', value: 'accepted' };
+        },
       },
     },
     DEPLOYMENT,

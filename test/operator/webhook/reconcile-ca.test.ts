@@ -3,8 +3,12 @@ import { describe, it } from 'node:test';
 import type { LiveObject } from '../../../src/adapters/kube/kube-object.ts';
 import { certificatesIn, isSignedBy } from '../../../src/adapters/pki/read-certificate.ts';
 import { issueCa, issueLeaf } from '../../../src/adapters/pki/x509-issuer.ts';
-import { reconcileWebhookCa, type WebhookCaResult } from '../../../src/operator/webhook/reconcile-ca.ts';
-import { CA_LIFE_MS, type WebhookCa } from '../../../src/operator/webhook/webhook-ca.ts';
+import {
+  CA_LIFE_MS,
+  reconcileWebhookCa,
+  type WebhookCa,
+  type WebhookCaResult,
+} from '../../../src/operator/webhook/webhook-ca.ts';
 import { SECRET } from '../../../src/resources/kubernetes-resource-kinds.ts';
 import { type FakeRecords, fakeRecords } from '../../adapters/controller-runtime/election/fake-records.ts';
 

@@ -2,9 +2,9 @@
  * Decides when to record the voters' applied indexes. Agents use this record to detect a volume that was rolled back.
  */
 
+import { survivorsOf } from '../../../cluster/members/detect-quorum-loss.ts';
 import { mayHaveVoted, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { lastStatus, mayServe, raftNumber } from '../../../cluster/members/member-health.ts';
-import { survivorsOf } from '../../../cluster/members/quorum-loss-survivors.ts';
 import { type AppliedIndexRecord, appliedBy } from '../../../model/applied-index-record.ts';
 import type { EtcdId } from '../../../model/member.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
@@ -49,10 +49,8 @@ export function planAppliedIndexes(observed: ObservedCluster): AppliedPlan {
     .flatMap((pod) => reportOf(pod, clusterId) ?? [])
     .filter(({ memberId }) => voters.some(({ id }) => id === memberId));
   const changed = reports.filter((report) => appliedBy(before, report) !== report.index);
-  const isOld = !(
-    nowMs - Date.parse(before?.notedAt ?? observed.cluster.metadata.creationTimestamp ?? '') <
-    APPLIED_INDEX_INTERVAL_MS_MIN
-  );
+  const notedMs = Date.parse(before?.notedAt ?? observed.cluster.metadata.creationTimestamp ?? '');
+  const isOld = !(nowMs - notedMs < APPLIED_INDEX_INTERVAL_MS_MIN);
   if (!changed.some(({ pod }) => isOld || !mayServe(observed, pod))) {
     return { kind: 'none' };
   }

@@ -5,9 +5,9 @@ import { describeMissingAuth, missingAuthSettings } from '../../../api/existing-
 import { desiredSizeOf, isEphemeral } from '../../../cluster/desired-spec.ts';
 import { formationOf, migrationOfCluster } from '../../../cluster/members/cluster-formation-state.ts';
 import { confirmedMembersOf } from '../../../cluster/members/confirmed-member-list.ts';
-import { podReport } from '../../../cluster/members/describe-pod-state.ts';
-import { whyPodsAreMissing } from '../../../cluster/members/explain-missing-pods.ts';
-import { freshStatus, isHealthyVoter } from '../../../cluster/members/member-health.ts';
+import { podReport, whyPodsAreMissing } from '../../../cluster/members/describe-pod-state.ts';
+import { FAULT_TOLERANT_VOTERS_MIN } from '../../../cluster/members/find-unhealthy-members.ts';
+import { freshStatus, freshStatuses, isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AgentStatus } from '../../../model/agent-status.ts';
 import { QUOTA_BYTES_DEFAULT } from '../../../model/disk-space-budget.ts';
@@ -26,8 +26,7 @@ import type { MigrationRecord } from '../../../model/migration/migration-record.
 import { nextMigrationStep } from '../../../model/migration/migration-state-machine.ts';
 import { notJoined } from '../../../model/migration/migration-waits.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
-import { tlsGoalOf } from './plan-tls.ts';
-import { FAULT_TOLERANT_VOTERS_MIN } from './replace-pods-while-degraded.ts';
+import { isSameMode, tlsGoalOf } from './plan-tls.ts';
 
 /** Returns whether the Pods must be prepared for a migration, including one whose record is about to be created. */
 export function isMigrating(observed: ObservedCluster): boolean {
@@ -87,10 +86,7 @@ function inputOf(
     isDeleting: cluster.metadata.deletionTimestamp !== undefined,
     members: pods.map((pod, ordinal) => newMemberOf(observed, pod, ordinal)),
     listed: confirmedMembersOf(observed),
-    revision: Math.max(
-      0,
-      ...observed.pods.map((pod) => Number(freshStatus(observed, pod)?.etcd.revision ?? 0)),
-    ),
+    revision: Math.max(0, ...freshStatuses(observed).map(({ etcd }) => Number(etcd.revision ?? 0))),
     minor: statefulSet?.templateVersion?.minor ?? 0,
     source: checkFromAllPods(observed, pods, endpoints),
   };
@@ -131,7 +127,7 @@ export function whyMigrationKeepsPod(observed: ObservedCluster, pod: ObservedPod
 
 function newMemberOf(observed: ObservedCluster, pod: ObservedPod | undefined, ordinal: number): NewMember {
   const name = podNameOf(observed.cluster.metadata.name, ordinal);
-  const status = pod && freshStatus(observed, pod);
+  const status = freshStatus(observed, pod);
   const hasData = status?.hasData === true && status.isRemoved !== true;
   return {
     name,
@@ -208,10 +204,8 @@ function checkFromAllPods(
 
 /** Returns whether the Pod was created for the current spec, whose changes can be newer than the Pod template. */
 function isCurrent({ statefulSet, cluster }: ObservedCluster, pod: ObservedPod): boolean {
-  const goal = tlsGoalOf(cluster.spec.security);
   const minor = parseEtcdVersion(cluster.spec.version ?? DEFAULT_ETCD_VERSION)?.minor;
-  const matchesSpec =
-    pod.version?.minor === minor && pod.tls.client === goal.client && pod.tls.peer === goal.peer;
+  const matchesSpec = pod.version?.minor === minor && isSameMode(pod.tls, tlsGoalOf(cluster.spec.security));
   return !pod.deleting && pod.revision === statefulSet?.updateRevision && matchesSpec;
 }
 

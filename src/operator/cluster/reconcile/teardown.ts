@@ -3,33 +3,129 @@
  * deletion with `--cascade=orphan` retains all objects and removes only the finalizer.
  */
 
-import type { ObjectWriter, RecordClient } from '../../../adapters/kube/object-client-interface.ts';
-import { ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
-import { CONFIG_MAP, keyOfRecord, STATEFUL_SET } from '../../../resources/kubernetes-resource-kinds.ts';
+import { failureText } from '../../../adapters/kube/api-call-outcome.ts';
+import { ETCD_BACKUP, ETCD_CLUSTER } from '../../../api/custom-resource-kinds.ts';
+import { isEphemeral } from '../../../cluster/desired-spec.ts';
+import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
+import { safetyBackupName } from '../../../resources/backup/one-off-backup.ts';
+import {
+  CLAIM,
+  CONFIG_MAP,
+  keyOfRecord,
+  STATEFUL_SET,
+} from '../../../resources/kubernetes-resource-kinds.ts';
 import { objectNamesOf } from '../../../resources/object-names.ts';
-import type { SafetyBackupDeps } from '../../backup/ensure-safety-backup.ts';
+import { readBackup } from '../../../resources/read/parse-backup-resource.ts';
+import { errorText } from '../../../runtime/error-text.ts';
+import { sentenceOf } from '../../backup/diagnose-stuck-backup-pods.ts';
+import { ensureSafetyBackup } from '../../backup/ensure-safety-backup.ts';
+import {
+  operationIdOf,
+  SAFETY_BACKUP_MS_MAX,
+  type SafetyBackupStatus,
+  safetyBackupStatusOf,
+} from '../../backup/safety-backup-status.ts';
 import { ownerUidOf } from '../../objects/ownership.ts';
-import type { ClusterObservation } from '../observe/observe-cluster.ts';
-import type { Announce } from '../plan/reconcile-result.ts';
-import { FINALIZER } from './ensure-finalizer.ts';
-import { awaitFinalBackup, deleteBackedUpVolumes } from './final-backup.ts';
-import { leaveSourceBeforeDeletion } from './leave-source-before-deletion.ts';
-import { migrationOwnerUidOf, removeMigrationOwner } from './migration-owner.ts';
+import { FINALIZER } from './initialize-cluster.ts';
+import {
+  leaveSourceBeforeDeletion,
+  migrationOwnerUidOf,
+  removeMigrationOwner,
+} from './reconcile-migration.ts';
 import {
   CONTINUE,
+  deleteObject,
   failed,
+  type NamedStep,
   type ReconcileStepResult,
+  runForEach,
   runSteps,
   type Step,
+  type StepContext,
+  type StepsOutcome,
   unlessChanged,
 } from './run-reconcile-steps.ts';
 
-type TeardownContext = SafetyBackupDeps & {
-  readonly observed: ClusterObservation;
-  readonly writer: ObjectWriter;
-  readonly records: Pick<RecordClient, 'update'>;
-  readonly announce: Announce;
-};
+// Takes the final backup that `spec.backupBeforeDelete` requests, and deletes the volumes only after it has completed.
+
+const POLL_MS = 2_000;
+
+/** Waits for the final backup. If it fails or cannot be taken, the deletion continues with a Warning. */
+const awaitFinalBackup: Step = failOnError(async (context, signal) => {
+  const { observed, announce } = context;
+  const { cluster, name, nowMs } = observed;
+  const backup = await finalBackup(context, signal);
+  if (backup === undefined || backup.kind === 'complete') {
+    return CONTINUE;
+  }
+  const deletedAtMs = Date.parse(cluster.metadata.deletionTimestamp ?? '');
+  if (backup.kind === 'under-way' && nowMs - deletedAtMs < SAFETY_BACKUP_MS_MAX) {
+    return { kind: 'wait', why: 'waiting for the final backup', afterMs: POLL_MS };
+  }
+  const why = backup.kind === 'given-up' ? backup.why : 'the backup did not complete in time';
+  const volumes = isEphemeral(observed) ? '' : ' The volumes are retained.';
+  announce('WithoutBackup', `Deleting ${name} without a final backup: ${sentenceOf(why)}${volumes}`);
+  return CONTINUE;
+});
+
+/** With a final backup, the StatefulSet retains the volumes, and they are deleted here only if that backup has completed. */
+const deleteBackedUpVolumes: Step = failOnError(async (context, signal) => {
+  const { cluster, claims } = context.observed;
+  if (
+    cluster.spec.storage?.retentionPolicy?.whenDeleted !== 'Delete' ||
+    (await finalBackup(context, signal))?.kind !== 'complete'
+  ) {
+    return CONTINUE;
+  }
+  return runForEach(
+    claims.filter(({ deleting }) => !deleting),
+    ({ name, uid }) => deleteObject(context, CLAIM, { name, uid }, signal, `PersistentVolumeClaim ${name}`),
+  );
+});
+
+/** Turns a failed request for the backup into a failed step, so that the deletion is reported and retried. */
+function failOnError(run: Step): Step {
+  return (context, signal) =>
+    run(context, signal).catch((error: unknown) => ({ kind: 'failed', why: errorText(error) }));
+}
+
+/** Returns the state of the final backup, or undefined if the spec requests none or the cluster never had data. */
+async function finalBackup(
+  context: StepContext,
+  signal: AbortSignal,
+): Promise<SafetyBackupStatus | undefined> {
+  const { statefulSet, cluster, namespace, name, uid, nowMs } = context.observed;
+  const templateName = cluster.spec.backupBeforeDelete?.backupName;
+  if (
+    templateName === undefined ||
+    (formationOf(context.observed) !== 'Formed' && cluster.status?.clusterID === undefined)
+  ) {
+    return undefined;
+  }
+  const request = { namespace, cluster: name, operationId: operationIdOf('end', uid), templateName, nowMs };
+  if (statefulSet !== undefined && !statefulSet.deleting && statefulSet.replicas !== 0) {
+    return ensureSafetyBackup(context, request, signal);
+  }
+  const found = await context.reader.read(
+    ETCD_BACKUP,
+    { namespace, name: safetyBackupName(name, request.operationId) },
+    signal,
+  );
+  if (found.kind !== 'done' && found.kind !== 'not-found') {
+    throw new Error(`failed to read the final backup of ${name}: ${failureText(found)}`);
+  }
+  // Later passes of the deletion report the same cause as the first one, so that they repeat one Event.
+  const backup = found.kind === 'done' ? readBackup(found.value) : undefined;
+  const result = backup && safetyBackupStatusOf(backup.status, backup.createdAtMs, nowMs);
+  if (result !== undefined && result.kind !== 'under-way') {
+    return result;
+  }
+  const isHibernated = cluster.spec.size === 0 || statefulSet?.replicas === 0;
+  const why = isHibernated
+    ? 'the cluster is hibernated, so no member is running to take a backup from'
+    : 'the members have already stopped';
+  return { kind: 'given-up', why };
+}
 
 /** After this step has run, or may have run, the cluster may no longer exist. */
 export const LAST_STEP = 'finalizer';
@@ -37,98 +133,83 @@ export const LAST_STEP = 'finalizer';
 /** Pods terminate within their grace period, and each removed Pod triggers a reconcile. */
 const POD_TERMINATION_MS = 30_000;
 
-const removeSet: Step<TeardownContext> = {
-  name: 'statefulset',
-  run: async ({ observed, writer }, signal) => {
-    const { statefulSet } = observed;
-    if (statefulSet === undefined || statefulSet.deleting) {
-      return CONTINUE;
-    }
-    const place = { namespace: observed.namespace, name: observed.name };
-    // Without Pods, Kubernetes does not update the owners of the volumes when the retention policy changes.
-    const retainsVolumes =
-      statefulSet.replicas === 0 &&
-      observed.pods.length === 0 &&
-      observed.cluster.spec.backupBeforeDelete !== undefined;
-    const options = { uid: statefulSet.uid, propagation: retainsVolumes ? 'Orphan' : 'Foreground' } as const;
-    const outcome = await writer.remove(STATEFUL_SET, place, options, signal);
-    return unlessChanged('the StatefulSet', outcome);
-  },
+const removeSet: Step = async (context, signal) => {
+  const { statefulSet, name, pods, cluster } = context.observed;
+  if (statefulSet === undefined || statefulSet.deleting) {
+    return CONTINUE;
+  }
+  // Without Pods, Kubernetes does not update the owners of the volumes when the retention policy changes.
+  const retainsVolumes =
+    statefulSet.replicas === 0 && pods.length === 0 && cluster.spec.backupBeforeDelete !== undefined;
+  const propagation = retainsVolumes ? 'Orphan' : 'Foreground';
+  return deleteObject(
+    context,
+    STATEFUL_SET,
+    { name, uid: statefulSet.uid, propagation },
+    signal,
+    'the StatefulSet',
+  );
 };
 
-const awaitPods: Step<TeardownContext> = {
-  name: 'pods',
-  run: async ({ observed }) => {
-    const { pods, statefulSet } = observed;
-    return pods.length === 0 && statefulSet === undefined
-      ? CONTINUE
-      : {
-          kind: 'wait',
-          why: `waiting for ${pods.map((pod) => pod.name).join(', ') || 'the StatefulSet'} to terminate`,
-          afterMs: POD_TERMINATION_MS,
-        };
-  },
+const awaitPods: Step = async ({ observed }) => {
+  const { pods, statefulSet } = observed;
+  return pods.length === 0 && statefulSet === undefined
+    ? CONTINUE
+    : {
+        kind: 'wait',
+        why: `waiting for ${pods.map((pod) => pod.name).join(', ') || 'the StatefulSet'} to terminate`,
+        afterMs: POD_TERMINATION_MS,
+      };
 };
 
 /**
  * Deletes the formation record explicitly. A new cluster of the same name must not find this record, and could be
  * created before the garbage collector removes it.
  */
-const removeRecord: Step<TeardownContext> = {
-  name: 'formation-record',
-  run: async ({ observed, writer }, signal) => {
-    const key = keyOfRecord(observed.name);
-    const live = observed.markOf(key);
-    if (live === undefined) {
-      return CONTINUE;
-    }
-    const place = { namespace: observed.namespace, name: key.metadata.name };
-    const outcome = await writer.remove(CONFIG_MAP, place, { uid: live.uid }, signal);
-    return unlessChanged('the formation ConfigMap', outcome);
-  },
+const removeRecord: Step = async (context, signal) => {
+  const key = keyOfRecord(context.observed.name);
+  const uid = context.observed.markOf(key)?.uid;
+  const { name } = key.metadata;
+  return uid === undefined
+    ? CONTINUE
+    : deleteObject(context, CONFIG_MAP, { name, uid }, signal, 'the formation ConfigMap');
 };
 
 /**
  * Removes the finalizer. The remaining objects are owned by the cluster and are garbage-collected with it. Volumes are
  * retained or deleted according to the StatefulSet's retention policy.
  */
-const removeFinalizer: Step<TeardownContext> = {
-  name: LAST_STEP,
-  run: async ({ observed, writer }, signal) => {
-    const { name, namespace, uid, cluster } = observed;
-    const { finalizers = [] } = cluster.metadata;
-    if (!finalizers.includes(FINALIZER)) {
-      return CONTINUE;
-    }
-    const outcome = await writer.removeFinalizer(
-      ETCD_CLUSTER,
-      { name, namespace, uid, finalizers },
-      FINALIZER,
-      signal,
-    );
-    return unlessChanged('the finalizer', outcome);
-  },
+const removeFinalizer: Step = async ({ observed, writer }, signal) => {
+  const { name, namespace, uid, cluster } = observed;
+  const { finalizers = [] } = cluster.metadata;
+  if (!finalizers.includes(FINALIZER)) {
+    return CONTINUE;
+  }
+  const outcome = await writer.removeFinalizer(
+    ETCD_CLUSTER,
+    { name, namespace, uid, finalizers },
+    FINALIZER,
+    signal,
+  );
+  return unlessChanged('the finalizer', outcome);
 };
 
-const TEARDOWN_STEPS: readonly Step<TeardownContext>[] = [
-  awaitFinalBackup,
-  leaveSourceBeforeDeletion,
-  removeSet,
-  awaitPods,
-  deleteBackedUpVolumes,
-  removeRecord,
-  { name: 'migration-owner', run: (context, signal) => removeMigrationOwner(context, 'Background', signal) },
-  removeFinalizer,
+const TEARDOWN_STEPS: readonly NamedStep[] = [
+  ['last-backup', awaitFinalBackup],
+  ['migration', leaveSourceBeforeDeletion],
+  ['statefulset', removeSet],
+  ['pods', awaitPods],
+  ['volumes', deleteBackedUpVolumes],
+  ['formation-record', removeRecord],
+  ['migration-owner', (context, signal) => removeMigrationOwner(context, 'Background', signal)],
+  [LAST_STEP, removeFinalizer],
 ];
 
 /** Runs the teardown steps that are possible now. Returns the name and the result of the step that stopped. */
-export async function tearDownCluster(
-  context: TeardownContext,
-  signal: AbortSignal,
-): Promise<{ readonly step: string; readonly end: ReconcileStepResult }> {
+export async function tearDownCluster(context: StepContext, signal: AbortSignal): Promise<StepsOutcome> {
   const isOrphaned = await checkOrphaned(context, signal);
   return typeof isOrphaned === 'boolean'
-    ? runSteps(isOrphaned ? [removeFinalizer] : TEARDOWN_STEPS, context, signal)
+    ? runSteps(isOrphaned ? [[LAST_STEP, removeFinalizer]] : TEARDOWN_STEPS, context, signal)
     : { step: 'orphans', end: isOrphaned };
 }
 
@@ -142,7 +223,7 @@ const ORPHANED_MS = 10_000;
  * until the garbage collector has finished, and changes nothing before then.
  */
 async function checkOrphaned(
-  { observed, reader }: TeardownContext,
+  { observed, reader }: StepContext,
   signal: AbortSignal,
 ): Promise<boolean | ReconcileStepResult> {
   const { cluster, statefulSet, namespace, name } = observed;

@@ -1,12 +1,14 @@
 /** The TLSReady condition. */
 
+import type { TlsSpec } from '../../../../api/types/security-spec.ts';
 import { objectNamesOf } from '../../../../resources/object-names.ts';
 import type { ObservedCluster } from '../../../../resources/read/observed-cluster.ts';
 import { isPlain, PLAIN, type TlsMode, tlsModeText } from '../../../../resources/tls-mode.ts';
-import { tlsGoalOf } from '../../plan/plan-tls.ts';
-import type { Reconciled, TlsResult } from '../../plan/reconcile-result.ts';
-import { expiryVerdict } from './certificate-expiry.ts';
-import type { Verdict } from './format-status-conditions.ts';
+import { timestampOf } from '../../../../runtime/timestamp.ts';
+import type { Expiry } from '../../../tls/certificate-reconcile-types.ts';
+import type { Reconciled, TlsResult } from '../../plan/cluster-plan.ts';
+import { isSameMode, tlsGoalOf } from '../../plan/plan-tls.ts';
+import { type Verdict, verdict } from './format-status-conditions.ts';
 
 const PASSWORDS_UNENCRYPTED =
   'Authentication is enabled without client TLS (spec.security.auth.allowPlainText), so passwords and tokens cross the network unencrypted. The members already accept TLS: switch your clients to TLS, and then set spec.security.tls.';
@@ -22,21 +24,23 @@ export function tlsVerdict(
   }
   const goal = tlsGoalOf(observed.cluster.spec.security);
   const now = mode ?? PLAIN;
-  if (now.client !== goal.client || now.peer !== goal.peer) {
+  if (!isSameMode(now, goal)) {
     if (mode === undefined) {
       const message = `No members exist yet. They will start in TLS mode ${tlsModeText(goal)}.`;
-      return { status: 'False', reason: 'TLSUnderWay', message };
+      return verdict('False', 'TLSUnderWay', message);
     }
-    return blocked === undefined
-      ? inProgress(now, goal, result?.isForClients === true)
-      : { status: 'False', reason: 'TLSUnderWay', message: onHoldText(now, goal, blocked.message) };
+    const message =
+      blocked === undefined
+        ? switchText(now, goal, result?.isForClients === true)
+        : `The change of the TLS mode from ${tlsModeText(now)} to ${tlsModeText(goal)} is on hold. ${blocked.message}`;
+    return verdict('False', 'TLSUnderWay', message);
   }
   if (isPlain(goal)) {
-    return {
-      status: 'False',
-      reason: 'PlainText',
-      message: 'TLS is not enabled in spec.security.tls. Client and peer traffic is unencrypted.',
-    };
+    return verdict(
+      'False',
+      'PlainText',
+      'TLS is not enabled in spec.security.tls. Client and peer traffic is unencrypted.',
+    );
   }
   const expiring = expiryVerdict(
     result?.expiries ?? [],
@@ -47,32 +51,19 @@ export function tlsVerdict(
     return expiring;
   }
   if (goal.client === 'optional') {
-    return { status: 'False', reason: 'PasswordsUnencrypted', message: PASSWORDS_UNENCRYPTED };
+    return verdict('False', 'PasswordsUnencrypted', PASSWORDS_UNENCRYPTED);
   }
   const rotation = result?.rotation;
   return rotation === undefined
-    ? {
-        status: 'True',
-        reason: 'Encrypted',
-        message: `${encryptedText(goal)}${clientsSecretText(observed, result)}`,
-      }
-    : {
-        status: 'True',
-        reason: 'ReplacingAuthority',
-        message: `${encryptedText(goal)} The CA is being rotated: ${rotation}.`,
-      };
+    ? verdict('True', 'Encrypted', `${encryptedText(goal)}${clientsSecretText(observed, result)}`)
+    : verdict('True', 'ReplacingAuthority', `${encryptedText(goal)} The CA is being rotated: ${rotation}.`);
 }
 
-function inProgress(mode: TlsMode, goal: TlsMode, isForClients: boolean): Verdict {
+function switchText(mode: TlsMode, goal: TlsMode, isForClients: boolean): string {
   const wait = isForClients
     ? ' For three minutes, members accept both TLS and plaintext connections so that clients can switch.'
     : '';
-  const message = `Changing the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} in steps, one member at a time. The cluster keeps serving clients.${wait}`;
-  return { status: 'False', reason: 'TLSUnderWay', message };
-}
-
-function onHoldText(mode: TlsMode, goal: TlsMode, why: string): string {
-  return `The change of the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} is on hold. ${why}`;
+  return `Changing the TLS mode from ${tlsModeText(mode)} to ${tlsModeText(goal)} in steps, one member at a time. The cluster keeps serving clients.${wait}`;
 }
 
 /**
@@ -94,3 +85,46 @@ function encryptedText({ client, peer }: TlsMode): string {
     ? 'Client and peer traffic use mutual TLS.'
     : 'Client traffic uses TLS. Peer traffic is unencrypted.';
 }
+
+const DAY_MS = 86_400_000;
+/** An expiry is reported once at each of these thresholds. Certificates that are renewed on time never reach them. */
+const WARNING_DAYS = [1, 7, 30] as const;
+
+/**
+ * Returns the verdict about the certificate that expires first, or undefined if it is valid for more than 30 days.
+ *
+ * @param userSecret the user-provided Secret from which the members' certificates are copied
+ */
+export function expiryVerdict(
+  expiries: readonly Expiry[],
+  nowMs: number,
+  userSecret?: TlsSpec['certificateSecret'],
+): Verdict | undefined {
+  const first = expiries.toSorted((a, b) => a.notAfterMs - b.notAfterMs)[0];
+  if (first === undefined) {
+    return undefined;
+  }
+  const leftMs = first.notAfterMs - nowMs;
+  const isUserProvided =
+    userSecret !== undefined && (first.certificate === 'server' || first.certificate === 'peer');
+  const what = `The ${first.certificate === 'authority' ? 'CA' : first.certificate} certificate in Secret ${isUserProvided ? userSecret : first.secret}`;
+  const remedy = isUserProvided
+    ? 'Store a new certificate in that Secret; members reload it within two minutes.'
+    : REMEDY;
+  const until = timestampOf(first.notAfterMs);
+  if (leftMs < 0) {
+    const message = `${what} expired on ${until} and is no longer accepted. ${remedy}`;
+    return verdict('False', 'CertificateExpired', message);
+  }
+  const days = WARNING_DAYS.find((each) => leftMs < each * DAY_MS);
+  return days === undefined
+    ? undefined
+    : verdict(
+        'True',
+        'CertificateExpiring',
+        `${what} expires on ${until}, in less than ${days === 1 ? 'a day' : `${days} days`}. ${remedy}`,
+      );
+}
+
+const REMEDY =
+  'If spec.security.tls names a Secret or an issuer, renew the certificate there. The operator renews its own certificates if autoRotate is true.';
