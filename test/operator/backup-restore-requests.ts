@@ -35,6 +35,7 @@ const COMPLETE = {
 };
 const GOOD = { spec: LOCAL, status: COMPLETE };
 const REPLACE = { clusterName: 'demo', backupName: 'one', restoreType: 'Replace' };
+const REHEARSAL = { clusterName: 'demo', backupName: 'one', dryRun: true };
 
 type Situation = {
   readonly world?: ClusterObjectSet;
@@ -43,6 +44,8 @@ type Situation = {
   readonly hasJob?: true;
   /** Whether the schedule has child objects that it no longer needs. */
   readonly hasMore?: true;
+  /** Whether the rehearsal has two finished runs. */
+  readonly hasRuns?: true;
 };
 
 const AT = new Date(NOW_MS).toISOString();
@@ -100,6 +103,7 @@ const SITUATIONS: readonly Situation[] = [
   { etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
   { world: aClusterObjectSet(), etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
   { world: restoring, etcdbackups: GOOD, etcdrestores: { spec: REPLACE } },
+  { etcdrestores: { spec: { ...REHEARSAL, schedule: '@daily' } }, hasRuns: true },
 ];
 
 /** Returns every request that a newly started operator makes in these situations. */
@@ -232,7 +236,18 @@ function objectsOf(resource: string, situation: Situation): readonly LiveObject[
     case 'etcdrestores': {
       const object = situation[resource];
       const finalizers = resource === 'etcdrestores' ? [RESTORE_FINALIZER] : [];
-      return object === undefined ? [] : [{ metadata: { ...metadata, finalizers }, ...object }];
+      const runs = (situation.hasRuns ? ['one-a', 'one-b'] : []).map((name) => ({
+        metadata: {
+          ...metadata,
+          name,
+          uid: name,
+          creationTimestamp: AT,
+          ownerReferences: [{ ...OWNER, kind: 'EtcdRestore' }],
+        },
+        spec: REHEARSAL,
+        status: { phase: 'Completed' },
+      }));
+      return object === undefined ? [] : [{ metadata: { ...metadata, finalizers }, ...object }, ...runs];
     }
     case 'jobs':
       return situation.hasJob === undefined ? [] : [{ metadata }];
