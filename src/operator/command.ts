@@ -113,6 +113,10 @@ function processOptions(): readonly Option[] {
       .default('quorate-operator')
       .env('QUORATE_LEASE_NAME')
       .argParser(parseLeaseName),
+    new Option(
+      '--pod-uid <uid>',
+      'UID of the operator’s Pod, whose restarted container then resumes the Lease',
+    ).env('QUORATE_POD_UID'),
     listenOption('--metrics-bind-address <address>', 'address that serves /metrics; 0 disables it', ':8080'),
     listenOption(
       '--health-probe-bind-address <address>',

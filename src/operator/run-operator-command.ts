@@ -20,6 +20,7 @@ export type OperatorArguments = {
   readonly leaderElect: boolean;
   readonly leaseNamespace?: string;
   readonly leaseName: string;
+  readonly podUid?: string;
   readonly metricsBindAddress?: ListenAddress;
   readonly healthProbeBindAddress?: ListenAddress;
   readonly webhook?: boolean;
@@ -56,7 +57,7 @@ function configOf(options: OperatorArguments): OperatorConfig {
     namespaces: options.namespaces,
     kubeconfig: options.kubeconfig,
     podNamespace: process.env['POD_NAMESPACE'],
-    podUid: process.env['QUORATE_POD_UID'] || undefined,
+    podUid: options.podUid || undefined,
     secretsAccess: secretsAccessOf(options),
     leaderElection: leaderElect ? { namespace: leaseNamespace, name: leaseName } : undefined,
     agentImage: options.agentImage,
