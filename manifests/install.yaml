@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:68d70c7e8134fbbdc4cac4080cab76a96b2c0567d5e69edbd765b97c8a4b0dcb
+# Sources: sha256:602f3438c8f1f5632c1893f3e1bbacf71eb325566cebc2bef5bb9213acb5daf5
 #
 #   kubectl apply --server-side -f install.yaml
 ---

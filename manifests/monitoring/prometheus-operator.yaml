@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:68d70c7e8134fbbdc4cac4080cab76a96b2c0567d5e69edbd765b97c8a4b0dcb
+# Sources: sha256:602f3438c8f1f5632c1893f3e1bbacf71eb325566cebc2bef5bb9213acb5daf5
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

@@ -92,7 +92,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'image.pullPolicy': ['Always', {}, inContainer('imagePullPolicy'), 'Always'],
   imagePullSecrets: [[{ name: 'registry' }], {}, inPod('imagePullSecrets/0/name'), 'registry'],
   nodeFlags: [['--no-warnings'], {}, inContainer('command/1'), '--no-warnings'],
-  env: [{ ZONE: 'north' }, {}, inContainer('env/10'), { name: 'ZONE', value: 'north' }],
+  env: [{ ZONE: 'north' }, {}, inContainer('env/11'), { name: 'ZONE', value: 'north' }],
   resources: [{ limits: { memory: '1Gi' } }, {}, inContainer('resources/limits/memory'), '1Gi'],
   'serviceAccount.create': [false, {}, ['ServiceAccount', '', 'kind'], undefined],
   'serviceAccount.name': ['mine', {}, inPod('serviceAccountName'), 'mine'],

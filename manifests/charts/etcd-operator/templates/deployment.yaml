@@ -74,11 +74,13 @@ spec:
                 fieldRef:
                   fieldPath: metadata.namespace
             {{- end }}
+            {{- if not (hasKey $env "QUORATE_POD_UID") }}
             # A restarted container resumes the Lease of its Pod.
             - name: QUORATE_POD_UID
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.uid
+            {{- end }}
             {{- if not (hasKey $env "POD_SERVICE_ACCOUNT") }}
             - name: POD_SERVICE_ACCOUNT
               valueFrom:
