@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:4b28c30fe6896fd0d895d993f3139eac06f190447663152ea5aa16af3ce03af6
+# Sources: sha256:fa0e07dff12f8908f42b82a600feb60208f477829a8e0a6fb904868d4a2808f7
 #
 #   kubectl apply --server-side -f install.yaml
 ---

@@ -50,6 +50,7 @@ export type OperatorArguments = {
   readonly leaderElect: boolean;
   readonly leaseNamespace?: string;
   readonly leaseName: string;
+  readonly podUid?: string;
   readonly metricsBindAddress?: ListenAddress;
   readonly healthProbeBindAddress?: ListenAddress;
   readonly webhook?: boolean;
@@ -66,7 +67,7 @@ export function configOf(options: OperatorArguments): OperatorConfig {
     namespaces: options.namespaces,
     kubeconfig: options.kubeconfig,
     podNamespace: process.env['POD_NAMESPACE'],
-    podUid: process.env['QUORATE_POD_UID'] || undefined,
+    podUid: options.podUid || undefined,
     secretsAccess: secretsAccessOf(options),
     leaderElection: leaderElect ? { namespace: leaseNamespace, name: leaseName } : undefined,
     metricsAddress: options.metricsBindAddress,
