@@ -36,16 +36,15 @@ export function billOfMaterials(root: string, name: string): Bom {
 
 /** npm's `--omit=dev` would also drop a shipped package if a development tool uses it too. */
 function withoutDevelopment(bom: Bom, root: string): Bom {
-  const refsOf = (packages: ReturnType<typeof readLockFile>) =>
-    new Set(packages.map(({ name, version }) => `${name}@${version}`));
-  const all = readLockFile(root);
-  const omitted = refsOf(all).difference(refsOf(all.filter(({ isDevelopment }) => !isDevelopment)));
+  const packages = Map.groupBy(readLockFile(root), ({ name, version }) => `${name}@${version}`);
+  const isKept = (ref: string): boolean =>
+    packages.get(ref)?.some(({ isDevelopment }) => !isDevelopment) ?? true;
   return {
     ...bom,
-    components: bom.components.filter((component) => !omitted.has(component['bom-ref'])),
+    components: bom.components.filter((component) => isKept(component['bom-ref'])),
     dependencies: bom.dependencies
-      .filter(({ ref }) => !omitted.has(ref))
-      .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((each) => !omitted.has(each)) })),
+      .filter(({ ref }) => isKept(ref))
+      .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter(isKept) })),
   };
 }
 
