@@ -33,7 +33,7 @@ export type MeasuredCluster = {
   readonly remove: () => Promise<void>;
 };
 
-export type BenchApi = ObjectReader & ObjectWriter;
+type BenchApi = ObjectReader & ObjectWriter;
 
 export type ClusterDeps = {
   readonly api: BenchApi;

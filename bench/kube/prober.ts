@@ -23,7 +23,7 @@ export type Prober = {
   readonly whileWriting: <T>(endpoint: Endpoint, act: () => Promise<T>) => Promise<readonly [T, Written]>;
 };
 
-export type HealthCriteria = {
+type HealthCriteria = {
   readonly door: Endpoint;
   readonly voters: number;
   /** The ID of a member that must no longer be listed. */

@@ -5,7 +5,7 @@ export type DocComment = {
   readonly tags: readonly Tag[];
 };
 
-export type Tag = { readonly name: string; readonly value: string };
+type Tag = { readonly name: string; readonly value: string };
 
 /** Parses the text between the opening and closing markers of a doc comment. */
 export function parseDocComment(inside: string): DocComment {

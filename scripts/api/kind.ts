@@ -30,7 +30,7 @@ export type Kind = {
   readonly requests: readonly Omit<KindRule, 'cel'>[];
 };
 
-export type Column = {
+type Column = {
   readonly name: string;
   readonly type: string;
   readonly path: string;
@@ -38,7 +38,7 @@ export type Column = {
   readonly isWide: boolean;
 };
 
-export type Scale = { readonly size: string; readonly ready: string; readonly selector: string };
+type Scale = { readonly size: string; readonly ready: string; readonly selector: string };
 
 const KIND_NAMES: readonly KindName[] = ['EtcdCluster', 'EtcdBackup', 'EtcdRestore'];
 

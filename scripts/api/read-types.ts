@@ -22,14 +22,14 @@ export type Field = {
   readonly shape: Shape;
 };
 
-export type Interface = {
+type Interface = {
   readonly kind: 'interface';
   readonly doc: DocComment;
   readonly extends: readonly string[];
   readonly fields: readonly Field[];
 };
 
-export type Alias = { readonly kind: 'alias'; readonly doc: DocComment; readonly shape: Shape };
+type Alias = { readonly kind: 'alias'; readonly doc: DocComment; readonly shape: Shape };
 
 export type Types = ReadonlyMap<string, Interface | Alias>;
 

@@ -13,7 +13,7 @@ export const INSTALL_FILE = 'manifests/install.yaml';
 export const ADMISSION_FILE = 'manifests/admission.yaml';
 /** A separate file, because these kinds exist only if the Prometheus Operator is installed. */
 export const MONITORING_FILE = `${MONITORING}/prometheus-operator.yaml`;
-export const RELEASE = 'quorate';
+const RELEASE = 'quorate';
 export const RELEASE_NAMESPACE = 'quorate-system';
 
 /** Without this version, a Helm binary that is built from its Go module assumes an old Kubernetes version. */

@@ -10,7 +10,7 @@ export type ChartValue = {
 };
 
 /** A group of values, such as `image`. */
-export type ChartSection = {
+type ChartSection = {
   readonly path: readonly string[];
   readonly description: string;
   readonly entries: readonly ChartEntry[];

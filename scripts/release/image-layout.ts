@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Archive } from './write-archive.ts';
 
 /** An OCI content descriptor, which gives the digest and type of a blob. */
-export type Descriptor = {
+type Descriptor = {
   readonly mediaType: string;
   readonly digest: string;
   readonly size: number;

@@ -4,7 +4,7 @@ import type { LockedPackage } from './lock-file.ts';
  * These licenses require at most that their notice is included, and impose no conditions on the software that bundles
  * them.
  */
-export const LICENSES_ALLOWED: ReadonlySet<string> = new Set([
+const LICENSES_ALLOWED: ReadonlySet<string> = new Set([
   '0BSD',
   'Apache-2.0',
   'BSD-2-Clause',
@@ -14,7 +14,7 @@ export const LICENSES_ALLOWED: ReadonlySet<string> = new Set([
 ]);
 
 /** The packages that are accepted under another license, keyed by `name license`, with the reason. */
-export const LICENSE_EXCEPTIONS: Readonly<Record<string, string>> = {
+const LICENSE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'argparse PSF-2.0':
     'the Python license, which is as permissive as BSD; a dependency of js-yaml, which reads kubeconfigs',
   'stream-buffers Unlicense': 'public domain; a dependency of client-node that is not included in the bundle',

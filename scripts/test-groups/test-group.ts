@@ -17,7 +17,7 @@ export type TestStep = {
 };
 
 /** A check that is not a node:test suite. `needsAuditLog` marks a check of what the e2e steps recorded. */
-export type CommandStep = { readonly command: readonly string[]; readonly needsAuditLog?: true };
+type CommandStep = { readonly command: readonly string[]; readonly needsAuditLog?: true };
 
 export type Step = TestStep | CommandStep;
 

@@ -11,7 +11,7 @@ import { lastStatus } from '../cluster/members/member-health.ts';
 import { type EtcdVersion, formatEtcdVersion, parseEtcdVersion } from '../model/etcd-version.ts';
 import type { ConfigMapData } from '../model/formation-config-map.ts';
 import { ordinalsOf } from '../model/member-names-and-urls.ts';
-import { parseConfigMapEntry } from '../model/parse-config-map-entry.ts';
+import { parseConfigMapEntry } from '../model/stored-format-versioning.ts';
 import {
   type ChartAnnotation,
   type ChartSecurity,

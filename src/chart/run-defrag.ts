@@ -3,8 +3,11 @@
 import { runDefrag } from '../jobs/defrag/run-defrag.ts';
 import type { Environment } from '../jobs/job-runtime/status-writer.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
-import { DEFRAG_CONFIG_VARIABLE, type DefragJobConfig } from '../resources/maintenance/defrag-job-config.ts';
-import { FREE_RATIO_DEFAULT } from '../resources/maintenance/defrag-settings.ts';
+import {
+  DEFRAG_CONFIG_VARIABLE,
+  type DefragJobConfig,
+  FREE_RATIO_DEFAULT,
+} from '../resources/maintenance/defrag-settings.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { CHART_CONFIG_VARIABLE, parseChartConfig } from './config.ts';
 import { chartMembersOf } from './take-backup.ts';

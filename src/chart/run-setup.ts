@@ -320,7 +320,7 @@ function readConnection(context: ChartContext, signal: AbortSignal): Promise<Liv
  * the Pods of earlier templates if no member serves, the new template has started, and either an earlier Pod cannot
  * start or the cluster does not exist yet. Returns a sentence while no member serves and such Pods exist.
  */
-export async function replaceStuckPods(
+async function replaceStuckPods(
   { api, config: { namespace } }: ChartContext,
   { pods, statefulSet, record }: ObservedCluster,
   signal: AbortSignal,

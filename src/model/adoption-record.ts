@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
-import { parseConfigMapEntry } from './parse-config-map-entry.ts';
+import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
 export type AdoptionRecord = {
   /** The adopted cluster. The entry has no effect on the data of a restore or a recovery, which has another ID. */

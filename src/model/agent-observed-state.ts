@@ -1,9 +1,7 @@
 import type { Stage } from './agent-decision.ts';
 import type { AppliedIndexRecord } from './applied-index-record.ts';
 import type { VersionedRecord } from './cluster-formation-record.ts';
-import type { ContainerTermination } from './container-termination.ts';
 import type { DefragAtStart } from './defrag-at-startup.ts';
-import type { DiskLatency } from './disk-latency.ts';
 import type { EtcdOptions } from './etcd-options.ts';
 import type { EtcdVersion } from './etcd-version.ts';
 import type { Known } from './known-or-unknown-value.ts';
@@ -15,7 +13,7 @@ import type { ClusterNames } from './member-names-and-urls.ts';
 import type { Volume } from './member-volume-state.ts';
 import type { SourceReport } from './migration/source-report.ts';
 import type { CertificatesFinding } from './mounted-certificate-state.ts';
-import type { Sibling } from './peer-pod-state.ts';
+import type { ContainerTermination, DiskLatency, Sibling } from './peer-pod-state.ts';
 import type { KeyHistory } from './uncompacted-history.ts';
 import type { LogTail } from './wal-v2-entry-scan-result.ts';
 

@@ -7,7 +7,7 @@ import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { LogEnd } from './last-wal-entry.ts';
 import type { EtcdId } from './member.ts';
-import { parseConfigMapEntry } from './parse-config-map-entry.ts';
+import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
 export type AppliedIndexRecord = {
   readonly clusterId: EtcdId;

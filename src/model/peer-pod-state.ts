@@ -1,9 +1,19 @@
 import type { Stage } from './agent-decision.ts';
 import type { AgentStatus } from './agent-status.ts';
-import type { ContainerTermination } from './container-termination.ts';
-import type { DiskLatency } from './disk-latency.ts';
 import type { Known } from './known-or-unknown-value.ts';
 import type { EtcdId } from './member.ts';
+
+/** The recent average WAL sync latency, in ms, for the faster and the slower half of the measured period. */
+export type DiskLatency = { readonly quickerMs: number; readonly slowerMs: number };
+
+/** How the previous process in a container terminated, as Kubernetes reports it (v1 `ContainerStateTerminated`). */
+export type ContainerTermination = {
+  readonly exitCode: number;
+  /** The kubelet's reason, such as `Error` or `OOMKilled`. */
+  readonly reason: string;
+  /** The termination message: the end of the process's output. The kubelet keeps 2 KB. */
+  readonly words: string;
+};
 
 /** Another Pod of the StatefulSet, as the Kubernetes API reports it. */
 export type SiblingPod =

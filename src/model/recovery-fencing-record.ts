@@ -4,7 +4,7 @@
  * entry and keep running.
  */
 import * as v from 'valibot';
-import { parseConfigMapEntry } from './parse-config-map-entry.ts';
+import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
 export type FenceRecord = {
   /** The generation whose data is fenced. An entry with another generation than the record's is stale. */

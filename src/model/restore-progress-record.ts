@@ -4,7 +4,7 @@
  */
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
-import { parseConfigMapEntry } from './parse-config-map-entry.ts';
+import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
 export const RESTORES_KEY = 'restores';
 

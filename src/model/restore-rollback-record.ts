@@ -3,7 +3,7 @@
  * Members keep that data in `quarantine/`, so the rollback is a rename.
  */
 import * as v from 'valibot';
-import { parseConfigMapEntry } from './parse-config-map-entry.ts';
+import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
 export type RollbackRecord = {
   /** The generation of the formation record that this entry belongs to. An entry with another generation is stale. */

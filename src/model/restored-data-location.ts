@@ -5,7 +5,7 @@
 import * as v from 'valibot';
 import { etcdIdSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
-import { parseConfigMapEntry } from './parse-config-map-entry.ts';
+import { parseConfigMapEntry } from './stored-format-versioning.ts';
 
 export type RestoreSource = {
   /** The generation that the data is for. An entry with another generation is stale. */

@@ -3,6 +3,8 @@
  * each preserves the fields that it does not know.
  */
 
+import * as v from 'valibot';
+
 /** The format of both. Data from the first releases has no format number and counts as format 1. */
 const STORED_FORMAT = 1;
 
@@ -37,4 +39,16 @@ function objectIn(text: string | undefined): object {
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/**
+ * Parses the JSON value of one key of the formation ConfigMap. Returns the value, or a clause that says what is wrong
+ * with it.
+ */
+export function parseConfigMapEntry<T>(
+  schema: v.GenericSchema<unknown, T>,
+  text: string,
+): T | { readonly invalid: string } {
+  const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), text);
+  return parsed.success ? parsed.output : { invalid: v.summarize(parsed.issues).replaceAll(/\s+/g, ' ') };
 }

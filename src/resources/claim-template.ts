@@ -1,9 +1,9 @@
 import type { Annotations, Labels } from '../api/types/kubernetes.ts';
 import type { VolumeClaimSpec } from '../api/types/storage-spec.ts';
 import { storageClassOf, volumeSizeOf } from '../api/validation/storage-rules.ts';
+import { stringifyQuantities } from './container-resources.ts';
 import { selectorLabelsOf } from './labels.ts';
 import { DATA_VOLUME } from './object-names.ts';
-import { stringifyQuantities } from './quantity-strings.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
 
 /** The template of a member's PersistentVolumeClaim. */

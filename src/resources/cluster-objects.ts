@@ -1,4 +1,4 @@
-import { agentRole, agentRoleBinding } from './agent-role.ts';
+import { agentRole, agentRoleBinding, serviceAccount } from './agent-role.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { optionsConfigMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
@@ -6,7 +6,6 @@ import { defragCronJob } from './maintenance/defrag-cron-job.ts';
 import { isDefragScheduled } from './maintenance/defrag-settings.ts';
 import { networkPolicy } from './network-policy.ts';
 import type { ResolvedSpec } from './resolved-spec.ts';
-import { serviceAccount } from './service-account.ts';
 import { clientService, peerService } from './services.ts';
 import { type StatefulSetOptions, statefulSet } from './stateful-set.ts';
 

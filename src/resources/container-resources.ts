@@ -1,6 +1,5 @@
-import type { ResourceRequirements } from '../api/types/kubernetes.ts';
+import type { Quantity, ResourceRequirements } from '../api/types/kubernetes.ts';
 import type { Resources } from './container-spec-types.ts';
-import { stringifyQuantities } from './quantity-strings.ts';
 
 const ETCD_DEFAULT: Resources = {
   requests: { cpu: '100m', memory: '128Mi' },
@@ -82,4 +81,11 @@ function resourcesIn(configured: ResourceRequirements | undefined): Resources | 
         ...(requests === undefined ? {} : { requests: stringifyQuantities(requests) }),
         ...(limits === undefined ? {} : { limits: stringifyQuantities(limits) }),
       };
+}
+
+type Quantities = Readonly<Record<string, Quantity>>;
+
+/** Converts quantities to strings. Users can write numbers, but the schemas of built-in objects accept only strings. */
+export function stringifyQuantities(quantities: Quantities): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(quantities).map(([name, value]) => [name, String(value)]));
 }

@@ -1,4 +1,4 @@
-import { DEFRAG_BLOCKED_SECONDS_MAX } from '../model/defrag-timeout.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../model/defrag-at-startup.ts';
 import type { EtcdVersion } from '../model/etcd-version.ts';
 import type { Handler, Probe } from './container-spec-types.ts';
 import { PORTS } from './ports.ts';

@@ -7,8 +7,7 @@ import {
 } from './agent-container.ts';
 import type { Container } from './container-spec-types.ts';
 import { ETCD_CONTAINER, etcdContainer } from './etcd-container.ts';
-import { labelsOf } from './labels.ts';
-import { affinityOf, topologySpreadOf } from './pod-affinity-and-spread.ts';
+import { labelsOf, selectorLabelsOf } from './labels.ts';
 import { POD_MERGE_KEYS } from './pod-merge-keys.ts';
 import { POD_SECURITY } from './pod-security.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settings.ts';
@@ -136,4 +135,35 @@ function placementOf({
     ...(priorityClassName === undefined ? {} : { priorityClassName }),
     ...(imagePullSecrets === undefined ? {} : { imagePullSecrets }),
   };
+}
+
+// The default placement of member Pods. They are spread out if possible, but spreading never blocks scheduling.
+
+/** Returns an anti-affinity that prefers different nodes. */
+function affinityOf(cluster: string): PassThrough {
+  return {
+    podAntiAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [
+        {
+          weight: 100,
+          podAffinityTerm: {
+            topologyKey: 'kubernetes.io/hostname',
+            labelSelector: { matchLabels: selectorLabelsOf(cluster) },
+          },
+        },
+      ],
+    },
+  };
+}
+
+/** Returns a constraint that prefers an even spread across zones. */
+function topologySpreadOf(cluster: string): readonly PassThrough[] {
+  return [
+    {
+      maxSkew: 1,
+      topologyKey: 'topology.kubernetes.io/zone',
+      whenUnsatisfiable: 'ScheduleAnyway',
+      labelSelector: { matchLabels: selectorLabelsOf(cluster) },
+    },
+  ];
 }

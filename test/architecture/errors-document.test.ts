@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { LEAVE_REASONS } from '../../src/agent/decide/leave/prestop-decision-types.ts';
 import { REASONS } from '../../src/model/agent-decision-reasons.ts';
-import { PLUGIN_REASONS } from '../../src/resources/diagnosis/plugin-reasons.ts';
+import { PLUGIN_REASONS } from '../../src/resources/diagnosis/diagnosis-entry-types.ts';
 import { assertMeaningAndAction, namesUnder, rowsUnder } from './reference-tables.ts';
 import { readSources, readText } from './source-files.ts';
 

@@ -17,7 +17,7 @@ import { aTlsCluster } from './tls-cluster.ts';
 const MAX_LEARNERS = 1;
 const TOKEN = 'auth';
 
-export type Apis = {
+type Apis = {
   readonly members: MemberApi;
   readonly maintenance: MaintenanceApi;
   readonly auth: AuthApi;

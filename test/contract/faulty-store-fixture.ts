@@ -34,7 +34,7 @@ export type FaultyStoreFixture = {
   readonly openPlace: () => FaultyStorePath;
 };
 
-export type FaultyStorePath = {
+type FaultyStorePath = {
   /** Store settings for this path. `direct` bypasses the proxy, and `faulty` goes through it. */
   readonly direct: S3Settings;
   readonly faulty: S3Settings;

@@ -8,7 +8,7 @@ export const PUBLISHED = [
   { name: 'demo-1', address: '127.80.9.11' },
 ] as const;
 
-export const SERVICE_NAME = 'demo-peer.default.svc.cluster.local';
+const SERVICE_NAME = 'demo-peer.default.svc.cluster.local';
 
 /** The resolver under test, and controls for its name servers. */
 export type ResolverUnderContract = {

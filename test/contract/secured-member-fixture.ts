@@ -14,7 +14,7 @@ import { type AgentConfig, readAgentConfig } from '../../src/agent/config.ts';
 import { RULES } from '../../src/agent/decide/decision-functions.ts';
 import type { ReconciledCertificates } from '../../src/operator/tls/certificate-reconcile-types.ts';
 import { CertificateReconciler } from '../../src/operator/tls/certificate-reconciler.ts';
-import { agentEnvironment } from '../../src/resources/agent-environment.ts';
+import { agentEnvironment } from '../../src/resources/agent-container.ts';
 import { GATE_PATH, TLS_PATH } from '../../src/resources/container-paths.ts';
 import { selectorLabelsOf } from '../../src/resources/labels.ts';
 import { type PodTemplate, podTemplate } from '../../src/resources/pod-template.ts';

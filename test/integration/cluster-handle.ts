@@ -126,7 +126,7 @@ async function untilOnly(
 }
 
 /** Returns whether the status is current, Ready is True, and no change is in progress. */
-export function isSettled(cluster: unknown): boolean {
+function isSettled(cluster: unknown): boolean {
   const generation = valueAt(cluster, 'metadata.generation');
   return (
     valueAt(cluster, 'status.observedGeneration') === generation &&

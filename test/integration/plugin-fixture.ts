@@ -17,7 +17,7 @@ const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
 /** The role of each user in the namespace. `stranger` has no role. */
 const USERS = { viewer: 'view', editor: 'edit', stranger: undefined } as const;
-export type User = keyof typeof USERS;
+type User = keyof typeof USERS;
 
 export const NAMESPACE = 'on-call';
 

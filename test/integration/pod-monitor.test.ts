@@ -8,7 +8,7 @@ import * as v from 'valibot';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { PROMTOOL } from '../../scripts/tools/go-tools.ts';
 import type { Labels } from '../../src/api/types/kubernetes.ts';
-import { archiveDeployment } from '../../src/resources/backup/continuous-backup-deployment.ts';
+import { archiveDeployment } from '../../src/resources/backup/schedule-workloads.ts';
 import { podTemplate } from '../../src/resources/pod-template.ts';
 import { aResolvedBackup } from '../resources/backup/resolved-backup-fixture.ts';
 import { aResolvedSpec } from '../resources/resolved-spec-fixture.ts';

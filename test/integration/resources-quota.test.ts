@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
+import { serviceAccount } from '../../src/resources/agent-role.ts';
 import type { ResourceSettings } from '../../src/resources/operator-wide-settings.ts';
-import { serviceAccount } from '../../src/resources/service-account.ts';
 import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { apply, podOf } from '../resources/apply-object.ts';
 import { aResolvedSpec, aStatefulSetOptions } from '../resources/resolved-spec-fixture.ts';

@@ -24,7 +24,7 @@ import { blocked, formed, unformed } from '../support/member-view-fixture.ts';
 import { anyOf, installedSchema } from '../support/schema-arbitrary.ts';
 import { withAnyPart } from '../support/wrong-types.ts';
 
-export const NETWORK_POLICY: ResourceType = {
+const NETWORK_POLICY: ResourceType = {
   apiVersion: 'networking.k8s.io/v1',
   kind: 'NetworkPolicy',
   plural: 'networkpolicies',

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import { readAgentConfig } from '../../src/agent/config.ts';
 import type { EnvironmentVariable } from '../../src/api/types/kubernetes.ts';
 import { peerUrlOf } from '../../src/model/member-names-and-urls.ts';
-import { agentEnvironment } from '../../src/resources/agent-environment.ts';
+import { agentEnvironment } from '../../src/resources/agent-container.ts';
 import { formationConfigMap, unformedRecord } from '../../src/resources/config-map.ts';
 import { etcdContainer } from '../../src/resources/etcd-container.ts';
 import type { ResolvedSpec } from '../../src/resources/resolved-spec.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { specForVersion } from '../../src/resources/spec-for-version.ts';
+import { specForVersion } from '../../src/resources/resolve-spec.ts';
 import { versionOf } from '../support/render-input-fixture.ts';
 
 describe('the spec of a cluster whose upgrade might be held back', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EtcdClusterSpec } from '../../src/api/types/etcd-cluster.ts';
-import { agentVolumeBytes, emptyDirLimitOf } from '../../src/resources/volume-size-for-agent.ts';
+import { agentVolumeBytes, emptyDirLimitOf } from '../../src/resources/pod-volumes.ts';
 
 const GIBIBYTE = 1024 ** 3;
 

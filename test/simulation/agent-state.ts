@@ -40,6 +40,6 @@ export type Agent = {
 export type Grounds = Evidence & { readonly askedAtMs: number };
 
 /** An event in the process, such as a received response or an expired timer. */
-export type AgentStep = { readonly name: string; readonly run: () => void };
+type AgentStep = { readonly name: string; readonly run: () => void };
 
-export type StaleResponse = { readonly receivedAtMs: number; readonly trueAtMs: number };
+type StaleResponse = { readonly receivedAtMs: number; readonly trueAtMs: number };

@@ -122,7 +122,7 @@ export function confirmsLeadership(world: EtcdWorld, leader: EtcdProc): boolean 
 /**
  * Requests votes, and returns whether `proc` won. With `isTransfer`, voters grant a vote even if they have a leader.
  */
-export function campaign(world: EtcdWorld, proc: EtcdProc, isTransfer: boolean): boolean {
+function campaign(world: EtcdWorld, proc: EtcdProc, isTransfer: boolean): boolean {
   const { dir } = proc;
   const { voterIds } = dir.membership;
   const peers = voterIds.map((id) => (id === proc.id ? proc : procOf(world, dir.clusterId, id)));

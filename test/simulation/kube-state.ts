@@ -3,11 +3,11 @@
 import type { AdoptionRecord } from '../../src/model/adoption-record.ts';
 import type { AppliedIndexRecord } from '../../src/model/applied-index-record.ts';
 import type { FormationRecord } from '../../src/model/cluster-formation-record.ts';
-import type { ContainerTermination } from '../../src/model/container-termination.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { ORDINAL_MAX } from '../../src/model/member-names-and-urls.ts';
 import type { DiscardedCopy } from '../../src/model/member-volume-state.ts';
 import type { MigrationRecord } from '../../src/model/migration/migration-record.ts';
+import type { ContainerTermination } from '../../src/model/peer-pod-state.ts';
 import type { FenceRecord } from '../../src/model/recovery-fencing-record.ts';
 import type { RollbackRecord } from '../../src/model/restore-rollback-record.ts';
 import type { RestoreSource } from '../../src/model/restored-data-location.ts';
@@ -34,7 +34,7 @@ export type Volume = {
 };
 
 /** The etcd container of a Pod. */
-export type Container =
+type Container =
   | { readonly kind: 'down' }
   | { readonly kind: 'at-gate'; readonly sinceMs: number }
   | { readonly kind: 'booting'; readonly boot: EtcdBoot }

@@ -76,7 +76,7 @@ export function startUser(world: World, choice: UserChoice): void {
 }
 
 /** Returns the ID of the last formed cluster in the history of the API. */
-export function lastFormed(world: World): EtcdId | undefined {
+function lastFormed(world: World): EtcdId | undefined {
   const formed = world.kube.past.findLast(({ record }) => record?.phase === 'Formed')?.record;
   return formed?.phase === 'Formed' ? formed.clusterId : undefined;
 }

@@ -18,7 +18,7 @@ const BLOCK = addressBlockOf('127.80.7');
 if (BLOCK === undefined) {
   throw new Error('127.80.7 is not a valid address block');
 }
-export const NAMES = namesOf('demo', 'default', BLOCK);
+const NAMES = namesOf('demo', 'default', BLOCK);
 
 function never(): never {
   throw new Error('not part of this test');
@@ -118,7 +118,7 @@ export function bringUp(watch: MemberWatch, ordinal: number): void {
   watch.recordStatus(pod, servingStatus(ordinal));
 }
 
-export function servingStatus(ordinal: number): AgentStatus {
+function servingStatus(ordinal: number): AgentStatus {
   return {
     ...anAgentStatus({ ordinal }),
     clientUrl: clientUrlOf(NAMES, ordinal),

@@ -35,7 +35,7 @@ export type EtcdOptions = {
   readonly signal: AbortSignal;
 };
 
-export type EtcdExit = { readonly code: number | null; readonly signal: NodeJS.Signals | null };
+type EtcdExit = { readonly code: number | null; readonly signal: NodeJS.Signals | null };
 
 type Urls = { readonly clientUrl: string; readonly peerUrl: string; readonly metricsUrl: string };
 

@@ -23,7 +23,7 @@ export type FakeControllerApi = {
   collect(type: ResourceType, place: ResourceLocation, version: ObjectVersion): Promise<unknown>;
 };
 
-export type ObjectVersion = { readonly uid: string; readonly resourceVersion: string };
+type ObjectVersion = { readonly uid: string; readonly resourceVersion: string };
 
 export type FakeControllerObject = {
   readonly metadata: { readonly name: string; readonly namespace: string };

@@ -87,7 +87,7 @@ export type CachedClaim = {
   readonly capacity: string | undefined;
   readonly storageClass: string | undefined;
 };
-export type CachedRecord = {
+type CachedRecord = {
   /** The entire ConfigMap, which is needed to write it back. */
   readonly object: v.InferOutput<typeof recordSchema>;
   readonly record: FormationRecord;

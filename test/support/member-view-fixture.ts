@@ -132,7 +132,7 @@ export function anIntent(fields: Partial<Intent> = {}): Known<Intent> {
   );
 }
 
-export const ANSWERS: PeerContact = { kind: 'answers', etcdVersion: '3.6.16' };
+const ANSWERS: PeerContact = { kind: 'answers', etcdVersion: '3.6.16' };
 
 /** Returns a member of `ordinal`. By default, it is a started voter that responds. */
 export function aMember(ordinal: number, fields: Partial<ContactedMember> = {}): ContactedMember {

@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 import { type Answer, AUTHORITATIVE_ANSWER, decode, encode, TRUNCATED_RESPONSE } from 'dns-packet';
 import type { NameServer } from '../../src/adapters/dns/resolv-conf.ts';
 
-export type Send = (message: Buffer) => void;
+type Send = (message: Buffer) => void;
 
 export type Script = {
   /** Handles a datagram. `send` sends a response. */

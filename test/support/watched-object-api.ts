@@ -32,7 +32,7 @@ export type ApiCall = {
 };
 
 /** The outcome of a call: it passes, is cut before it is sent, is applied but loses its response, or throws. */
-export type CallOutcome = 'pass' | 'cut' | 'lose' | 'throw';
+type CallOutcome = 'pass' | 'cut' | 'lose' | 'throw';
 
 /** An API that records its calls, and can inject a fault into each call. */
 export type WatchedApi = {

@@ -1,4 +1,4 @@
-import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-at-startup.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { decimalOf, etcdIdOfDecimal } from '../../model/member.ts';
 import { isAlreadyCompacted } from './classify-error.ts';

@@ -15,7 +15,7 @@ const ASKED_MS_MAX = 4_000;
  * paused with its machine or starved of CPU continues where it was, although the cluster has moved on (F66). The agent
  * checks this before every change, and observes again if the view is outdated.
  */
-export function isOutdated(askedAtMs: number, nowMs: number): boolean {
+function isOutdated(askedAtMs: number, nowMs: number): boolean {
   return nowMs - askedAtMs > ASKED_MS_MAX;
 }
 

@@ -2,7 +2,7 @@ import { causeOfFailure, isAccessDenied } from '../../adapters/etcd/classify-err
 import type { MaintenanceApi } from '../../adapters/etcd/member-api.ts';
 import type { EtcdGate } from '../../adapters/etcd/startup-gate-interface.ts';
 import type { BootStatus, BootStatusApi } from '../../adapters/etcd/startup-status-reader.ts';
-import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-at-startup.ts';
 import type { EtcdStatus, LocalEtcd } from '../../model/local-etcd-state.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';

@@ -4,7 +4,7 @@
  */
 
 /** The schema of one field (apiextensions.k8s.io/v1 JSONSchemaProps), without defaults and CEL rules. */
-export type FieldSchema = {
+type FieldSchema = {
   readonly type?: 'object' | 'array' | 'string' | 'integer' | 'number' | 'boolean';
   readonly 'x-kubernetes-int-or-string'?: true;
   readonly required?: readonly string[];

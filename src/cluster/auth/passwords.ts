@@ -17,7 +17,7 @@ export type Passwords = {
 export const PASSWORD_KEY = 'password';
 
 /** The limit of bcrypt, which etcd uses to hash passwords (3.5–3.7). */
-export const PASSWORD_BYTES_MAX = 72;
+const PASSWORD_BYTES_MAX = 72;
 
 /** 24 bytes encode to 32 characters. */
 const RANDOM_BYTES = 24;

@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem-reason-and-message.ts';
-import { withRemedy } from '../../resources/diagnosis/append-advice-to-message.ts';
 import { needsManualIntervention } from '../../resources/diagnosis/classify-agent-reasons.ts';
+import { withRemedy } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import type { ObservedCluster, ObservedPod } from '../../resources/read/observed-cluster.ts';
 import { freshStatus, reportsServing } from './member-health.ts';
 

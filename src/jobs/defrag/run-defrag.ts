@@ -11,7 +11,7 @@ import {
   DEFRAG_CONFIG_VARIABLE,
   type DefragJobConfig,
   parseDefragJobConfig,
-} from '../../resources/maintenance/defrag-job-config.ts';
+} from '../../resources/maintenance/defrag-settings.ts';
 import { PORTS } from '../../resources/ports.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import { createHttpClient, type HttpClient } from '../../runtime/http-client.ts';

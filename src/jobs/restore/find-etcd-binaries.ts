@@ -1,4 +1,4 @@
-/** Finds the etcd binaries in another container of the Pod (`src/resources/restore/provide-etcd-binaries.ts`). */
+/** Finds the etcd binaries in another container of the Pod (`src/resources/backup/job-pod.ts`). */
 import { access, readdir, readFile, readlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { GATE_PATH } from '../../resources/container-paths.ts';

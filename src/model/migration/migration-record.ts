@@ -13,7 +13,7 @@
  */
 import * as v from 'valibot';
 import { SUPPORTED_MINORS } from '../etcd-version.ts';
-import { parseConfigMapEntry } from '../parse-config-map-entry.ts';
+import { parseConfigMapEntry } from '../stored-format-versioning.ts';
 
 export const MIGRATION_KEY = 'migration';
 

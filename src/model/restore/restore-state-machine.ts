@@ -15,14 +15,23 @@
  *
  * One restore runs at a time for each cluster. docs/contributing/agent-spec.md has the invariants.
  */
+
 import { assertNever } from '../assert-never.ts';
+import { abort, unlessAborted } from './abort.ts';
 import { admit } from './accept-or-reject-request.ts';
-import { planJoining, planRollingBack, planSeeding } from './cutover-to-restored-data.ts';
+import {
+  cutOver,
+  planJoining,
+  planRollingBack,
+  planSeeding,
+  type ServingJob,
+  withServingJob,
+} from './cutover-to-restored-data.ts';
 import { migrateFormat1 } from './migrate-legacy-restore-state.ts';
-import { planPreparing } from './plan-data-preparation.ts';
-import { planFencing } from './plan-member-fencing.ts';
-import type { RestoreAction, RestoreFacts, Running } from './state-machine-types.ts';
-import { finish } from './state-transitions.ts';
+import { checkLateSurvivors, planFencing } from './plan-member-fencing.ts';
+import { checkAgents, checkQuorumLoss, checkSpace, type Objection } from './preflight-checks.ts';
+import type { RestoreAction, RestoreFacts, RestoreRequest, Running } from './state-machine-types.ts';
+import { enter, finish, wait } from './state-transitions.ts';
 
 export function planRestores(facts: RestoreFacts): RestoreAction {
   const record = facts.stored.restores;
@@ -79,4 +88,59 @@ function checkFormation(running: Running): RestoreAction | undefined {
         reason: 'OtherData',
         message: `The restore was abandoned, because ${cluster.name} received other data while the restore was running (the data now has generation ${formation.generation}).`,
       });
+}
+
+// The states Preparing and BackingUp: a Job builds and verifies the data while the cluster keeps its own.
+
+function planPreparing(running: Running): RestoreAction {
+  const { request, cluster } = running;
+  const needless = request && checkQuorumLoss(request, cluster);
+  return unlessAborted(
+    running,
+    request === undefined || needless?.isFinal
+      ? abort(running, needless ?? { reason: 'Cancelled', message: '' })
+      : withServingJob(running, (job) => cutOverIfSafe(running, request, job)),
+  );
+}
+
+function cutOverIfSafe(running: Running, request: RestoreRequest, job: ServingJob): RestoreAction {
+  const { active, cluster, isSafetyBackupRunning } = running;
+  const objection = active.kind === 'New' ? undefined : objectionToCutover(running, request, job);
+  if (objection !== undefined) {
+    // Volumes cannot grow while members are fenced, and a dry run reports what would block the restore.
+    const cannotWait =
+      objection.reason === 'RestoreLacksRoom' && (active.isDryRun || active.kind === 'Survivor');
+    return objection.isFinal || cannotWait
+      ? abort(running, objection)
+      : { kind: 'wait', progress: objection };
+  }
+  if (active.isDryRun) {
+    const message = `${job.summary} All checks passed. Nothing was changed, because dryRun is set.`;
+    return finish(running, 'DryRun', { reason: 'DryRun', message }, job.data);
+  }
+  // Without a quorum, no backup can be taken.
+  if (active.state === 'Preparing' && active.kind === 'Replace' && cluster.quorum === 'serving') {
+    return enter(running, 'BackingUp');
+  }
+  return active.state === 'BackingUp' && isSafetyBackupRunning
+    ? wait('BackingUp', `Backing up the current data of ${cluster.name} before it is replaced.`)
+    : cutOver(running, job);
+}
+
+function objectionToCutover(
+  running: Running,
+  request: RestoreRequest,
+  job: ServingJob,
+): Objection | undefined {
+  const { cluster, active } = running;
+  if (!active.isDryRun && (cluster.size === 0 || (active.survivor?.ordinal ?? 0) >= cluster.size)) {
+    const message = `${cluster.name} was scaled to ${cluster.size}. The restore continues when you scale it up.`;
+    return { reason: 'ClusterHibernated', message };
+  }
+  return (
+    checkQuorumLoss(request, cluster) ??
+    checkLateSurvivors(running) ??
+    checkAgents(request, cluster) ??
+    checkSpace(cluster, job.data.bytes)
+  );
 }

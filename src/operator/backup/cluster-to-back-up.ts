@@ -6,9 +6,8 @@ import { clientSecretsOf } from '../../resources/backup/client-secrets.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
-import { resolveSpec } from '../../resources/resolve-spec.ts';
+import { resolveSpec, specForVersion } from '../../resources/resolve-spec.ts';
 import { sourceVolumeOf } from '../../resources/source-credentials.ts';
-import { specForVersion } from '../../resources/spec-for-version.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 
 /** Returns what a backup needs to know about its cluster, or undefined while the cluster has nothing to back up. */

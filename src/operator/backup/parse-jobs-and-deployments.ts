@@ -5,7 +5,7 @@ import type { LiveObject } from '../../adapters/kube/kube-object.ts';
 import type { BackupProblem } from '../../api/backup-reasons.ts';
 import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Problem } from '../../model/problem-reason-and-message.ts';
-import { CHECKED_ANNOTATION } from '../../resources/backup/backup-store-check-job.ts';
+import { CHECKED_ANNOTATION } from '../../resources/backup/schedule-workloads.ts';
 import { JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import { CLUSTER_LABEL, TARGET_CLUSTER_LABEL } from '../../resources/labels.ts';
 import { findPodProblem, maybe, podStatusSchema } from '../../resources/read/why-pod-is-not-running.ts';

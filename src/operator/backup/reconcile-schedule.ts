@@ -10,10 +10,16 @@ import type { AppliedObject } from '../../resources/applied-object-types.ts';
 import { backupCronJob } from '../../resources/backup/backup-job.ts';
 import { STATUS_OWNERS } from '../../resources/backup/backup-job-config.ts';
 import { backupRbacObjects } from '../../resources/backup/backup-rbac.ts';
-import { CHECKED_ANNOTATION, checkJob, checkNameOf } from '../../resources/backup/backup-store-check-job.ts';
-import { archiveDeployment, archiveNameOf } from '../../resources/backup/continuous-backup-deployment.ts';
 import { isPaused, type ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
-import { drillCronJob, drillNameOf } from '../../resources/backup/restore-test-job.ts';
+import {
+  archiveDeployment,
+  archiveNameOf,
+  CHECKED_ANNOTATION,
+  checkJob,
+  checkNameOf,
+  drillCronJob,
+  drillNameOf,
+} from '../../resources/backup/schedule-workloads.ts';
 import { CRON_JOB, DEPLOYMENT, JOB } from '../../resources/kubernetes-resource-kinds.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type BackupDeps, POLL, type Workloads, writeStatus } from './controller-dependencies.ts';

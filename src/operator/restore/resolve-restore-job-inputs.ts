@@ -13,7 +13,7 @@ import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.t
 import { objectNamesOf } from '../../resources/object-names.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
 import type { CachedRestore } from '../../resources/read/parse-restore-resource.ts';
-import { resolveSpec } from '../../resources/resolve-spec.ts';
+import { resolveSpec, specForVersion } from '../../resources/resolve-spec.ts';
 import type { ResolvedRestore } from '../../resources/restore/restore-job.ts';
 import type { RestoreJobConfig } from '../../resources/restore/restore-job-config.ts';
 import {
@@ -22,7 +22,6 @@ import {
   restoreInputsOf,
   survivorPickOf,
 } from '../../resources/restore/restore-job-inputs.ts';
-import { specForVersion } from '../../resources/spec-for-version.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
 import { tlsGoalOf } from '../cluster/plan/plan-tls.ts';

@@ -6,7 +6,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
-import type { ContainerTermination } from '../../model/container-termination.ts';
+import type { ContainerTermination } from '../../model/peer-pod-state.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 
 const nonNegativeInteger = v.pipe(v.number(), v.integer(), v.minValue(0));

@@ -9,7 +9,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
-import type { ContainerTermination } from '../../model/container-termination.ts';
+import type { ContainerTermination } from '../../model/peer-pod-state.ts';
 import type { HttpClient } from '../../runtime/http-client.ts';
 import { callPreStop } from './agent-client.ts';
 import { type AgentLine, parseAgentLine, splitLines } from './agent-log.ts';

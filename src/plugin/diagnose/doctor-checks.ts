@@ -344,6 +344,6 @@ function checkStorageClass({ cluster, storageClasses, programs }: Facts): Verdic
       };
 }
 
-export function good(message: string): Verdict {
+function good(message: string): Verdict {
   return { verdict: 'good', message, remedy: null };
 }

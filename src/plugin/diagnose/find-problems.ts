@@ -4,12 +4,11 @@ import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { Condition } from '../../api/types/kubernetes.ts';
 import { worstCondition } from '../../api/worst-condition.ts';
 import { podNameOf } from '../../model/member-names-and-urls.ts';
-import { withRemedy } from '../../resources/diagnosis/append-advice-to-message.ts';
 import {
   isAgentWarningReason,
   needsManualIntervention,
 } from '../../resources/diagnosis/classify-agent-reasons.ts';
-import { findCause } from '../../resources/diagnosis/look-up-problem-advice.ts';
+import { findCause, withRemedy } from '../../resources/diagnosis/look-up-problem-advice.ts';
 import { hangingMembers, unavailableOperator } from '../../resources/diagnosis/suggested-command-builders.ts';
 import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
 import { timestampOf } from '../../runtime/timestamp.ts';

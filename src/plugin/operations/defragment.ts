@@ -2,7 +2,7 @@
 
 import * as v from 'valibot';
 import type { MemberStatus } from '../../api/types/cluster-status.ts';
-import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-timeout.ts';
+import { DEFRAG_BLOCKED_SECONDS_MAX } from '../../model/defrag-at-startup.ts';
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { type EtcdId, etcdIdOfDecimal, etcdIdOfHex, type Member } from '../../model/member.ts';
 import { type DefragCandidate, type DefragPolicy, planDefrag } from '../../model/plan-defrag.ts';

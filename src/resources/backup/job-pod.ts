@@ -3,19 +3,20 @@
 import type { JobPodTemplate } from '../../api/types/job-pod-template.ts';
 import type { EnvironmentVariable, PassThrough } from '../../api/types/kubernetes.ts';
 import type { PodTemplateSpec } from '../../api/types/pod-template-spec.ts';
-import { BACKUP_PROGRAM, IMAGE_NODE } from '../container-paths.ts';
-import type { ConfiguredResources } from '../container-resources.ts';
-import { auxiliaryResources } from '../container-resources.ts';
-import type { Container, Resources } from '../container-spec-types.ts';
-import { CONTAINER_SECURITY } from '../container-spec-types.ts';
-import type { ResourceSettings } from '../operator-wide-settings.ts';
-import { SUPPORTED_SINCE_MINOR } from '../operator-wide-settings.ts';
+import { pipeInitContainer } from '../agent-container.ts';
+import { BACKUP_PROGRAM, GATE_DIRECTORY, GATE_PATH, IMAGE_NODE } from '../container-paths.ts';
+import {
+  auxiliaryResources,
+  type ConfiguredResources,
+  ETCD_BINARIES_RESOURCES,
+} from '../container-resources.ts';
+import { CONTAINER_SECURITY, type Container, type Resources } from '../container-spec-types.ts';
+import { ETCD_CONTAINER } from '../etcd-container.ts';
+import { type ResourceSettings, SUPPORTED_SINCE_MINOR } from '../operator-wide-settings.ts';
 import { POD_SECURITY } from '../pod-security.ts';
-import { ETCD_BINARIES_VOLUMES, withEtcdBinaries } from '../restore/provide-etcd-binaries.ts';
-import type { JobTask } from './job-pod-settings.ts';
-import { inheritedTemplates, withTemplate } from './job-pod-settings.ts';
-import type { MountedVolume } from './job-volumes.ts';
-import { mountsOf } from './job-volumes.ts';
+import { GATE_VOLUME, gateVolume } from '../pod-volumes.ts';
+import { inheritedTemplates, type JobTask, withTemplate } from './job-pod-settings.ts';
+import { type MountedVolume, mountsOf } from './job-volumes.ts';
 
 export type JobSpec = {
   readonly backoffLimit: number;
@@ -147,3 +148,46 @@ function containerOf(pod: JobPod): Container {
     securityContext: CONTAINER_SECURITY,
   };
 }
+
+// Gives a Pod access to the etcd binaries of the exact version that its cluster runs, so the quorate image does not
+// need to include them. A container with the etcd image blocks on a pipe that is never written. The other containers
+// access its files through `/proc/PID/root`, as Kubernetes documents for a shared process namespace.
+
+/** Returns the Pod spec fields that provide the etcd binaries. `task` is the container that uses the binaries. */
+function withEtcdBinaries(
+  image: string,
+  task: Container,
+  {
+    settings,
+    configuredResources,
+  }: { readonly settings: ResourceSettings; readonly configuredResources: ConfiguredResources },
+): Readonly<Record<'initContainers' | 'containers', readonly Container[]>> & PassThrough {
+  const provider: Container = {
+    name: ETCD_CONTAINER,
+    image,
+    imagePullPolicy: 'IfNotPresent',
+    command: ['etcd', `--config-file=${GATE_PATH}`],
+    workingDir: '/',
+    resources: auxiliaryResources(ETCD_BINARIES_RESOURCES, configuredResources),
+    volumeMounts: [{ name: GATE_VOLUME, mountPath: GATE_DIRECTORY, readOnly: true }],
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    securityContext: CONTAINER_SECURITY,
+  };
+  const shared = { shareProcessNamespace: true };
+  return settings.sidecarMode === 'native'
+    ? {
+        ...shared,
+        initContainers: [
+          pipeInitContainer(settings, configuredResources),
+          { ...provider, restartPolicy: 'Always' },
+        ],
+        containers: [task],
+      }
+    : {
+        ...shared,
+        initContainers: [pipeInitContainer(settings, configuredResources)],
+        containers: [task, provider],
+      };
+}
+
+const ETCD_BINARIES_VOLUMES = [gateVolume];

@@ -1,11 +1,33 @@
 /** The shape of a row of the diagnosis table, and of its inputs. */
+
 import type { ConditionReason } from '../../api/condition-reasons.ts';
 import type { Reason } from '../../model/agent-decision-reasons.ts';
 import type { TypedCluster } from '../read/observed-cluster.ts';
 import type { CachedBackup } from '../read/parse-backup-resource.ts';
 import type { CachedRestore } from '../read/parse-restore-resource.ts';
 import type { CommandPrefixes } from './patch-command.ts';
-import type { PluginReason } from './plugin-reasons.ts';
+
+/**
+ * The reasons of the problems that `kubectl etcd` detects itself. The plugin also reports the reasons of agents
+ * (`REASONS`), of the operator (`CONDITION_REASONS`) and of Kubernetes. `docs/reference/errors.md` explains each.
+ */
+export const PLUGIN_REASONS = [
+  'NodeLost',
+  'NoPod',
+  'NotReady',
+  'EtcdHangs',
+  'NoQuorum',
+  'DataLost',
+  'OperatorSilent',
+  'BackupRetried',
+  'BackupFailed',
+  'ArchiveInterrupted',
+  'RestoreWaits',
+  'JobUnfinished',
+  'JobFailed',
+] as const;
+
+type PluginReason = (typeof PLUGIN_REASONS)[number];
 
 /** A reason that an agent, the operator or the plugin reports. */
 export type QuorateReason = Reason | ConditionReason | PluginReason;

@@ -1,10 +1,16 @@
 /** The diagnosis table: recognizes a problem, and provides its summary, advice and next command. */
+
 import { CONDITION_REASONS } from '../../api/condition-reasons.ts';
 import { REASONS } from '../../model/agent-decision-reasons.ts';
 import { KUBERNETES_ROWS } from './advice-for-kubernetes-problems.ts';
 import { QUORATE_ROWS } from './advice-for-quorate-problems.ts';
-import type { CommandContext, KubernetesRow, QuorateReason, Symptom } from './diagnosis-entry-types.ts';
-import { PLUGIN_REASONS } from './plugin-reasons.ts';
+import {
+  type CommandContext,
+  type KubernetesRow,
+  PLUGIN_REASONS,
+  type QuorateReason,
+  type Symptom,
+} from './diagnosis-entry-types.ts';
 import { firstSentence } from './sentences.ts';
 
 /** The cause of a problem. `Unknown` means that no row matches. */
@@ -53,7 +59,7 @@ export function findCause(symptom: Symptom): Cause {
 }
 
 /** Returns what to do about a problem, or undefined if the table has nothing to add to the message. */
-export function findAdvice(symptom: Symptom): string | undefined {
+function findAdvice(symptom: Symptom): string | undefined {
   return matchRows(symptom)[0]?.row.advice;
 }
 
@@ -79,4 +85,17 @@ export function suggestCommand(symptom: Symptom, context: CommandContext): strin
   const affected =
     object ?? (member === undefined ? `${kind} ${context.cluster.metadata.name}` : `pod ${member}`);
   return command ?? `${context.programs.kubectl} describe ${affected}`;
+}
+
+/**
+ * Returns `text` as a sentence, followed by the advice of the diagnosis table, if there is any.
+ *
+ * @param reason required if quorate wrote `text`; without a reason, `text` is treated as a message from Kubernetes
+ * @param container the affected container, if known
+ */
+export function withRemedy(text: string, reason?: string, container?: string): string {
+  // Kubernetes does not end its messages with a period.
+  const sentence = /[.!?]$/.test(text) ? text : `${text}.`;
+  const advice = findAdvice({ message: text, reason, container });
+  return advice === undefined ? sentence : `${sentence} ${advice}`;
 }

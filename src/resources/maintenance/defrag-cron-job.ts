@@ -1,16 +1,20 @@
 import type { AppliedObject } from '../applied-object-types.ts';
 import { membersOf } from '../backup/backup-job.ts';
-import { type CronJobSpec, cronJobSpec } from '../backup/cron-job.ts';
 import { jobSpecOf } from '../backup/job-pod.ts';
 import { API_VOLUME, tlsVolumes } from '../backup/job-volumes.ts';
 import { uniqueNameEndingWith } from '../backup/run-name.ts';
+import { type CronJobSpec, cronJobSpec } from '../backup/schedule-workloads.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
 import { objectMetadata } from '../object-metadata.ts';
 import type { ResolvedSpec } from '../resolved-spec.ts';
 import { PLAIN } from '../tls-mode.ts';
-import { DEFRAG_CONFIG_VARIABLE, type DefragJobConfig } from './defrag-job-config.ts';
-import { freeRatioAtStart, freeRatioOf } from './defrag-settings.ts';
+import {
+  DEFRAG_CONFIG_VARIABLE,
+  type DefragJobConfig,
+  freeRatioAtStart,
+  freeRatioOf,
+} from './defrag-settings.ts';
 
 type DefragCronJob = AppliedObject & {
   readonly apiVersion: 'batch/v1';

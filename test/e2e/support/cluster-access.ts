@@ -8,9 +8,9 @@ import { findCredentials } from '../../../src/adapters/kube/kube-config-credenti
 import type { ObjectReader } from '../../../src/adapters/kube/object-client-interface.ts';
 import { systemClock } from '../../../src/runtime/clock.ts';
 
-export type PodPort = { readonly namespace: string; readonly pod: string; readonly port: number };
+type PodPort = { readonly namespace: string; readonly pod: string; readonly port: number };
 
-export type PodRequest = {
+type PodRequest = {
   readonly method: 'GET' | 'POST';
   /** Path and query. */
   readonly path: string;
@@ -22,7 +22,7 @@ export type PodAnswer =
   | { readonly kind: 'answered'; readonly status: number; readonly body: string }
   | { readonly kind: 'unknown'; readonly why: string };
 
-export type LogSource = {
+type LogSource = {
   readonly namespace: string;
   readonly pod: string;
   readonly container: string;

@@ -37,7 +37,7 @@ function describeCluster({ metadata, spec, status }: EtcdCluster): readonly stri
 }
 
 /** Describes a Pod in one line, such as `demo-0 Running ready on node1; agent running, etcd running (1 restart)`. */
-export function describePod({ name, phase, ready, deleting, node, containers }: PodView): string {
+function describePod({ name, phase, ready, deleting, node, containers }: PodView): string {
   const states = containers.map((container) => {
     const { restarts, reason, state } = container;
     const how = reason === '' ? state : `${state} ${reason}`;

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import type { EtcdRequester } from './etcd-request.ts';
 
 /** IDs are hexadecimal, as in the cluster status. */
-export type EtcdMember = {
+type EtcdMember = {
   readonly id: string;
   /** Empty if the member has never started. */
   readonly name: string;
@@ -12,7 +12,7 @@ export type EtcdMember = {
 
 export type MemberList = { readonly clusterId: string; readonly members: readonly EtcdMember[] };
 
-export type EtcdStatus = {
+type EtcdStatus = {
   readonly clusterId: string;
   readonly memberId: string;
   /** Empty if there is no leader. */

@@ -49,7 +49,7 @@ export function base64(text: string): string {
 }
 
 /** Sends requests through a proxy Pod that has client credentials. The first request starts that Pod. */
-export function clientRequester(cluster: ClusterRef): EtcdRequester {
+function clientRequester(cluster: ClusterRef): EtcdRequester {
   const { testbed, space, name } = cluster;
   const asker = `asker-${name}`;
   return async (pod, path, json) => {

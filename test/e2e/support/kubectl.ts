@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { signalWithTimeout } from '../../../src/runtime/abort-signals.ts';
 
-export type KubectlOutcome = { readonly code: number; readonly stdout: string; readonly stderr: string };
+type KubectlOutcome = { readonly code: number; readonly stdout: string; readonly stderr: string };
 
-export type KubectlOptions = {
+type KubectlOptions = {
   /** For `-f -`. */
   readonly input?: string;
   readonly timeoutMs?: number;

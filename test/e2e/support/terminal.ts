@@ -24,7 +24,7 @@ if [ "$1" = etcd ]; then
 fi
 `;
 
-export type FirstProblem = {
+type FirstProblem = {
   /** The first line of the text output. */
   readonly line: string;
   /** The `diagnosis` of the first problem in the JSON output, or undefined if there is no problem. */

@@ -8,7 +8,7 @@ import { pause } from '../../../src/runtime/abort-signals.ts';
 import { LEDGER_FILE, PROGRAM_PORT, startProgram } from './program-pod.ts';
 import type { ClusterRef } from './test-cluster.ts';
 
-export type WriterReport = v.InferOutput<typeof reportSchema>;
+type WriterReport = v.InferOutput<typeof reportSchema>;
 
 export type Writer = {
   /** Starts a named section of the test. The longest write gap is reported for each section. */

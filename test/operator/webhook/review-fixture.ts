@@ -4,7 +4,7 @@ import type { RuleSubject } from '../../../src/api/validation/rule-definition.ts
 import type { KindName } from '../../../src/api/validation/rules-by-resource-kind.ts';
 import { statusFor } from '../../api/rule-case.ts';
 
-export const PLURALS: Readonly<Record<KindName, string>> = {
+const PLURALS: Readonly<Record<KindName, string>> = {
   EtcdCluster: 'etcdclusters',
   EtcdBackup: 'etcdbackups',
   EtcdRestore: 'etcdrestores',

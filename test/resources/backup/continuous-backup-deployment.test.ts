@@ -5,7 +5,7 @@ import {
   BACKUP_CONFIG_VARIABLE,
   parseBackupJobConfig,
 } from '../../../src/resources/backup/backup-job-config.ts';
-import { archiveDeployment } from '../../../src/resources/backup/continuous-backup-deployment.ts';
+import { archiveDeployment } from '../../../src/resources/backup/schedule-workloads.ts';
 import { aResolvedBackup } from './resolved-backup-fixture.ts';
 
 type Pod = {

@@ -5,13 +5,16 @@ import type { EtcdBackupSpec } from '../../../src/api/types/etcd-backup.ts';
 import { chooseBackup } from '../../../src/operator/restore/restore-request.ts';
 import { backupCronJob } from '../../../src/resources/backup/backup-job.ts';
 import { parseBackupJobConfig } from '../../../src/resources/backup/backup-job-config.ts';
-import { checkJob } from '../../../src/resources/backup/backup-store-check-job.ts';
-import { archiveDeployment } from '../../../src/resources/backup/continuous-backup-deployment.ts';
 import { validateJobPodTemplate } from '../../../src/resources/backup/job-pod-settings.ts';
 import { oneOffBackupSpec } from '../../../src/resources/backup/one-off-backup.ts';
 import type { ResolvedBackup } from '../../../src/resources/backup/resolved-backup-spec.ts';
-import { drillCronJob, drillNameOf } from '../../../src/resources/backup/restore-test-job.ts';
 import { runNameOf } from '../../../src/resources/backup/run-name.ts';
+import {
+  archiveDeployment,
+  checkJob,
+  drillCronJob,
+  drillNameOf,
+} from '../../../src/resources/backup/schedule-workloads.ts';
 import { selectorLabelsOf } from '../../../src/resources/labels.ts';
 import { aResolvedBackup } from './resolved-backup-fixture.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { withRemedy } from '../../../src/resources/diagnosis/append-advice-to-message.ts';
+import { withRemedy } from '../../../src/resources/diagnosis/look-up-problem-advice.ts';
 
 /** Messages of Kubernetes 1.34, each with the field or command that its advice must name. */
 const CASES: readonly (readonly [message: string, advice: RegExp])[] = [

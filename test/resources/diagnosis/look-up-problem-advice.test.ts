@@ -5,12 +5,12 @@ import { REASONS } from '../../../src/model/agent-decision-reasons.ts';
 import { KUBERNETES_ROWS } from '../../../src/resources/diagnosis/advice-for-kubernetes-problems.ts';
 import { QUORATE_ROWS } from '../../../src/resources/diagnosis/advice-for-quorate-problems.ts';
 import type { Symptom } from '../../../src/resources/diagnosis/diagnosis-entry-types.ts';
+import { PLUGIN_REASONS } from '../../../src/resources/diagnosis/diagnosis-entry-types.ts';
 import {
   findCause,
   suggestCommand,
   summarizeSymptom,
 } from '../../../src/resources/diagnosis/look-up-problem-advice.ts';
-import { PLUGIN_REASONS } from '../../../src/resources/diagnosis/plugin-reasons.ts';
 import { readBackup } from '../../../src/resources/read/parse-backup-resource.ts';
 import { readRestore } from '../../../src/resources/read/parse-restore-resource.ts';
 import { anExamination } from '../../support/examination-fixture.ts';

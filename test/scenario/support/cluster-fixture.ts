@@ -48,7 +48,7 @@ export type ScenarioOptions = {
   | 'block'
 >;
 
-export type ProcessOfPod = { readonly ordinal: number; readonly container: ContainerName };
+type ProcessOfPod = { readonly ordinal: number; readonly container: ContainerName };
 
 /** One cluster under test. The object remains valid across `stop` and `start`. */
 export type Scenario = {

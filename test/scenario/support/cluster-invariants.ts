@@ -23,7 +23,7 @@ import type { LoggedLine } from './journal.ts';
 import { waitUntilHealthy } from './wait-until-healthy.ts';
 
 /** The maximum number of successful calls of each kind. The limit of an omitted kind is 0. */
-export type CallLimits = { readonly add?: number; readonly promote?: number; readonly remove?: number };
+type CallLimits = { readonly add?: number; readonly promote?: number; readonly remove?: number };
 
 export type Expected = {
   readonly voters: number;

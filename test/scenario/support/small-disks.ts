@@ -8,7 +8,7 @@ import { makeFolder } from './cluster-fixture.ts';
 export const NO_SMALL_DISKS = process.getuid?.() === 0 ? false : 'mounting a small file system requires root';
 
 /** Mounts a file system of `size`, such as `700m`, and returns its path. It is unmounted after the test. */
-export function mountSmallDisk(t: TestContext, size: string): string {
+function mountSmallDisk(t: TestContext, size: string): string {
   const folder = makeFolder();
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'tmpfs', folder]);
   t.after(() => {

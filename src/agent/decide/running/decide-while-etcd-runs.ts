@@ -207,7 +207,7 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
  * Returns the decision for a serving member that needs no action. It includes an early warning if a problem is
  * developing.
  */
-export function settled(view: MemberView, status: EtcdStatus): Decision {
+function settled(view: MemberView, status: EtcdStatus): Decision {
   const role =
     status.leaderId === status.memberId
       ? 'Serving as leader.'

@@ -2,10 +2,10 @@
 
 import type { Decision } from '../../../model/agent-decision.ts';
 import { isLocalEtcdLeader, type MemberView } from '../../../model/agent-observed-state.ts';
-import type { DiskLatency } from '../../../model/disk-latency.ts';
 import { type Member, votersOf } from '../../../model/member.ts';
 import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { ordinalOfMember } from '../../../model/member-names-and-urls.ts';
+import type { DiskLatency } from '../../../model/peer-pod-state.ts';
 import { decideLeadershipTransfer } from '../build-decisions.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 

@@ -1,8 +1,7 @@
 /** Applies the plan for a cluster: first its certificates, then its objects, then etcd's users and roles. */
 
 import type { ResourceSettings } from '../../../resources/operator-wide-settings.ts';
-import { resolveSpec } from '../../../resources/resolve-spec.ts';
-import { specForVersion } from '../../../resources/spec-for-version.ts';
+import { resolveSpec, specForVersion } from '../../../resources/resolve-spec.ts';
 import type { ConnectionReconciler } from '../../connection/connection-reconciler.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { ClusterPlan } from '../plan/cluster-plan.ts';

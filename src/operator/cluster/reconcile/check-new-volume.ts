@@ -2,8 +2,7 @@
 
 import type { LiveObject } from '../../../adapters/kube/kube-object.ts';
 import { POD } from '../../../adapters/kube/resource-type.ts';
-import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
-import { findCause } from '../../../resources/diagnosis/look-up-problem-advice.ts';
+import { findCause, withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import { CLAIM, JOB } from '../../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../../resources/labels.ts';
 import { isFrozenForRestore } from '../../../resources/read/active-restore.ts';

@@ -15,7 +15,7 @@ import type {
 import type { ResourceType } from '../../../adapters/kube/resource-type.ts';
 import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
-import { withRemedy } from '../../../resources/diagnosis/append-advice-to-message.ts';
+import { withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
 import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';

@@ -21,7 +21,7 @@ import {
 } from '../../../support/scripted-api-server.ts';
 
 /** Long timeouts and quick retries. */
-export const TEST_TIMING: ReflectorTiming = {
+const TEST_TIMING: ReflectorTiming = {
   pageLimit: 8,
   watchMs: 60_000,
   silenceMsMax: 60_000,

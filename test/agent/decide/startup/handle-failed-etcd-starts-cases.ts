@@ -1,9 +1,9 @@
 import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
-import type { ContainerTermination } from '../../../../src/model/container-termination.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd-state.ts';
 import type { PeerContact } from '../../../../src/model/member-list-query-result.ts';
 import type { Volume } from '../../../../src/model/member-volume-state.ts';
+import type { ContainerTermination } from '../../../../src/model/peer-pod-state.ts';
 import {
   aMember,
   aMemberView,

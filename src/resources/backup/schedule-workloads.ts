@@ -1,0 +1,173 @@
+/** Builds the CronJobs, the Deployment and the check Job of a backup schedule. */
+
+import type { PassThrough } from '../../api/types/kubernetes.ts';
+import { parseCronLine } from '../../api/validation/cron-line.ts';
+import type { AppliedObject } from '../applied-object-types.ts';
+import { RESTORE_RESOURCES } from '../container-resources.ts';
+import { type ResourceSettings, SUPPORTED_SINCE_MINOR } from '../operator-wide-settings.ts';
+import { backupPod, type CronJob, cronJob } from './backup-job.ts';
+import { ARCHIVE_PORT } from './backup-job-config.ts';
+import { type JobSpec, jobSpecOf, podOf } from './job-pod.ts';
+import { storeVolumes, workVolume } from './job-volumes.ts';
+import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup-spec.ts';
+import { uniqueNameEndingWith } from './run-name.ts';
+
+export type CronJobSpec = {
+  readonly schedule: string;
+  readonly timeZone?: string;
+  readonly suspend: boolean;
+  readonly concurrencyPolicy: 'Forbid';
+  readonly startingDeadlineSeconds?: number;
+  readonly successfulJobsHistoryLimit: number;
+  readonly failedJobsHistoryLimit: number;
+  readonly jobTemplate: {
+    readonly metadata: { readonly labels: Readonly<Record<string, string>> };
+    readonly spec: JobSpec;
+  };
+};
+
+type ScheduleOptions = {
+  readonly schedule: string;
+  readonly timeZone?: string | undefined;
+  readonly suspend?: boolean | undefined;
+  /**
+   * Whether a missed run starts regardless of how late it is. Otherwise, the run starts within an hour or is skipped.
+   */
+  readonly catchesUp?: boolean;
+};
+
+const LATE_SECONDS_MAX = 3_600;
+
+/** Builds a CronJob spec that runs `jobTemplate` on a schedule, one Job at a time. */
+export function cronJobSpec(
+  { schedule, timeZone, suspend, catchesUp }: ScheduleOptions,
+  jobTemplate: CronJobSpec['jobTemplate'],
+  { kubernetesMinor }: Pick<ResourceSettings, 'kubernetesMinor'>,
+): CronJobSpec {
+  const { line, timeZone: zone = timeZone } = parseCronLine(schedule);
+  return {
+    // Without a time zone, Kubernetes uses that of the controller manager. Versions without `timeZone` need a prefix.
+    ...(kubernetesMinor >= SUPPORTED_SINCE_MINOR.cronTimeZone
+      ? { schedule: line, timeZone: zone ?? 'Etc/UTC' }
+      : { schedule: `CRON_TZ=${zone ?? 'UTC'} ${line}` }),
+    suspend: suspend ?? false,
+    concurrencyPolicy: 'Forbid',
+    ...(catchesUp === true ? {} : { startingDeadlineSeconds: LATE_SECONDS_MAX }),
+    successfulJobsHistoryLimit: 1,
+    failedJobsHistoryLimit: 1,
+    jobTemplate,
+  };
+}
+
+/**
+ * The Job is removed quickly, because that also deletes its work volume. The result is in the status of the schedule.
+ */
+const TEST_TTL_SECONDS = 60;
+
+/** Returns the name of the CronJob that runs the restore tests of a schedule. */
+export function drillNameOf(backup: { readonly name: string }): string {
+  return uniqueNameEndingWith(backup.name, '-drill');
+}
+
+export function drillCronJob(resolved: ResolvedBackup, schedule: string): CronJob {
+  const { backup, cluster } = resolved;
+  const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'drill' };
+  const pod = backupPod(resolved, 'drill');
+  const spec = {
+    ...jobSpecOf({
+      ...pod,
+      volumes: [...pod.volumes, workVolume(cluster)],
+      defaultResources: RESTORE_RESOURCES,
+      etcdImage: cluster.image,
+    }),
+    ttlSecondsAfterFinished: TEST_TTL_SECONDS,
+  };
+  return cronJob(resolved, drillNameOf(backup), schedule, { metadata: { labels }, spec });
+}
+
+/** After a failed check, the operator starts another check once Kubernetes has removed the Job. */
+const CHECK_TTL_SECONDS = 60;
+
+export function checkNameOf(backup: { readonly name: string }): string {
+  return `${backup.name}-check`;
+}
+
+/** On the Job: the generation of the schedule and the UID of the cluster that the Job checks. */
+export const CHECKED_ANNOTATION = 'etcd.etcd.io/checks';
+
+/**
+ * Builds the Job that lists the store when a schedule is created or changed, so that a configuration error is reported
+ * before the first backup is due.
+ */
+export function checkJob(resolved: ResolvedBackup): AppliedObject & { readonly spec: JobSpec } {
+  const { backup, cluster } = resolved;
+  const labels = { ...backupLabels(resolved), 'app.kubernetes.io/component': 'check' };
+  const annotations = { [CHECKED_ANNOTATION]: `${backup.generation} ${cluster.uid}` };
+  const pod = {
+    ...backupPod(resolved, 'check'),
+    volumes: storeVolumes(backup.spec, backup.spec.encryption),
+  };
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { ...backupMetadata(resolved), name: checkNameOf(backup), labels, annotations },
+    spec: { ...jobSpecOf(pod), backoffLimit: 1, ttlSecondsAfterFinished: CHECK_TTL_SECONDS },
+  };
+}
+
+type Deployment = AppliedObject & {
+  readonly apiVersion: 'apps/v1';
+  readonly kind: 'Deployment';
+  readonly spec: {
+    readonly replicas: number;
+    readonly strategy: { readonly type: 'Recreate' };
+    readonly selector: { readonly matchLabels: Readonly<Record<string, string>> };
+    readonly template: PassThrough;
+  };
+};
+
+/** Requires three consecutive failures, so that a briefly overloaded node does not cause a restart. */
+const LIVENESS = {
+  httpGet: { path: '/livez', port: ARCHIVE_PORT },
+  periodSeconds: 20,
+  timeoutSeconds: 5,
+  failureThreshold: 3,
+} as const;
+
+/** Returns the name of the continuous backup Deployment of a schedule. */
+export function archiveNameOf(backup: { readonly name: string }): string {
+  return `${backup.name}-archive`;
+}
+
+/** Builds the continuous backup Deployment, which stores all changes since the last backup of a schedule. */
+export function archiveDeployment(resolved: ResolvedBackup): Deployment {
+  const metadata = backupMetadata(resolved);
+  const name = archiveNameOf(resolved.backup);
+  const labels = {
+    ...backupLabels(resolved),
+    'app.kubernetes.io/component': 'archive',
+    'app.kubernetes.io/instance': name,
+  };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { ...metadata, name, labels },
+    spec: {
+      replicas: isPaused(resolved) ? 0 : 1,
+      // Two Pods would be harmless, but a volume might allow only one at a time. etcd retains the changes made in
+      // between.
+      strategy: { type: 'Recreate' },
+      selector: {
+        matchLabels: { 'app.kubernetes.io/component': 'archive', 'app.kubernetes.io/instance': name },
+      },
+      template: podOf(
+        {
+          ...backupPod(resolved, 'archive'),
+          ports: [{ name: 'metrics', containerPort: ARCHIVE_PORT, protocol: 'TCP' }],
+          livenessProbe: LIVENESS,
+        },
+        'Always',
+      ),
+    },
+  };
+}
