@@ -15,6 +15,7 @@ import { binariesFromEnvironment } from './verify-binaries.ts';
 
 /**
  * Finds an installed `version` in `$ETCD_BIN` or else in the cache. It does not build or download anything.
+ * @internal Tests use it, because they must not install etcd.
  * @throws the signal's reason if it is aborted
  */
 export function findEtcd(

@@ -154,7 +154,7 @@ export function putConfigMap(
   });
 }
 
-/** Removes the ConfigMap if it exists. */
+/** Removes the ConfigMap if it exists. @internal The contract test deletes the formation record with it. */
 export function removeConfigMap(state: ApiState, name: string): ApiState {
   return state.configMaps.some((each) => each.name === name)
     ? applyChange(state, () => ({ configMaps: state.configMaps.filter((each) => each.name !== name) }))
