@@ -10,11 +10,11 @@ import { type BackupJobConfig, STATUS_OWNERS } from '../../resources/backup/back
 import {
   type ClientSecret,
   clientSecretsOf,
+  possibleNamesOf,
   rotationAnnotationsOf,
 } from '../../resources/backup/client-secrets.ts';
 import { SECRET } from '../../resources/kubernetes-resource-kinds.ts';
 import { isManagedForCluster } from '../../resources/labels.ts';
-import { alternateSecretName } from '../../resources/object-names.ts';
 import { isRevoked, readCluster } from '../../resources/read/parse-cluster-resource.ts';
 import { templateOf } from '../../resources/restore/cluster-template.ts';
 import { pause } from '../../runtime/abort-signals.ts';
@@ -134,9 +134,9 @@ export class ClusterSync {
 
   async #readSecrets(desired: readonly ClientSecret[]): Promise<Content<'secrets'>> {
     const found: Content<'secrets'> = {};
-    for (const { id, name, keys } of desired) {
-      // The operator's Secret has the alternate name if another owner uses the usual one.
-      for (const each of keys === undefined ? [name, alternateSecretName(name)] : [name]) {
+    for (const wanted of desired) {
+      const { id, keys } = wanted;
+      for (const each of possibleNamesOf(wanted)) {
         const secret = await this.#read(SECRET, each);
         const data = Object.entries<string>(Object(secret?.['data'])).filter(
           ([key]) => keys?.includes(key) ?? true,

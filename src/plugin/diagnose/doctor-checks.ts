@@ -240,18 +240,17 @@ function checkBackups(observation: Examination, programs: CommandPrefixes): Verd
 function checkSecrets({ cluster, backups }: Examination, { kubectl }: CommandPrefixes): Verdict {
   const all = backups.filter(({ schedule }) => schedule === undefined);
   const sources = all.some(({ isSchedule }) => isSchedule) ? all.filter(({ isSchedule }) => isSchedule) : all;
-  const [first] = sources;
-  if (first === undefined) {
+  if (sources.length === 0) {
     return good('no EtcdBackup depends on a Secret');
   }
   const stored = sources.flatMap(({ status }) => status.storedSpec?.secrets ?? []);
-  const unstored = clientSecretsOf(cluster.metadata.name, cluster.spec)
-    .map(({ name }) => name)
-    .filter((name) => !stored.includes(name));
+  const unstored = clientSecretsOf(cluster.metadata.name, cluster.spec).filter(
+    ({ name }) => !stored.includes(name),
+  );
   const access = sources.flatMap(({ spec }) =>
     secretSourcesOf(spec, spec.encryption).map(({ secret }) => secret),
   );
-  const names = [...new Set([...access, ...unstored])];
+  const names = [...new Set([...access, ...unstored.map(({ name }) => name)])];
   const message =
     names.length === 0
       ? 'a restore at another site needs no Secret'
@@ -263,8 +262,6 @@ function checkSecrets({ cluster, backups }: Examination, { kubectl }: CommandPre
     ? `${kubectl} patch etcdbackup ${encrypted.name} --type=merge --patch '{"spec":{"includeSecrets":true}}'`
     : 'kubectl explain etcdbackup.spec.includeSecrets';
   // The user may well manage the Secrets that the spec names, but nothing else has those that the operator generates.
-  const isAtRisk = clientSecretsOf(cluster.metadata.name, cluster.spec).some(
-    ({ name, keys }) => !keys && unstored.includes(name),
-  );
+  const isAtRisk = unstored.some(({ keys }) => keys === undefined);
   return isAtRisk ? { verdict: 'warning', message, remedy } : good(message);
 }

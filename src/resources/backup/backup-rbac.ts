@@ -1,7 +1,7 @@
 /** The ServiceAccount and the minimal RBAC permissions of a backup Job. */
 
 import type { AppliedObject } from '../applied-object-types.ts';
-import { alternateSecretName } from '../object-names.ts';
+import { possibleNamesOf } from './client-secrets.ts';
 import { backupMetadata, jobNameOf, type ResolvedBackup } from './resolved-backup-spec.ts';
 
 type RbacObject = AppliedObject & Readonly<Record<string, unknown>>;
@@ -18,9 +18,8 @@ export function backupRbacObjects(
   resolved: Pick<ResolvedBackup, 'backup'> & Partial<Pick<ResolvedBackup, 'cluster'>>,
 ): readonly RbacObject[] {
   const { backup, cluster } = resolved;
-  const secrets = (backup.spec.includeSecrets === true ? (cluster?.secrets ?? []) : []).flatMap(
-    ({ name, keys }) => (keys === undefined ? [name, alternateSecretName(name)] : [name]),
-  );
+  const secrets =
+    backup.spec.includeSecrets === true ? (cluster?.secrets ?? []).flatMap(possibleNamesOf) : [];
   const metadata = backupMetadata(resolved);
   const group = 'rbac.authorization.k8s.io';
   const account: RbacObject = {

@@ -1,7 +1,7 @@
 /** The Secrets that a restored cluster needs, so that clients keep their certificates, passwords and tokens. */
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { isClientTlsOn, isPeerTlsOn } from '../../api/validation/security-rules.ts';
-import { objectNamesOf } from '../object-names.ts';
+import { alternateSecretName, objectNamesOf } from '../object-names.ts';
 import { jwtOf, signingKeyOf } from '../token-signing-key.ts';
 
 export type ClientSecret = {
@@ -22,6 +22,11 @@ export function rotationAnnotationsOf(annotations: Readonly<Record<string, strin
     /^etcd\.etcd\.io\/(authority|given)-/.test(name),
   );
   return kept.length === 0 ? {} : { annotations: Object.fromEntries(kept) };
+}
+
+/** The operator's Secret has the alternate name if another owner uses the usual one. */
+export function possibleNamesOf({ name, keys }: ClientSecret): readonly string[] {
+  return keys === undefined ? [name, alternateSecretName(name)] : [name];
 }
 
 const CERTIFICATE_KEYS = ['ca.crt', 'tls.crt', 'tls.key'];
