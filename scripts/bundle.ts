@@ -22,7 +22,7 @@ const CLIENT_NODE_UNUSED =
 
 const root = join(import.meta.dirname, '..');
 
-const OPERATOR = 'src/operator/run-operator-command.ts';
+const OPERATOR = 'src/operator/main.ts';
 /** Only the playground needs all of undici, to download etcd. */
 const SLIM_UNDICI = { alias: { undici: join(root, 'scripts', 'slim', 'undici.cjs') } };
 

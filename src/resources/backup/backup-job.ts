@@ -12,12 +12,12 @@ import { PORTS } from '../ports.ts';
 import { BACKUP_CONFIG_VARIABLE, type BackupJobConfig, JOB_VARIABLE } from './backup-job-config.ts';
 import { serviceAccountOf } from './backup-rbac.ts';
 import { secretSourcesOf } from './credential-mount-paths.ts';
+import { type CronJobSpec, cronJobSpec } from './cron-job-spec.ts';
 import { type JobPod, type JobSpec, jobSpecOf, jsonVariable } from './job-pod.ts';
 import type { JobTask } from './job-pod-settings.ts';
 import { storeVolumes, tlsVolumes } from './job-volumes.ts';
 import { identityTemplateOf, podSettingsOf, storeOf } from './pod-cloud-identity.ts';
 import { backupLabels, backupMetadata, isPaused, type ResolvedBackup } from './resolved-backup-spec.ts';
-import { type CronJobSpec, cronJobSpec } from './schedule-workloads.ts';
 import type { StoreConfig } from './store-config.ts';
 
 type Job = AppliedObject & { readonly apiVersion: 'batch/v1'; readonly kind: 'Job'; readonly spec: JobSpec };

@@ -1,9 +1,9 @@
 import type { AppliedObject } from '../applied-object-types.ts';
 import { membersOf } from '../backup/backup-job.ts';
+import { type CronJobSpec, cronJobSpec } from '../backup/cron-job-spec.ts';
 import { jobSpecOf } from '../backup/job-pod.ts';
 import { API_VOLUME, tlsVolumes } from '../backup/job-volumes.ts';
 import { uniqueNameEndingWith } from '../backup/run-name.ts';
-import { type CronJobSpec, cronJobSpec } from '../backup/schedule-workloads.ts';
 import { BACKUP_RESOURCES } from '../container-resources.ts';
 import { jobPodLabelsOf } from '../labels.ts';
 import { objectMetadata } from '../object-metadata.ts';
