@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:fa0e07dff12f8908f42b82a600feb60208f477829a8e0a6fb904868d4a2808f7
+# Sources: sha256:6467ab3e5362ec2009ac189d667d96d53a116ad7221eb1123ee9205d029740db
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -1287,8 +1287,7 @@ spec:
                   maxLength: 16
                   x-kubernetes-validations:
                     - rule: self.matches('^v?3\\.[567]\\.')
-                      message: "version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this
-                        operator"
+                      message: "version must be 3.5, 3.6 or 3.7: to migrate a 3.4 cluster, use 3.5"
                 repository:
                   description: The repository of the etcd image, without a tag. The tag is derived from `version`.
                   type: string
@@ -3927,8 +3926,7 @@ spec:
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches('^v?3\\.[567]\\.')
-                          message: "version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this
-                            operator"
+                          message: "version must be 3.5, 3.6 or 3.7: to migrate a 3.4 cluster, use 3.5"
                     repository:
                       description: The repository of the etcd image, without a tag. The tag is derived from `version`.
                       type: string

@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:fa0e07dff12f8908f42b82a600feb60208f477829a8e0a6fb904868d4a2808f7
+# Sources: sha256:6467ab3e5362ec2009ac189d667d96d53a116ad7221eb1123ee9205d029740db
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

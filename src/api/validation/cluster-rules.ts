@@ -39,8 +39,7 @@ export const CLUSTER_RULES: readonly Rule<EtcdClusterSpec>[] = [
     field: 'spec.version',
     cel: celMatches('self', SUPPORTED),
     isSatisfied: ({ spec: { version } }) => version === undefined || SUPPORTED.test(version),
-    message:
-      'version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this operator',
+    message: 'version must be 3.5, 3.6 or 3.7: to migrate a 3.4 cluster, use 3.5',
   },
   ...IMAGE_RULES,
   ...STORAGE_RULES,

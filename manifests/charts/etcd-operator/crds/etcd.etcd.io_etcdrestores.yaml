@@ -469,8 +469,7 @@ spec:
                       maxLength: 16
                       x-kubernetes-validations:
                         - rule: self.matches('^v?3\\.[567]\\.')
-                          message: "version must be 3.5, 3.6 or 3.7: upgrade an older cluster to 3.5 before you migrate it to this
-                            operator"
+                          message: "version must be 3.5, 3.6 or 3.7: to migrate a 3.4 cluster, use 3.5"
                     repository:
                       description: The repository of the etcd image, without a tag. The tag is derived from `version`.
                       type: string
