@@ -13,7 +13,7 @@ import { secretSourcesOf } from '../resources/backup/credential-mount-paths.ts';
 import type { StoreConfig } from '../resources/backup/store-config.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
 import { CONFIG_MAP } from '../resources/kubernetes-resource-kinds.ts';
-import type { ObservedRecord } from '../resources/read/observed-cluster.ts';
+import { entriesForBackup, type ObservedRecord } from '../resources/read/observed-cluster.ts';
 import { readRecord } from '../resources/read/parse-kubernetes-objects.ts';
 import { errorText } from '../runtime/error-text.ts';
 import type { Logger } from '../runtime/logger.ts';
@@ -92,11 +92,15 @@ export async function takeChartBackup(
   signal: AbortSignal,
 ): Promise<void> {
   const { name, namespace, version, backup } = config;
-  if (backup === null || observed.kind !== 'present' || observed.record.phase !== 'Formed') {
+  const { record, restores } = entriesForBackup(observed) ?? {};
+  if (record === undefined && observed.kind === 'unreadable') {
+    throw new Error(`correct the ConfigMap ${chartNamesOf(name).formation}, in which ${observed.why}`);
+  }
+  if (backup === null || record?.phase !== 'Formed') {
     throw new Error(`there is nothing to back up, because the cluster ${name} has not formed yet`);
   }
-  const { clusterUid: uid, generation, clusterId: id } = observed.record;
-  const parent = parentOf(observed.restores, id);
+  const { clusterUid: uid, generation, clusterId: id } = record;
+  const parent = parentOf(restores, id);
   const { maxBackups, maxAge, compression } = backup;
   const retention = { ...(maxBackups && { maxBackups }), ...(maxAge && { maxAgeMs: timeSpanMs(maxAge) }) };
   const job: BackupJobConfig = {

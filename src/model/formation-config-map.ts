@@ -37,27 +37,36 @@ const ENTRIES: Entries<Omit<FormationData, 'formWithout' | 'applied'>> = {
   migration: [MIGRATION_KEY, parseMigrationRecord],
 };
 
-/** Returns the entries that agents read, and those in `more`, or a clause that names the first invalid entry. */
+/** A ConfigMap that cannot be used as a whole. `invalid` is a clause that names its first invalid entry. */
+export type Damaged<Data> = Invalid & {
+  readonly invalidKeys: readonly string[];
+  readonly valid: Partial<Data>;
+};
+
+/** Returns the entries that agents read, and those in `more`. */
 export function parseFormationData<More extends object = object>(
   data: ConfigMapData,
   more?: Entries<More>,
-): (FormationData & Partial<More>) | Invalid {
-  if (data['record'] === undefined) {
-    return { invalid: 'the entry "record" is missing' };
-  }
+): (FormationData & Partial<More>) | Damaged<FormationData & More> {
   const entries: Record<string, object> = {};
+  const faults = new Map<string, string>(data['record'] === undefined ? [['record', 'is missing']] : []);
   for (const [field, [key, parse]] of Object.entries({ ...ENTRIES, ...more })) {
     const text = data[key];
     const value = text === undefined ? undefined : parse(text);
     if (value !== undefined && 'invalid' in value) {
-      return { invalid: `the entry "${key}" is invalid: ${value.invalid}` };
+      faults.set(key, `is invalid: ${value.invalid}`);
+    } else if (value !== undefined) {
+      entries[field] = value;
     }
-    Object.assign(entries, value && { [field]: value });
   }
   const formWithout = parseFormWithout(data[FORM_WITHOUT_KEY] ?? '');
-  return {
-    ...(entries as FormationData & Partial<More>),
+  const valid = {
+    ...(entries as FormationData & More),
     ...(formWithout.length > 0 && { formWithout }),
     ...parseAppliedIndexRecord(data[APPLIED_KEY]),
   };
+  const [first] = faults;
+  return first === undefined
+    ? valid
+    : { invalid: `the entry "${first[0]}" ${first[1]}`, invalidKeys: [...faults.keys()], valid };
 }

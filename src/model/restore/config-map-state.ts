@@ -3,6 +3,7 @@
 import { formatFormationRecord } from '../cluster-formation-record.ts';
 import {
   type ConfigMapData,
+  type Damaged,
   type FormationData,
   type Invalid,
   parseFormationData,
@@ -19,10 +20,10 @@ import { formatRollbackRecord, RETURN_KEY } from '../restore-rollback-record.ts'
 import { formatRestoreSource, RESTORE_KEY } from '../restored-data-location.ts';
 import type { StateChange, StoredState } from './state-machine-types.ts';
 
+export type AllEntries = FormationData & { readonly restores?: RestoreRecord };
+
 /** Parses all entries, including the record of restores, which agents do not read. */
-export function parseWithRestores(
-  data: ConfigMapData,
-): (FormationData & { readonly restores?: RestoreRecord }) | Invalid {
+export function parseWithRestores(data: ConfigMapData): AllEntries | Damaged<AllEntries> {
   return parseFormationData<{ restores: RestoreRecord }>(data, {
     restores: [RESTORES_KEY, parseRestoreRecord],
   });
@@ -31,7 +32,7 @@ export function parseWithRestores(
 export function readStoredState(data: ConfigMapData): StoredState | Invalid {
   const entries = parseWithRestores(data);
   if ('invalid' in entries) {
-    return entries;
+    return { invalid: entries.invalid };
   }
   const { record: formation, restores, restore: source, dataReturn, hold } = entries;
   return { formation, restores, source, dataReturn, hold };

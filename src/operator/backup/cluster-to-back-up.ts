@@ -6,6 +6,7 @@ import { clientSecretsOf } from '../../resources/backup/client-secrets.ts';
 import type { ResolvedBackup } from '../../resources/backup/resolved-backup-spec.ts';
 import { quotaBytesOf } from '../../resources/diagnosis/suggested-spec-patches.ts';
 import type { ResourceSettings } from '../../resources/operator-wide-settings.ts';
+import { entriesForBackup } from '../../resources/read/observed-cluster.ts';
 import { resolveSpec, specForVersion } from '../../resources/resolve-spec.ts';
 import { sourceVolumeOf } from '../../resources/source-credentials.ts';
 import type { ClusterObservation } from '../cluster/observe/observe-cluster.ts';
@@ -15,12 +16,13 @@ export function clusterToBackUp(
   observed: ClusterObservation | undefined,
   settings: ResourceSettings,
 ): ResolvedBackup['cluster'] | undefined {
-  if (observed === undefined || observed.record.kind !== 'present' || observed.statefulSet === undefined) {
+  if (observed === undefined || observed.statefulSet === undefined) {
     return undefined;
   }
-  const { name, uid, record, statefulSet, cluster } = observed;
+  const { name, uid, statefulSet, cluster } = observed;
+  const record = entriesForBackup(observed.record);
   const version = statefulSet.templateVersion ?? parseEtcdVersion(DEFAULT_ETCD_VERSION);
-  if (record.record.phase !== 'Formed' || record.migration?.state === 'Aborted' || version === undefined) {
+  if (record?.record.phase !== 'Formed' || record.migration?.state === 'Aborted' || version === undefined) {
     return undefined;
   }
   const { namespace } = observed;

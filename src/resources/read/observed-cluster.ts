@@ -9,6 +9,7 @@ import type { SchemaFault } from '../../api/validation/validate-against-crd-sche
 import type { AgentStatus } from '../../model/agent-status.ts';
 import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
+import type { AllEntries } from '../../model/restore/config-map-state.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
@@ -167,7 +168,20 @@ export type ObservedRecord =
       readonly restores?: RestoreRecord;
     })
   | { readonly kind: 'absent' }
-  | { readonly kind: 'unreadable'; readonly why: string };
+  | {
+      readonly kind: 'unreadable';
+      readonly why: string;
+      /** The other entries, if the invalid ones leave no doubt about which etcd cluster this is. */
+      readonly valid?: AllEntries;
+    };
+
+/** Returns the entries from which a backup takes its identity. A damaged entry that it does not need must not stop it. */
+export function entriesForBackup(record: ObservedRecord): AllEntries | undefined {
+  if (record.kind === 'absent') {
+    return undefined;
+  }
+  return record.kind === 'present' ? record : record.valid;
+}
 
 export type ObservedSchedule = {
   /** The name of the EtcdBackup. */

@@ -7,6 +7,7 @@ import * as v from 'valibot';
 import { parseQuantity } from '../../api/quantity.ts';
 import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts';
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
+import { MIGRATION_KEY } from '../../model/migration/migration-record.ts';
 import { parseWithRestores } from '../../model/restore/config-map-state.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
@@ -204,7 +205,10 @@ export function readRecord(object: unknown): ObservedRecord {
   const { data, metadata } = parsed.output;
   const entries = parseWithRestores(data ?? {});
   if ('invalid' in entries) {
-    return { kind: 'unreadable', why: entries.invalid };
+    const { invalid: why, invalidKeys, valid } = entries;
+    const { record } = valid;
+    const isKnown = record !== undefined && !invalidKeys.includes(MIGRATION_KEY);
+    return { kind: 'unreadable', why, ...(isKnown && { valid: { ...valid, record } }) };
   }
   const { record: _, ...notes } = data ?? {};
   const { resourceVersion } = metadata;

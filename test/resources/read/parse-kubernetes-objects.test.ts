@@ -139,7 +139,12 @@ describe('readRecord', () => {
       const data = { ...configMap.data, [key]: '{broken' };
       const stored = readStoredState(data);
       assert.ok('invalid' in stored && stored.invalid.includes(`"${key}"`), key);
-      assert.deepEqual(readRecord({ ...configMap, data }), { kind: 'unreadable', why: stored.invalid });
+      const valid = key === 'record' || key === 'migration' ? {} : { valid: { record: formed() } };
+      assert.deepEqual(readRecord({ ...configMap, data }), {
+        kind: 'unreadable',
+        why: stored.invalid,
+        ...valid,
+      });
       assert.equal('invalid' in parseFormationData(data), key !== 'restores', 'agents do not read restores');
     }
   });

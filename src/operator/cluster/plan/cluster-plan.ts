@@ -31,12 +31,13 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
   const blocked = whyBlocked(observed, unbuildable);
   const version = planVersion(observed);
   const rollout = planRollout(observed, version.restart);
-  if (blocked !== undefined || isFrozenForRestore(observed)) {
+  const whyFrozen = blocked?.message ?? whyRecordFreezes(observed);
+  if (whyFrozen !== undefined) {
     return {
       blocked,
       size: { replicas: observed.statefulSet?.replicas ?? 0 },
       version: unchangedVersion(observed, version),
-      rollout: withoutReplacing(rollout, blocked?.message ?? 'Waiting for the restore to finish.'),
+      rollout: withoutReplacing(rollout, whyFrozen),
     };
   }
   if (isFrozenForMigration(observed)) {
@@ -53,6 +54,14 @@ export function planCluster(observed: ObservedCluster, unbuildable?: Problem<Con
       ? withoutReplacing(rollout, 'Waiting for the Pod template to be updated to the new etcd version.')
       : rollout,
   };
+}
+
+/** An unreadable record might describe a restore or a migration that is in progress. */
+function whyRecordFreezes(observed: ObservedCluster): string | undefined {
+  if (observed.record.kind === 'unreadable') {
+    return 'Waiting for the formation record to be corrected.';
+  }
+  return isFrozenForRestore(observed) ? 'Waiting for the restore to finish.' : undefined;
 }
 
 function withoutReplacing(rollout: RolloutPlan, message: string): RolloutPlan {

@@ -76,7 +76,14 @@ const STALE_RECORD_MS = 10_000;
  */
 export const ensureRecord: ReconcileStep = async (context, signal) => {
   const { observed, records, resolved } = context;
-  if (observed.record.kind !== 'absent') {
+  if (observed.record.kind === 'unreadable') {
+    return {
+      kind: 'wait',
+      why: `the formation record cannot be read: ${observed.record.why}`,
+      afterMs: RECORD_LOST_MS,
+    };
+  }
+  if (observed.record.kind === 'present') {
     return CONTINUE;
   }
   const old = await findOldVolumes(context, signal);

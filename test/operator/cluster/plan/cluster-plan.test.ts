@@ -30,6 +30,12 @@ const BLOCKED: readonly (readonly [behavior: string, AnObservedCluster, reason: 
 ];
 
 describe('the plan of a cluster', () => {
+  it('changes nothing while the record is unreadable, because a restore might be running', () => {
+    const { plan } = edited.withRecord({ kind: 'unreadable', why: 'the entry "hold" is invalid' });
+    assert.deepEqual([plan.size, plan.rollout.kind], [{ replicas: 5 }, 'waiting']);
+    assert.deepEqual(plan.version.version, version('3.6.16'));
+  });
+
   for (const [behavior, { plan }, reason] of BLOCKED) {
     it(`changes nothing because of ${behavior}`, () => {
       assert.equal(plan.blocked?.reason, reason);

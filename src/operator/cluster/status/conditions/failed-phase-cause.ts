@@ -152,7 +152,13 @@ export function recordRemedy({ cluster, record }: ObservedCluster): string {
   const { clusterID } = cluster.status ?? {};
   const isMissing = record.kind !== 'unreadable';
   const state = isMissing ? 'is missing' : `cannot be read (${record.why})`;
-  return `The formation record (ConfigMap ${cluster.metadata.name}-formation) ${state}, so members without data ${isMissing ? 'cannot' : 'may be unable to'} start. ${remedyFor(clusterID, isMissing)}.`;
+  const effect = isMissing ? 'cannot start' : 'may be unable to start, and the operator applies no changes';
+  // Deleting the ConfigMap would also discard its valid entries, such as the history of restores.
+  const remedy =
+    !isMissing && record.valid !== undefined
+      ? 'Correct that entry. If a later release wrote it, upgrade the operator again'
+      : remedyFor(clusterID, isMissing);
+  return `The formation record (ConfigMap ${cluster.metadata.name}-formation) ${state}, so members without data ${effect}. ${remedy}.`;
 }
 
 function remedyFor(clusterID: string | undefined, isMissing: boolean): string {
