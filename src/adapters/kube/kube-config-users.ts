@@ -6,6 +6,7 @@ import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { resolve, sep } from 'node:path';
+import querystring from 'node:querystring';
 import { bufferFromFileOrString, KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { User } from '@kubernetes/client-node/dist/config_types.js';
 import { ExecAuth } from '@kubernetes/client-node/dist/exec_auth.js';
@@ -53,7 +54,9 @@ export function credentialsReader(source: KubeConfigSource): () => Promise<Crede
     if (options.cert === undefined && authorizationIn(options) === undefined) {
       await runPlugin?.(options);
     }
-    const authorization = usesOidc ? `Bearer ${await readIdToken(source)}` : authorizationIn(options);
+    const authorization = usesOidc
+      ? `Bearer ${await readIdToken(source)}`
+      : authorizationIn({ ...options, auth: options.auth ?? userInfoOf(context.cluster.server) });
     return {
       headers: { ...(authorization && { authorization }), ...impersonationHeaders(context.user, fields) },
       tls: tlsIn(options),
@@ -67,6 +70,14 @@ function withTokenFile({ user, userEntry }: Context, path: string): User {
   return path === '' || (user.token && !existsSync(tokenFile))
     ? user
     : { ...user, token: '', authProvider: { name: 'tokenFile', config: { tokenFile } } };
+}
+
+/** As in kubectl, a user and a password in the server's URL are sent if there are no other credentials. */
+function userInfoOf(server: string): string | undefined {
+  const url = URL.parse(server);
+  return url?.username
+    ? `${querystring.unescape(url.username)}:${querystring.unescape(url.password)}`
+    : undefined;
 }
 
 function authorizationIn({ headers, auth }: RequestOptions): string | undefined {

@@ -74,6 +74,10 @@ describe('findCredentials in a kubeconfig', () => {
     assert.deepEqual((await password.read('nothing', t.signal)).headers, {
       authorization: `Basic ${base64('me:secret')}`,
     });
+    const inUrl = await found(t, { cluster: { server: 'https://me:a%40b@127.0.0.1:1' }, user: {} });
+    assert.deepEqual((await inUrl.read('nothing', t.signal)).headers, {
+      authorization: `Basic ${base64('me:a@b')}`,
+    });
   });
 
   it('skips TLS verification if the kubeconfig says so', async (t) => {
