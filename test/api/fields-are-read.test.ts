@@ -25,6 +25,7 @@ const UNREAD: Readonly<Record<string, string>> = {
 };
 
 const CLIENT_SERVICE_REST = /\.\.\.\w+ \} = spec\.clientService/;
+const OPTION_TABLE = /OPTION_ROWS\.map\(\(\{ field \}\) => \[field, values\[field\]\]/;
 const RETENTION_PERIODS = /Object\.entries\(keep\)/;
 
 /** The fields that are read without being named, each with a pattern for the code that reads it. */
@@ -35,6 +36,8 @@ const READ_INDIRECTLY: Readonly<Record<string, RegExp>> = {
   'RestoreUpload.sha256': /sha256 !== pick\.sha256/,
   'ClientServiceSpec.loadBalancerClass': CLIENT_SERVICE_REST,
   'ClientServiceSpec.loadBalancerSourceRanges': CLIENT_SERVICE_REST,
+  'EtcdOptionsSpec.autoCompactionMode': OPTION_TABLE,
+  'EtcdOptionsSpec.snapshotCount': OPTION_TABLE,
   'KeptBackups.hourly': RETENTION_PERIODS,
   'KeptBackups.daily': RETENTION_PERIODS,
   'KeptBackups.weekly': RETENTION_PERIODS,
