@@ -1,14 +1,19 @@
 /** Finds the changes that can break what users wrote against an earlier release. */
 
 import { createHash } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 
 /** The keywords of a JSON schema, and these facts. */
 export type Facts = Readonly<Record<string, unknown>> & {
   readonly isRequired?: boolean;
   /** Whether an object refuses unknown fields. */
   readonly isClosed?: boolean;
-  /** Whether a chart value is ignored or refused. */
-  readonly isUnsupported?: boolean;
+  /** Whether a chart value has no effect. */
+  readonly isIgnored?: boolean;
+  /** If set, the chart refuses all other values. */
+  readonly onlyValues?: unknown;
+  /** The keys that the chart uses in this map, or `ANY`. Undefined if the release has no table of values. */
+  readonly onlyKeys?: unknown;
   /** Names that must remain, such as the labels of a metric or the variable of a flag. */
   readonly keys?: unknown;
   /** The CEL rules, by message. */
@@ -17,6 +22,8 @@ export type Facts = Readonly<Record<string, unknown>> & {
 
 /** The fields, values, flags, metrics and reasons, by name. */
 export type Interface = ReadonlyMap<string, Facts>;
+
+export const ANY = '*';
 
 const LOWER_LIMITS = ['minimum', 'exclusiveMinimum', 'minLength', 'minItems', 'minProperties'];
 const UPPER_LIMITS = ['maximum', 'exclusiveMaximum', 'maxLength', 'maxItems', 'maxProperties'];
@@ -63,10 +70,13 @@ function tighteningsOf(old: Facts, now: Facts): readonly string[] {
   const stricter = [
     ...LOWER_LIMITS.filter((keyword) => Number(now[keyword]) > Number(old[keyword] ?? -Infinity)),
     ...UPPER_LIMITS.filter((keyword) => Number(now[keyword]) < Number(old[keyword] ?? Infinity)),
-    ...['isRequired', 'isClosed', 'isUnsupported'].filter((keyword) => now[keyword] && !old[keyword]),
-    ...['type', 'enum'].filter(
+    ...['isRequired', 'isClosed', 'isIgnored'].filter((keyword) => now[keyword] && !old[keyword]),
+    ...['type', 'enum', 'onlyValues'].filter(
       (keyword) =>
         now[keyword] !== undefined && (old[keyword] === undefined || lostIn(old[keyword], now[keyword])),
+    ),
+    ...['valueType', 'onlyKeys'].filter(
+      (keyword) => now[keyword] !== ANY && lostIn(old[keyword], now[keyword]),
     ),
     ...(now.keys !== undefined && lostIn(old.keys, now.keys) ? ['keys'] : []),
     ...(old['x-kubernetes-preserve-unknown-fields'] && differs('x-kubernetes-preserve-unknown-fields')
@@ -87,7 +97,7 @@ function tighteningsOf(old: Facts, now: Facts): readonly string[] {
 
 function lostIn(old: unknown, now: unknown): boolean {
   const kept = [now].flat();
-  return [old ?? []].flat().some((each) => !kept.includes(each));
+  return [old ?? []].flat().some((each) => !kept.some((other) => isDeepStrictEqual(each, other)));
 }
 
 /** Makes an accepted change apply only to the rule that was reviewed. */

@@ -9,12 +9,13 @@ function entriesOf(command: Command, path: string): unknown[] {
       `${path} argument ${index + 1}`,
       { isRequired: required, enum: argChoices },
     ]),
-    ...command.options.map(({ long, short, envVar, mandatory, required, argChoices }) => [
+    ...command.options.map(({ long, short, envVar, mandatory, required, argChoices, defaultValue }) => [
       `${path} ${long}`,
       {
         isRequired: mandatory,
         type: required ? 'value' : 'switch',
         enum: argChoices,
+        default: defaultValue ?? null,
         keys: [short ?? [], envVar ?? []].flat(),
       },
     ]),

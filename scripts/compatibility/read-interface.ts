@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import type { Facts, Interface } from './compare-interfaces.ts';
+import { ANY, type Facts, type Interface } from './compare-interfaces.ts';
 
 type Entry = readonly [name: string, facts: Facts];
 
@@ -21,6 +21,17 @@ type Node = Record<string, unknown> & {
   readonly 'x-kubernetes-validations'?: readonly { readonly rule: string; readonly message?: string }[];
 };
 
+type Crd = {
+  readonly scope: string;
+  readonly names: Readonly<Record<string, string | readonly string[]>>;
+  readonly versions: readonly {
+    readonly name: string;
+    readonly served: boolean;
+    readonly subresources?: object;
+    readonly schema: { readonly openAPIV3Schema: Node };
+  }[];
+};
+
 export function readInterface(root: string): Interface {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const crds = globSync('manifests/crd/*_*.yaml', { cwd: root }).map((path) => parse(read(path)).spec);
@@ -30,11 +41,7 @@ export function readInterface(root: string): Interface {
   const table = 'manifests/charts/etcd/files/values-table.yaml';
   const rows = new Map(existsSync(join(root, table)) ? rowsOf('chart etcd: values', parse(read(table))) : []);
   return new Map([
-    ...crds.flatMap(({ names, versions }) =>
-      versions.flatMap(({ name, schema }: { name: string; schema: { openAPIV3Schema: Node } }) =>
-        fieldsOf(`${names.kind}/${name}`, schema.openAPIV3Schema),
-      ),
-    ),
+    ...crds.flatMap(versionsOf),
     // The templates of the etcd chart check the items of lists and maps.
     ...values
       .filter(([name]) => !(name.startsWith('chart etcd:') && /\[\]|\*/.test(name)))
@@ -43,6 +50,19 @@ export function readInterface(root: string): Interface {
       namesOf(page, read(`docs/reference/${page}.md`)),
     ),
     ...commandsOf(root),
+  ]);
+}
+
+function versionsOf({ scope, names: { kind, ...names }, versions }: Crd): Entry[] {
+  return versions.flatMap(({ name, served, subresources = {}, schema }): Entry[] => [
+    [
+      `${kind}/${name} access`,
+      { keys: [scope, served, ...Object.values(names).flat(), ...Object.keys(subresources)] },
+    ],
+    // A new default changes existing objects too.
+    ...fieldsOf(`${kind}/${name}`, schema.openAPIV3Schema).map(
+      ([path, facts]): Entry => [path, { default: null, ...facts }],
+    ),
   ]);
 }
 
@@ -66,16 +86,19 @@ function fieldsOf(path: string, node: Node, isRequired = false): Entry[] {
 }
 
 /** The templates of the etcd chart enforce these rules, because a schema would also apply to a disabled dependency. */
-function rowsOf(path: string, { rows = {}, kind, choices, format, keys, otherKeys }: Node): Entry[] {
+function rowsOf(path: string, row: Node): Entry[] {
+  const { rows = {}, kind, type, usual = [], choices, format, keys, otherKeys } = row;
   const facts = {
-    isUnsupported: kind === 'ignored' || kind === 'refused',
+    isIgnored: kind === 'ignored',
+    onlyValues: kind === 'refused' ? usual : undefined,
+    valueType: type ?? ANY,
     isClosed: otherKeys === 'refuse',
     // The empty string selects the default.
     enum: Array.isArray(choices) ? ['', ...choices] : undefined,
     pattern: Object(format)[0],
-    keys,
+    onlyKeys: keys ?? ANY,
   };
-  return [[path, facts], ...Object.entries(rows).flatMap(([name, row]) => rowsOf(`${path}.${name}`, row))];
+  return [[path, facts], ...Object.entries(rows).flatMap(([name, each]) => rowsOf(`${path}.${name}`, each))];
 }
 
 /** Returns the metrics, reasons, codes, variables, annotations and routes in the first column of the tables. */
