@@ -59,7 +59,7 @@ function copyRecordToWorld({ world }: Stage, configMap: Json): void {
   const {
     record = null,
     restore,
-    returned,
+    dataReturn,
     hold,
     adoption,
     applied,
@@ -68,7 +68,7 @@ function copyRecordToWorld({ world }: Stage, configMap: Json): void {
   changeApi(world, {
     record,
     restore,
-    dataReturn: returned,
+    dataReturn,
     adoption,
     hold,
     applied,
