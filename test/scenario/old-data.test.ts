@@ -32,7 +32,7 @@ test('F18: a cluster re-created on old volumes changes nothing, and resumes with
   const { clusterUid } = await waitUntilBlocked(scenario, ORDINALS);
   assert.deepEqual(
     ORDINALS.map((ordinal) => journal.statuses.get(ordinal)?.data),
-    data,
+    data.map((each) => ({ ...each, members: [...before.values()].toSorted() })),
   );
   assertUntouched(scenario, from);
   const [first] = data;
@@ -117,6 +117,7 @@ for (const { version, place, size } of [
     assert.deepEqual(journal.statuses.get(0)?.data, {
       clusterId,
       memberId: unmanaged.memberId,
+      members: [unmanaged.memberId],
       generation: null,
       maxLearners: null,
     });
