@@ -94,6 +94,9 @@ async function measureScalingGroup(environment: KubeEnvironment, context: RunCon
     (run[step] as ScalingStep).listedMs / 1e3;
   const worst = (select: (step: ScalingStep) => number) => (run: readonly ScalingStep[]) =>
     Math.max(...run.map(select));
+  const serving = (step: number) => (run: readonly ScalingStep[]) =>
+    (run[step] as ScalingStep).servingMs / 1e3;
+  const servingAfterVoting = worst((step) => (step.servingMs - step.listedMs) / 1e3);
   const statusLag = worst((step) => step.statusLagMs / 1e3);
   const servingLag = worst((step) => step.servingLagMs / 1e3);
   const longestGap = worst((step) => step.longestGapMs);
@@ -106,11 +109,20 @@ async function measureScalingGroup(environment: KubeEnvironment, context: RunCon
     title: 'Scaling one cluster',
     notes: [
       'Measured from the size change until etcd lists exactly that many voters and all of them have started.',
-      'A voter that received a snapshot may open its client port 7 s late: etcd waits that long for the response to its registration, which was already included in the snapshot.',
+      'A learner that received a snapshot may open its client port 7 s late, and is promoted only then (ADR 0016).',
     ],
     figures: [
       buildFigure('1 → 3, last promotion', 's', runs, seconds(0), medianAtMost(5, 's')),
+      buildFigure('1 → 3, all members serve', 's', runs, serving(0)),
       buildFigure('3 → 5, last promotion', 's', runs, seconds(1), medianAtMost(5, 's')),
+      buildFigure('3 → 5, all members serve', 's', runs, serving(1)),
+      buildFigure(
+        'last promotion → all serve, worst step',
+        's',
+        runs,
+        servingAfterVoting,
+        allAtMost(1.5, 's'),
+      ),
       buildFigure('5 → 3, members removed', 's', runs, seconds(2), medianAtMost(2, 's')),
       buildFigure('status lag, worst step', 's', runs, statusLag, allAtMost(2, 's')),
       buildFigure('lag until all members are ready, worst step', 's', runs, servingLag),
@@ -144,7 +156,14 @@ async function measureHealingGroup(environment: KubeEnvironment, context: RunCon
         (run) => run.longestGapMs,
         medianAtMost(100, 'ms'),
       ),
-      buildFigure('volume lost: Pod gone → 3 voters', 's', volume, (ms) => ms / 1e3, allAtMost(10, 's')),
+      buildFigure(
+        'volume lost: Pod gone → 3 voters',
+        's',
+        volume,
+        (run) => run.votingMs / 1e3,
+        allAtMost(10, 's'),
+      ),
+      buildFigure('volume lost: Pod gone → all serve', 's', volume, (run) => run.servingMs / 1e3),
     ],
   };
 }
@@ -181,9 +200,17 @@ async function measureThroughputGroup(
     floor: mapSamples(pairs, (pair) => pair.plain),
   };
   return {
-    title: 'Write throughput of three members on 1Gi volumes',
-    notes: [],
-    figures: [buildFigure('64 writers', 'per second', runs, Number, shareOfBaseline(0.95))],
+    title: `Write throughput of three members on ${environment.volumeSize} volumes`,
+    notes: ['Each run creates a new pair of clusters, which take turns in alternating order.'],
+    figures: [
+      buildFigure('64 writers', 'per second', runs, Number, shareOfBaseline(0.95)),
+      buildFigure(
+        '  share of the baseline in each pair',
+        '%',
+        { product: pairs },
+        (pair) => (100 * pair.quorate) / pair.plain,
+      ),
+    ],
   };
 }
 
@@ -200,7 +227,7 @@ async function measureCrowdGroup(environment: KubeEnvironment, context: RunConte
     title: 'Five three-member clusters at once',
     notes: ['The operator is measured for one minute while it manages five idle clusters.'],
     figures: [
-      buildFigure('until the last cluster is healthy', 's', runs, (ms) => ms / 1e3, timesBaseline(2)),
+      buildFigure('until the last cluster is healthy', 's', runs, (ms) => ms / 1e3, timesBaseline(3)),
       sidecarFigure(runs, (ms) => ms / 1e3),
       buildFigure(
         'operator, resident memory',

@@ -29,14 +29,19 @@ export async function measureLeaderPod(
   return { backMs, longestGapMs: written.longestGapMs };
 }
 
-/**
- * Deletes a follower's Pod and PVC. Returns the milliseconds from the removal of the Pod until etcd lists three voters
- * that do not include the lost member.
- */
-export async function measureLostVolume(environment: KubeEnvironment): Promise<number> {
+type LostVolumeResult = {
+  /** From the removal of the Pod until etcd lists three voters that do not include the lost member. */
+  readonly votingMs: number;
+  /** From the removal of the Pod until, in addition, the new member has served a linearizable read. */
+  readonly servingMs: number;
+};
+
+/** Deletes a follower's Pod and PVC, after so many writes that the new member needs a snapshot. */
+export async function measureLostVolume(environment: KubeEnvironment): Promise<LostVolumeResult> {
   const cluster = environment.cluster('quorate');
   const endpoint = await createHealthyCluster(environment, cluster);
   const leader = await environment.leaderOf(cluster.name, SIZE);
+  await environment.prober.throughput([environment.clientUrlOf(leader)]);
   const pod = leader.endsWith('-2') ? `${cluster.name}-1` : `${cluster.name}-2`;
   const without = await environment.memberIdOf(pod);
   const place = { namespace: environment.view.namespace, name: `data-${pod}` };
@@ -45,6 +50,7 @@ export async function measureLostVolume(environment: KubeEnvironment): Promise<n
   await deletePod(environment, pod);
   const goneMs = await gone;
   const healedMs = await environment.prober.waitUntilHealthy({ door: endpoint, voters: SIZE, without });
+  const servedMs = await environment.prober.waitUntilServing({ base: environment.clientUrlOf(pod) });
   await cluster.remove();
-  return healedMs - goneMs;
+  return { votingMs: healedMs - goneMs, servingMs: servedMs - goneMs };
 }

@@ -39,6 +39,7 @@ export type ClusterDeps = {
   readonly api: BenchApi;
   readonly view: NamespaceView;
   readonly version: EtcdVersion;
+  readonly volumeSize: string;
   /** The quorate image. */
   readonly image: string;
   readonly signal: AbortSignal;
@@ -48,21 +49,18 @@ const SERVICE: ResourceType = { apiVersion: 'v1', kind: 'Service', plural: 'serv
 const CLIENT_PORT = 2379;
 /** Without a pause, the benchmark would compete with the operator for the API server. */
 const SERVICE_POLL_MS = 500;
-/**
- * Volumes are retained, as in the baseline. With `whenDeleted: Delete`, the StatefulSet controller and the scheduler
- * update each new PVC at the same time, and the conflict delays the Pod by 1 to 2 s (Kubernetes 1.34).
- */
-const STORAGE = { size: '1Gi' } as const;
 
 /** Returns a handle for a cluster in the view's namespace, without creating the cluster. */
 export function defineCluster(kind: ClusterKind, name: string, deps: ClusterDeps): MeasuredCluster {
-  const { api, view, version, signal } = deps;
+  const { api, view, version, volumeSize, signal } = deps;
   const { namespace } = view;
   const applySpec = async (size: number): Promise<number> => {
     const spec: EtcdClusterSpec = {
       size,
       version: formatEtcdVersion(version),
-      storage: STORAGE,
+      // Volumes are retained, as in the baseline. With `whenDeleted: Delete`, the StatefulSet controller and the
+      // scheduler update each new PVC at the same time, and the conflict delays the Pod by 1 to 2 s (Kubernetes 1.34).
+      storage: { size: volumeSize },
       ...(kind === 'encrypted' ? { security: { tls: { enabled: true } } } : {}),
     };
     const atMs = Date.now();
@@ -78,7 +76,7 @@ export function defineCluster(kind: ClusterKind, name: string, deps: ClusterDeps
       }
       const atMs = Date.now();
       const sidecarImage = kind === 'sidecar' ? deps.image : undefined;
-      for (const object of plainEtcd({ name, namespace, size, version, sidecarImage })) {
+      for (const object of plainEtcd({ name, namespace, size, version, volumeSize, sidecarImage })) {
         expectDone(await api.apply(typeOf(object), object as never, signal));
       }
       return atMs;

@@ -11,6 +11,7 @@ export type PlainEtcdOptions = {
   readonly namespace: string;
   readonly size: number;
   readonly version: EtcdVersion;
+  readonly volumeSize?: string;
   /** If set, each Pod also has a sidecar that starts Node.js from this image and does nothing. */
   readonly sidecarImage?: string | undefined;
 };
@@ -74,7 +75,10 @@ function setSpec(options: PlainEtcdOptions): unknown {
     volumeClaimTemplates: [
       {
         metadata: { name: 'data' },
-        spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+        spec: {
+          accessModes: ['ReadWriteOnce'],
+          resources: { requests: { storage: options.volumeSize ?? '1Gi' } },
+        },
       },
     ],
   };

@@ -45,12 +45,16 @@ const command = new Command('bench-kube')
   .addOption(runsOption(5, 50))
   .addOption(onlyOption(GROUPS))
   .addOption(etcdOption())
+  .option('--volume-size <quantity>', 'size of the volume of each member', '1Gi')
   .addOption(jsonOption());
 const {
   runs,
   only = GROUPS,
   etcd,
-} = exitOnUsageErrors(command).parse().opts<{ runs: number; only?: readonly Group[]; etcd: EtcdVersion }>();
+  volumeSize,
+} = exitOnUsageErrors(command)
+  .parse()
+  .opts<{ runs: number; only?: readonly Group[]; etcd: EtcdVersion; volumeSize: string }>();
 const settings = readSettings(process.env, existsSync(MANIFEST));
 if ('problems' in settings) {
   process.stderr.write(settings.problems.map((problem) => `bench-kube: ${problem}\n`).join(''));
@@ -115,6 +119,7 @@ async function setUp(
     api,
     view,
     version: etcd,
+    volumeSize,
     image,
     signal,
     access,
