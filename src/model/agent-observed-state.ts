@@ -100,6 +100,8 @@ export type History = {
   readonly hashCheck: HashCheck;
   /** Whether etcd is starting as a new member (a seed or a new learner) and has not been seen running yet. */
   readonly isFirstStart: boolean;
+  /** Whether this agent removed a lost member of its Pod, and the member that replaces it does not vote yet. */
+  readonly replacesMember: boolean;
   /**
    * After a start without hash checks, the voters at that time, once they are known. They are not compared when this
    * member becomes leader, which usually happens next. Null after any other start.

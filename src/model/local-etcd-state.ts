@@ -18,6 +18,8 @@ export type EtcdStatus = {
   readonly dbSizeInUseBytes: number;
   /** Alarms and errors as etcd reports them, such as `NOSPACE`. */
   readonly errors: readonly string[];
+  /** Set while a learner waits for the response to its publish request. Its client port stays closed until then. */
+  readonly isPublishing?: true;
 };
 
 /** The state of the etcd process in this agent's Pod. */

@@ -1,8 +1,9 @@
 /** Failure catalog, group C: joining a cluster. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { DEFAULT_ETCD_VERSION } from '../../src/model/etcd-version.ts';
-import { podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
+import { pathsOf, podAddressOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { startEtcd } from '../support/etcd-process.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
@@ -84,6 +85,29 @@ for (const version of TRIED_ETCD_VERSIONS) {
     await waitUntilHealthy(scenario, 5, 120_000);
     grown.abort();
     assert.equal(await watched, 0, 'voters that had not started');
+    await assertInvariants(scenario, { voters: 5, writers: [writer], calls: { add: 4, promote: 4 } });
+  });
+
+  test(`a learner whose publish request was lost in a snapshot is promoted only after the retry (${version})`, async (t) => {
+    const scenario = await startCluster(t, { size: 1, version });
+    await waitUntilHealthy(scenario, 1);
+    const writer = startWriter(scenario);
+    // etcd 3.6 and later truncate their raft log after 100 entries, and then send new members a snapshot.
+    await writer.waitForWrites(200);
+    scenario.local().scale(5);
+    await waitUntilHealthy(scenario, 5, 120_000);
+    for (const ordinal of [1, 2, 3, 4]) {
+      const [promotion] = scenario.journal.findLines(ordinal, { decision: 'promote-self' });
+      const retries = readFileSync(pathsOf(scenario.folder).logOf(ordinal, 'etcd'), 'utf8')
+        .split('\n')
+        .filter((line) => line.includes('failed to publish local member'));
+      t.diagnostic(`member ${ordinal} repeated ${retries.length} publish requests`);
+      assert.ok(promotion !== undefined);
+      assert.deepEqual(
+        retries.filter((line) => Date.parse(JSON.parse(line).ts) > promotion.atMs),
+        [],
+      );
+    }
     await assertInvariants(scenario, { voters: 5, writers: [writer], calls: { add: 4, promote: 4 } });
   });
 }

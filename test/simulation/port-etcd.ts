@@ -140,8 +140,9 @@ export function createBootStatusApi(world: World, agent: Agent): BootStatusApi {
       return undefined;
     }
     const status = statusOf(world, etcd.proc);
+    const publishing = etcd.proc.isClientOpen ? {} : { isPublishing: true as const };
     return status.isLearner
-      ? { kind: 'learner', status: { ...status, leaderId: null, version: '', raftTerm: 0n } }
+      ? { kind: 'learner', status: { ...status, leaderId: null, version: '', raftTerm: 0n, ...publishing } }
       : { kind: 'alive', hasLeader: status.leaderId !== null };
   };
   return {

@@ -1,7 +1,7 @@
 /**
  * Reads etcd's state before its client port is open, through the metrics listener and the peer port, which open
  * immediately. A learner that received a snapshot may keep its client port closed for 7 s although it is in sync
- * (measured on 3.5, 3.6 and 3.7). Its promotion must not wait for that.
+ * (ADR 0016).
  */
 import type { EtcdStatus } from '../../model/local-etcd-state.ts';
 import { etcdIdOfHex } from '../../model/member.ts';
@@ -71,6 +71,8 @@ function statusOf(
     dbSizeBytes: number('etcd_mvcc_db_total_size_in_bytes'),
     dbSizeInUseBytes: number('etcd_mvcc_db_total_size_in_use_in_bytes'),
     errors: [],
+    // A learner accepts no writes from clients, so its only proposal is the publication of its name and client URLs.
+    ...(number('etcd_server_proposals_pending') > 0 ? { isPublishing: true } : {}),
   };
 }
 

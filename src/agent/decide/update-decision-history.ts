@@ -15,6 +15,7 @@ export function emptyHistory(nowMs: number): History {
     idleSinceMs: new Map(),
     hashCheck: { membershipKey: '', verdict: 'unknown', checkedAtMs: nowMs },
     isFirstStart: false,
+    replacesMember: false,
     unhashedStart: null,
     startDefrag: null,
     registeringSinceMs: null,
@@ -33,6 +34,8 @@ export function updateHistory(view: MemberView, decision: Decision): History {
     idleSinceMs: idleSince(view),
     hashCheck: history.hashCheck,
     isFirstStart: isFirstStartAfter(view, decision),
+    replacesMember:
+      decision.reason === 'LostIdentity' || (history.replacesMember && decision.stage !== 'serving'),
     unhashedStart: unhashedStart(view, decision),
     startDefrag: startDefragAfter(view, decision),
     registeringSinceMs:

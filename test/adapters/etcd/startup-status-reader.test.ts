@@ -55,6 +55,11 @@ describe('the boot status of an etcd whose client port is not open', () => {
     assert.deepEqual(await read(t, response), { kind: 'alive', hasLeader: true });
   });
 
+  it('is publishing while a learner has a pending proposal', async (t) => {
+    const seen = await read(t, `${LEARNER}etcd_server_proposals_pending 1\n`);
+    assert.equal(seen.kind === 'learner' && seen.status.isPublishing, true);
+  });
+
   it('has the IDs and the progress of a learner', async (t) => {
     const seen = await read(t, LEARNER);
     assert.ok(seen.kind === 'learner');

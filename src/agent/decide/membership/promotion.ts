@@ -53,6 +53,7 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
     (needsSourceContact(view) ? waitUntilSourceConnects(view) : waitUntilReachable(view, quorum)) ??
     waitForCutover(view, quorum) ??
     waitForSiblingsToRegister(view, quorum) ??
+    waitUntilServing(view, status) ??
     waitForPromotionTurn(view, quorum, status) ?? {
       kind: 'promote-self',
       stage: 'promoting',
@@ -165,6 +166,20 @@ function waitForSiblingsToRegister(view: MemberView, quorum: Quorum): Decision |
         'promoting',
         'HoldingDoor',
         `This learner has caught up. Delaying its promotion briefly so that ${missing.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} can register with the cluster first.`,
+      )
+    : undefined;
+}
+
+/**
+ * Waits until etcd opens its client port, so that a new voter serves immediately (ADR 0016). A member that replaces a
+ * lost one does not wait, because the cluster lacks its vote.
+ */
+function waitUntilServing(view: MemberView, { isPublishing }: EtcdStatus): Decision | undefined {
+  return isPublishing && !view.history.replacesMember && waitedMs(view, 'promoting') < TIMEOUTS_MS.publication
+    ? wait(
+        'promoting',
+        'ClientPortShut',
+        'This learner has caught up, and is promoted when etcd opens its client port. After a snapshot, that can take 7 s.',
       )
     : undefined;
 }

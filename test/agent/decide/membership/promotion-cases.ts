@@ -42,6 +42,11 @@ export function aLearner(fields: Partial<MemberView> = {}, lag = 0n): MemberView
   });
 }
 
+function publishing(history: MemberView['history']): MemberView {
+  const etcd = running({ isLearner: true, raftAppliedIndex: LEADER_INDEX, isPublishing: true });
+  return aLearner({ etcd, history });
+}
+
 /** Returns a learner during a scale-up from 1 to 3, whose sibling has not registered yet. */
 function withUnregisteredSibling(
   sibling: Partial<Sibling>,
@@ -120,6 +125,21 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
     behaviour: 'is not promoted while no other agent responds',
     view: aLearner({ siblings: [aSibling(0), aSibling(2)] }),
     expected: 'wait VoterCannotReachMe',
+  },
+  {
+    behaviour: 'is not promoted while its client port is closed',
+    view: publishing(aHistory('promoting', TIMEOUTS_MS.publication - 1)),
+    expected: 'wait ClientPortShut',
+  },
+  {
+    behaviour: 'is promoted with a closed client port after the timeout',
+    view: publishing(aHistory('promoting', TIMEOUTS_MS.publication)),
+    expected: 'promote-self CaughtUp',
+  },
+  {
+    behaviour: 'is promoted with a closed client port if it replaces a lost member',
+    view: publishing({ ...aHistory('promoting'), replacesMember: true }),
+    expected: 'promote-self CaughtUp',
   },
   {
     behaviour: 'delays its promotion for a sibling that has not registered',
