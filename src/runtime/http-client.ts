@@ -11,7 +11,8 @@ import {
 } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent, request as openSecure } from 'node:https';
 import type { LookupFunction } from 'node:net';
-import { systemClock } from './clock.ts';
+import { finished } from 'node:stream/promises';
+import { withAbortScope } from './abort-signals.ts';
 import { errorCode, errorText } from './error-text.ts';
 import { noResponseText, readResponseText, sendHttpRequest } from './http-response.ts';
 import type { TlsMaterial } from './tls-material.ts';
@@ -30,6 +31,11 @@ type HttpRequest = {
   readonly timeoutMs: number;
   /** A larger response is treated as no response. */
   readonly bodyBytesMax?: number;
+  /**
+   * Receives each line of a response with status 200 as it arrives, and the result has only the rest as its body. The timeout and
+   * the size limit then apply to each line.
+   */
+  readonly onLine?: (line: string) => void;
 };
 
 export type HttpClientResult =
@@ -89,9 +95,13 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
         agent: isSecure ? secure.agent() : plain,
         ...(lookup === undefined ? {} : { lookup }),
       };
-      return systemClock.bounded(request.timeoutMs, signal, (scope) =>
-        send(open, requestOptions, request, scope),
-      );
+      return withAbortScope(signal, (scope, stop) => {
+        const timer = setTimeout(
+          () => stop(new DOMException('no answer in time', 'TimeoutError')),
+          request.timeoutMs,
+        );
+        return send(open, requestOptions, { ...request, timer }, scope).finally(() => clearTimeout(timer));
+      });
     },
     close: async () => {
       plain.destroy();
@@ -133,10 +143,11 @@ class SecurePool {
 async function send(
   open: typeof openPlain,
   requestOptions: RequestOptions,
-  request: HttpRequest,
+  request: HttpRequest & { readonly timer: NodeJS.Timeout },
   signal: AbortSignal,
 ): Promise<HttpClientResult> {
-  const { url, method = 'GET', headers = {}, body, serverName, ca } = request;
+  const { url, method = 'GET', headers = {}, body, serverName, ca, onLine, timer } = request;
+  const { bodyBytesMax = BODY_BYTES_MAX } = request;
   let exchange: ClientRequest | undefined;
   try {
     const server = {
@@ -145,7 +156,13 @@ async function send(
     };
     exchange = open(url, { ...requestOptions, ...server, method, headers: { ...headers }, signal });
     const response = await sendHttpRequest(exchange, body, signal);
-    const text = await readResponseText(request.bodyBytesMax ?? BODY_BYTES_MAX, response);
+    const text =
+      onLine === undefined || response.statusCode !== 200
+        ? await readResponseText(bodyBytesMax, response)
+        : await readLines(bodyBytesMax, response, (line) => {
+            timer.refresh();
+            onLine(line);
+          });
     return {
       kind: 'answered',
       status: response.statusCode ?? 0,
@@ -160,6 +177,28 @@ async function send(
     }
     return failureOf(signal.aborted ? signal.reason : error);
   }
+}
+
+/** Passes each line of the body to `onLine`. Returns the text after the last line break. */
+async function readLines(
+  bytesMax: number,
+  response: IncomingMessage,
+  onLine: (line: string) => void,
+): Promise<string> {
+  let rest = '';
+  response.setEncoding('utf8').on('data', (chunk: string) => {
+    const lines = `${rest}${chunk}`.split('\n');
+    rest = lines.pop() ?? '';
+    if (rest.length > bytesMax) {
+      response.destroy(new Error(`a line of the response is larger than ${bytesMax} bytes`));
+      return;
+    }
+    for (const line of lines) {
+      onLine(line);
+    }
+  });
+  await finished(response);
+  return rest;
 }
 
 function headerOf(response: IncomingMessage, name: string): string {

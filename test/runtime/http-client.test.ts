@@ -42,6 +42,33 @@ describe('an HTTP request', () => {
     assert.equal(answer.body, 'PUT /some/path?with=query application/json the body');
   });
 
+  it('passes on each line as it arrives, also a line that is split inside a character', async (t) => {
+    const bytes = Buffer.from('one\ntwö\nrest');
+    const first = Promise.withResolvers<void>();
+    const url = await serveHttp(t, (_, response) => {
+      response.write(bytes.subarray(0, 7));
+      void first.promise.then(() => response.end(bytes.subarray(7)));
+    });
+    const lines: string[] = [];
+    const onLine = (line: string): void => {
+      lines.push(line);
+      first.resolve();
+    };
+    const answer = await aClient(t).send({ url, timeoutMs: TIMEOUT_MS, onLine }, t.signal);
+    assert.deepEqual([lines, answer.kind === 'answered' && answer.body], [['one', 'twö'], 'rest']);
+  });
+
+  it('fails if the next line is late or too long', async (t) => {
+    const url = await serveHttp(t, (_, response) => void response.write('one\nunfinished'));
+    const send = (limits: { timeoutMs: number; bodyBytesMax?: number }) =>
+      aClient(t).send({ url, onLine: () => {}, ...limits }, t.signal);
+    assert.deepEqual(await send({ timeoutMs: SOON_MS }), { kind: 'unknown', why: 'no answer in time' });
+    assert.deepEqual(await send({ timeoutMs: TIMEOUT_MS, bodyBytesMax: 5 }), {
+      kind: 'unknown',
+      why: 'a line of the response is larger than 5 bytes',
+    });
+  });
+
   it('is refused if no process listens on the port', async (t) => {
     const url = await refusingOrigin();
     assert.deepEqual(await aClient(t).send({ url, timeoutMs: TIMEOUT_MS }, t.signal), { kind: 'refused' });

@@ -17,7 +17,11 @@ import { CLUSTER_LABEL } from '../../src/resources/labels.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { systemClock } from '../../src/runtime/clock.ts';
 import type { FakeVolumeData } from './fake-agent-rules.ts';
-import { createFakeAgentServers, type FakeAgentServer } from './fake-agent-servers.ts';
+import {
+  createFakeAgentServers,
+  type FakeAgentServer,
+  type FakeAgentServerOptions,
+} from './fake-agent-servers.ts';
 import { createFakeControllerApi, type FakeControllerApi } from './fake-controller-api.ts';
 import { createFakeControllerCaches } from './fake-controller-caches.ts';
 import type { FakeEtcdMembership } from './fake-etcd-membership.ts';
@@ -57,7 +61,7 @@ export type FakeKubernetes = AsyncDisposable & {
   wake(cluster: string): void;
 };
 
-export type FakeKubernetesOptions = {
+export type FakeKubernetesOptions = FakeAgentServerOptions & {
   readonly server: { readonly url: string; readonly token: string; readonly ca: string };
   /** The number of clusters that are processed concurrently. */
   readonly workers?: number;
@@ -121,7 +125,7 @@ export async function startFakeKubernetes(options: FakeKubernetesOptions): Promi
   const context: FakeKubernetesContext = {
     views,
     api,
-    voices: undo.use(createFakeAgentServers(PORTS.agent)),
+    voices: undo.use(createFakeAgentServers(PORTS.agent, options)),
     addresses: undo.use(await claimFakePodAddresses()),
     etcds: new Map(),
     volumes: new Map(),

@@ -46,6 +46,11 @@ export class StatusPublisher {
     return this.#status;
   }
 
+  /** Whether `waitForChange` returns immediately, because too many requests are waiting. */
+  get isFull(): boolean {
+    return this.#waiters.size >= WAITERS_MAX;
+  }
+
   /** Publishes the decision made for `view`. `sinceMs` is when the decision was first made. */
   publish(view: MemberView, decision: Decision, sinceMs: number): void {
     const etag = this.#waiters.size === 0 ? undefined : this.status.etag;
@@ -62,7 +67,7 @@ export class StatusPublisher {
 
   /** Returns the status as soon as its ETag differs from `etag`, or the current status after `waitMs`. */
   async waitForChange(etag: string, waitMs: number, signal: AbortSignal): Promise<AgentStatus> {
-    if (this.status.etag !== etag || this.#waiters.size >= WAITERS_MAX) {
+    if (this.status.etag !== etag || this.isFull) {
       return this.status;
     }
     await withAbortScope(signal, async (scope, stop) => {

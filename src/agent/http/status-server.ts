@@ -38,11 +38,20 @@ const CONNECTION_LIMITS = { connections: 128, perAddress: 64 } as const;
 /** The maximum duration of a long poll, whatever the client requests. */
 const WAIT_MS_MAX = 60_000;
 
+/** A client that follows the status is disconnected if it leaves this much unread. */
+const UNREAD_BYTES_MAX = 64 * 1024;
+
 const DATA_PATH = '/data/';
 
 type EndpointSet = 'all' | 'probes' | 'metrics';
 
-type Reply = { readonly status: number; readonly body: string; readonly contentType: string };
+type Reply = {
+  readonly status: number;
+  readonly body: string;
+  readonly contentType: string;
+  /** Further lines of the body, each of which is sent as soon as it exists. */
+  readonly rest?: AsyncIterable<string>;
+};
 type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
 
 /**
@@ -53,7 +62,8 @@ type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
  * - `/readyz`: voter of a formed cluster, and a linearizable read works. For users and dashboards, not probes.
  * - `/started`: whether clients may be sent to etcd. This is the startup probe of the etcd container. `?wait=20s`
  *   waits for the start.
- * - `/status`: the full status as JSON. `?since=ETAG&wait=30s` waits for a change.
+ * - `/status`: the full status as JSON. `?since=ETAG&wait=30s` waits for a change. With `&follow`, the response
+ *   stays open, and has one line for each change and for each wait that has passed.
  * - `/reach?ordinal=N`: whether this member can connect to member N.
  * - `/recheck`: makes the agent read the formation record in its next cycle. It changes nothing else.
  * - `/leave`: the preStop hook of the etcd container.
@@ -177,10 +187,23 @@ async function handleRequest(
           url,
           AbortSignal.any([deps.signal, disconnected.signal]),
         );
-  if (!response.destroyed) {
-    response.writeHead(reply.status, { 'content-type': reply.contentType, 'cache-control': 'no-store' });
-    response.end(reply.body);
+  if (response.destroyed) {
+    return;
   }
+  response.writeHead(reply.status, { 'content-type': reply.contentType, 'cache-control': 'no-store' });
+  if (reply.rest === undefined) {
+    response.end(reply.body);
+    return;
+  }
+  response.write(reply.body);
+  for await (const line of reply.rest) {
+    if (response.writableLength > UNREAD_BYTES_MAX) {
+      response.destroy();
+      return;
+    }
+    response.write(line);
+  }
+  response.end();
 }
 
 async function replyTo(
@@ -218,10 +241,27 @@ async function status(deps: StatusServerDeps, url: URL, signal: AbortSignal): Pr
   if (waitMs === undefined) {
     return invalidWait(url);
   }
-  return json(
-    200,
-    since === null ? deps.board.status : await deps.board.waitForChange(since, waitMs, signal),
-  );
+  const first = since === null ? deps.board.status : await deps.board.waitForChange(since, waitMs, signal);
+  const reply = json(200, first);
+  return url.searchParams.has('follow') && waitMs > 0
+    ? { ...reply, rest: followStatus(deps.board, first.etag, waitMs, signal) }
+    : reply;
+}
+
+async function* followStatus(
+  board: StatusPublisher,
+  since: string,
+  waitMs: number,
+  signal: AbortSignal,
+): AsyncIterable<string> {
+  for (let etag = since; !board.isFull; ) {
+    const next = await board.waitForChange(etag, waitMs, signal);
+    if (signal.aborted) {
+      return;
+    }
+    etag = next.etag;
+    yield json(200, next).body;
+  }
 }
 
 async function reach(deps: StatusServerDeps, url: URL, signal: AbortSignal): Promise<Reply> {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { request, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { describe, it, type TestContext } from 'node:test';
 import { createAgentMetrics } from '../../../src/agent/agent-metrics.ts';
@@ -95,6 +96,23 @@ describe('the agent’s HTTP server', () => {
     for (const query of ['since=other&wait=60s', 'since=0', 'since=0&wait=0', 'wait=60s']) {
       assert.equal((await ask(served, `/status?${query}`)).status, 200, query);
     }
+  });
+
+  it('sends each change to a client that follows the status, with the ETag at the end of the line', async (t) => {
+    const served = await serve(t);
+    const asked = request({
+      host: '127.0.0.1',
+      port: served.port,
+      path: '/status?wait=20s&follow',
+      agent: false,
+    });
+    const [response] = await once(asked.end(), 'response');
+    const lines = createInterface({ input: response })[Symbol.asyncIterator]();
+    assert.match(String((await lines.next()).value), /"etag":"0"}$/);
+    publishServing(served.board);
+    assert.ok(String((await lines.next()).value).endsWith(`"etag":"${served.board.status.etag}"}`));
+    assert.equal(response.complete, false);
+    response.socket.end();
   });
 
   it('aborts a pending request when its client disconnects', async (t) => {

@@ -1,4 +1,7 @@
-/** Long-polls the agents for their status. A change is seen within a second, and an idle cluster uses no CPU time. */
+/**
+ * Follows the status of the agents. A change is seen within a second. Each agent sends its reports in one open response,
+ * which costs far less than a request for each report. An agent of an earlier release ends the response after one report.
+ */
 
 import { parseAgentStatus } from '../../../model/agent-status.ts';
 import type { AgentReport } from '../../../resources/read/observed-cluster.ts';
@@ -38,7 +41,7 @@ type AgentWatchDeps = {
 };
 
 /**
- * How long an agent may hold a request open while nothing changes. A lost node does not close its connections, so the
+ * The interval between an agent's reports while nothing changes. A lost node does not close its connections, so the
  * loss goes unnoticed for this long. A lost quorum must be reported within 30 s.
  */
 const WAIT_SECONDS = 20;
@@ -58,6 +61,8 @@ type Followed = FollowedPod & {
   readonly stop: AbortController;
   readonly sinceMs: number;
   report: ReceivedReport | undefined;
+  /** A newer status with the ETag of `report`. Only its counters differ, so it is parsed when it is needed. */
+  unparsed: string | undefined;
 };
 
 /** Polls the agents of every cluster that is passed to `follow`. */
@@ -104,6 +109,10 @@ export class AgentWatch {
     if (followed === undefined) {
       return undefined;
     }
+    if (followed.unparsed !== undefined && followed.report !== undefined) {
+      const status = statusIn(followed.unparsed, podUid) ?? followed.report.status;
+      Object.assign(followed, { report: { ...followed.report, status }, unparsed: undefined });
+    }
     const { report, sinceMs } = followed;
     return report ?? { kind: 'never', polledSinceMs: sinceMs };
   }
@@ -114,7 +123,7 @@ export class AgentWatch {
   async signal(cluster: string, podUid: string, signal: AbortSignal): Promise<void> {
     const followed = this.#followed.get(cluster)?.get(podUid);
     if (followed !== undefined) {
-      await this.#send(cluster, followed, '/recheck', ANSWER_MS_MAX, signal);
+      await this.#send(cluster, followed, { path: '/recheck', timeoutMs: ANSWER_MS_MAX }, signal);
     }
   }
 
@@ -124,6 +133,7 @@ export class AgentWatch {
       stop: new AbortController(),
       sinceMs: this.#deps.clock.nowMs(),
       report: undefined,
+      unparsed: undefined,
     };
     const signal = AbortSignal.any([this.#signal, followed.stop.signal]);
     void this.#poll(cluster, followed, signal);
@@ -144,19 +154,8 @@ export class AgentWatch {
   async #poll(cluster: string, followed: Followed, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted; ) {
       const requestedMs = this.#deps.clock.nowMs();
-      const answer = await this.#requestStatus(cluster, followed, signal);
-      if (signal.aborted) {
-        return;
-      }
       const before = followed.report;
-      followed.report = this.#reportAfter(answer, followed.uid, before);
-      // Each response is a new object, so compare the ETags, which change only when something relevant changes.
-      if (
-        followed.report?.status.etag !== before?.status.etag ||
-        followed.report?.reachable !== before?.reachable
-      ) {
-        this.#deps.onChange(cluster);
-      }
+      await this.#requestStatus(cluster, followed, signal);
       const isReachable = followed.report?.reachable === true;
       failures = isReachable ? 0 : failures + 1;
       if (failures > 0) {
@@ -167,20 +166,57 @@ export class AgentWatch {
     }
   }
 
-  #requestStatus(cluster: string, pod: Followed, signal: AbortSignal): Promise<HttpClientResult> {
-    const { report } = pod;
-    if (report?.reachable !== true) {
-      return this.#send(cluster, pod, '/status', ANSWER_MS_MAX, signal);
+  async #requestStatus(cluster: string, pod: Followed, signal: AbortSignal): Promise<void> {
+    const since = pod.report?.reachable === true ? pod.report.status.etag : undefined;
+    const query = new URLSearchParams({ since: since ?? '', wait: `${WAIT_SECONDS}s`, follow: '' });
+    const [path, waitMs] = since === undefined ? ['/status', 0] : [`/status?${query}`, WAIT_SECONDS * 1_000];
+    let hasLines = false;
+    const onLine = (line: string): void => {
+      hasLines = true;
+      this.#receive(cluster, pod, line);
+    };
+    const answer = await this.#send(
+      cluster,
+      pod,
+      { path, timeoutMs: waitMs + ANSWER_MS_MAX, onLine },
+      signal,
+    );
+    const body = answer.kind === 'answered' && answer.status === 200 ? answer.body : undefined;
+    if (!signal.aborted && !(hasLines && body === '')) {
+      this.#receive(cluster, pod, body);
     }
-    const query = new URLSearchParams({ since: report.status.etag, wait: `${WAIT_SECONDS}s` });
-    return this.#send(cluster, pod, `/status?${query}`, WAIT_SECONDS * 1_000 + ANSWER_MS_MAX, signal);
+  }
+
+  /** Updates the report from the text of a status. `text` is undefined if the agent did not respond. */
+  #receive(cluster: string, pod: Followed, text: string | undefined): void {
+    const before = pod.report;
+    const reportedAtMs = this.#deps.clock.nowMs();
+    if (before?.reachable === true && text?.endsWith(`"etag":"${before.status.etag}"}`) === true) {
+      Object.assign(pod, { report: { ...before, reportedAtMs }, unparsed: text });
+      return;
+    }
+    const status = statusIn(text ?? '', pod.uid);
+    if (status === undefined) {
+      pod.report = before && { ...before, reachable: false };
+    } else {
+      Object.assign(pod, {
+        report: { kind: 'heard', status, reportedAtMs, reachable: true },
+        unparsed: undefined,
+      });
+    }
+    // Each response is a new object, so compare the ETags, which change only when something relevant changes.
+    if (pod.report?.status.etag !== before?.status.etag || pod.report?.reachable !== before?.reachable) {
+      this.#deps.onChange(cluster);
+    }
   }
 
   async #send(
     cluster: string,
     { address, secureName }: FollowedPod,
-    path: string,
-    timeoutMs: number,
+    {
+      path,
+      ...options
+    }: { readonly path: string; readonly timeoutMs: number; readonly onLine?: (line: string) => void },
     signal: AbortSignal,
   ): Promise<HttpClientResult> {
     const { http, secureHttp, agentPort, agentTlsPort } = this.#deps;
@@ -192,27 +228,12 @@ export class AgentWatch {
     const origin =
       secureName === undefined ? `http://${host}:${agentPort}` : `https://${host}:${agentTlsPort}`;
     const named = secureName === undefined ? {} : { serverName: secureName };
-    return client.send({ url: new URL(`${origin}${path}`).href, ...named, timeoutMs }, signal);
+    return client.send({ url: new URL(`${origin}${path}`).href, ...named, ...options }, signal);
   }
+}
 
-  /**
-   * Returns the report that results from `answer`. A status from another Pod is ignored, because IP addresses are
-   * reused.
-   */
-  #reportAfter(
-    answer: HttpClientResult,
-    podUid: string,
-    before: ReceivedReport | undefined,
-  ): ReceivedReport | undefined {
-    const reportedAtMs = this.#deps.clock.nowMs();
-    if (answer.kind === 'answered' && answer.status === 304 && before !== undefined) {
-      return { ...before, reportedAtMs, reachable: true };
-    }
-    const isOk = answer.kind === 'answered' && answer.status === 200;
-    const status = isOk ? parseAgentStatus(parseJson(answer.body)) : undefined;
-    if (status !== undefined && !('invalid' in status) && status.podUid === podUid) {
-      return { kind: 'heard', status, reportedAtMs, reachable: true };
-    }
-    return before === undefined ? undefined : { ...before, reachable: false };
-  }
+/** Parses a status. A status from another Pod is ignored, because IP addresses are reused. */
+function statusIn(text: string, podUid: string): ReceivedReport['status'] | undefined {
+  const status = parseAgentStatus(parseJson(text));
+  return 'invalid' in status || status.podUid !== podUid ? undefined : status;
 }

@@ -146,6 +146,26 @@ describe('a polled agent', () => {
     assert.equal(followed.changes(), changes, 'an identical report must not trigger a reconcile');
   });
 
+  it('sends its changes in one response, and its counters are kept without a change', async (t) => {
+    const followed = await follow(t);
+    const first = statusWith('e1');
+    const agent = await startAgent(followed, first);
+    followed.watch.follow(CLUSTER, [followed.pod]);
+    for (const etag of ['e1', 'e2', 'e3']) {
+      agent.show(statusWith(etag));
+      await followed.until(() => followed.lastReport()?.etag === etag);
+    }
+    assert.equal(agent.requestCount(), 2);
+    agent.show(statusWith('e3', { etcd: { ...first.etcd, raftIndex: '777' } }));
+    agent.confirm();
+    await agent.nextRequest();
+    const report = followed.watch.reportOf(CLUSTER, 'pod-0');
+    assert.deepEqual(
+      [report?.kind === 'heard' && report.status.etcd.raftIndex, followed.changes()],
+      ['777', 3],
+    );
+  });
+
   it('is not polled in a tight loop if it responds immediately without changes', async (t) => {
     const followed = await follow(t);
     let asked = 0;
