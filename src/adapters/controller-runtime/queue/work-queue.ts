@@ -27,9 +27,18 @@ export type QueueNotification =
   /** The key was dropped because the queue is full. */
   | { readonly kind: 'dropped'; readonly key: string };
 
+const PRIORITIES = ['urgent', 'normal', 'routine'] as const;
+
+export type Priority = (typeof PRIORITIES)[number];
+
 export type WorkQueueOptions = {
   /** Never called concurrently for the same key. `signal` fires when the queue closes or the work times out. */
   readonly work: (key: string, signal: AbortSignal) => Promise<WorkResult>;
+  /**
+   * Called each time that a key is added while all workers are busy, and for all keys when the queue starts. A waiting
+   * key can only move up. By default, all keys have the same priority.
+   */
+  readonly priorityOf?: (key: string) => Priority;
   /** The number of keys that are processed concurrently. */
   readonly workers: number;
   readonly clock: Clock;
@@ -65,6 +74,9 @@ const KEYS_MAX = 20_000;
 /** Delays are capped because setTimeout fires immediately for delays of 2^31 ms or more. */
 const DELAY_MS_MAX = 86_400_000;
 
+/** One in this many keys is the one that has waited longest, whatever its priority, so that no key starves. */
+const OLDEST_EVERY = 8;
+
 /** Creates a queue in which each key is processed by only one worker at a time. */
 export function createWorkQueue(options: WorkQueueOptions): WorkQueue {
   return new KeyedQueue(options);
@@ -75,6 +87,8 @@ class KeyedQueue implements WorkQueue {
   readonly #notify: (notification: QueueNotification) => void;
   /** The keys that wait for a worker, in order of arrival, with their arrival times. */
   readonly #ready = new Map<string, number>();
+  /** The same keys by priority. A key that has moved up also stays at its lower priority. */
+  readonly #ranked = { urgent: new Set<string>(), normal: new Set<string>(), routine: new Set<string>() };
   readonly #delayed = new Map<string, Delay>();
   readonly #active = new Map<string, Run>();
   readonly #drained = Promise.withResolvers<void>();
@@ -83,6 +97,7 @@ class KeyedQueue implements WorkQueue {
   readonly #closing = new AbortController();
   #isRunning = false;
   #busyWorkers = 0;
+  #dispatched = 0;
 
   constructor(options: WorkQueueOptions) {
     this.#options = options;
@@ -105,6 +120,9 @@ class KeyedQueue implements WorkQueue {
       }
       this.#ready.set(key, this.#options.clock.nowMs());
       this.#dispatch();
+    }
+    if (this.#isRunning && this.#ready.has(key)) {
+      this.#rank(key);
     }
     return true;
   }
@@ -138,6 +156,9 @@ class KeyedQueue implements WorkQueue {
     if (signal.aborted) {
       this.#close();
     } else {
+      for (const key of this.#ready.keys()) {
+        this.#rank(key);
+      }
       this.#isRunning = true;
       this.#dispatch();
     }
@@ -167,12 +188,25 @@ class KeyedQueue implements WorkQueue {
     this.#delayed.delete(key);
   }
 
+  #rank(key: string): void {
+    try {
+      this.#ranked[this.#options.priorityOf?.(key) ?? 'normal'].add(key);
+    } catch {
+      // The work for this key reports the error. Other keys must not suffer.
+      this.#ranked.normal.add(key);
+    }
+  }
+
   #dispatch(): void {
-    for (const [key, sinceMs] of this.#ready) {
-      if (!this.#isRunning || this.#busyWorkers >= this.#options.workers) {
-        return;
+    while (this.#isRunning && this.#ready.size > 0 && this.#busyWorkers < this.#options.workers) {
+      this.#dispatched += 1;
+      const ranks = PRIORITIES.map((priority) => this.#ranked[priority]);
+      const highest = this.#dispatched % OLDEST_EVERY === 0 ? undefined : ranks.find(({ size }) => size > 0);
+      const [key = ''] = highest ?? this.#ready.keys();
+      const sinceMs = this.#ready.get(key) ?? 0;
+      for (const keys of [this.#ready, ...ranks]) {
+        keys.delete(key);
       }
-      this.#ready.delete(key);
       void this.runKey(key, sinceMs);
     }
   }

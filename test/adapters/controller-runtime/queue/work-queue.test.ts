@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import {
   createWorkQueue,
+  type Priority,
   type QueueNotification,
   type WorkQueue,
   type WorkQueueOptions,
@@ -81,6 +82,29 @@ describe('a work queue', () => {
     (await begun()).end();
     const [third, fourth] = [await begun(), await begun()];
     assert.deepEqual([third.key, fourth.key, queue.depth()], ['c', 'd', 0]);
+  });
+
+  it('takes urgent keys first and routine keys last, but regularly takes the oldest key', async (t) => {
+    const priorities = new Map<string, Priority>([
+      ['old', 'routine'],
+      ['late', 'routine'],
+    ]);
+    const { queue, begun } = aFixture(t, {
+      workers: 1,
+      priorityOf: (key) => priorities.get(key) ?? 'normal',
+    });
+    for (const key of ['busy', 'old', ...'abcdefg', 'late']) {
+      queue.add(key);
+    }
+    priorities.set('late', 'urgent');
+    queue.add('late');
+    const order: string[] = [];
+    while (order.length < 10) {
+      const run = await begun();
+      order.push(run.key);
+      run.end();
+    }
+    assert.deepEqual(order, ['busy', 'late', ...'abcde', 'old', ...'fg']);
   });
 
   it('never processes a key concurrently, and processes it once more if it was added meanwhile', async (t) => {
