@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:6467ab3e5362ec2009ac189d667d96d53a116ad7221eb1123ee9205d029740db
+# Sources: sha256:7c9995139441c77965d07ef445b7765f83230914c6396024ad9a7996713b4a83
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

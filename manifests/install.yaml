@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:6467ab3e5362ec2009ac189d667d96d53a116ad7221eb1123ee9205d029740db
+# Sources: sha256:7c9995139441c77965d07ef445b7765f83230914c6396024ad9a7996713b4a83
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -97,7 +97,8 @@ spec:
                   maxLength: 63
                 schedule:
                   description: "When to take backups: a five-field cron expression, a macro such as `@daily`, or an interval
-                    such as `@every 6h`. If not set, one backup is taken immediately."
+                    such as `@every 6h`. If not set, one backup is taken immediately. If more than ten
+                    EtcdBackups share a schedule, each is delayed by up to 29 minutes."
                   type: string
                   maxLength: 128
                   x-kubernetes-validations:
@@ -2558,7 +2559,8 @@ spec:
                       type: object
                       properties:
                         schedule:
-                          description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
+                          description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. If more
+                            than ten clusters share a schedule, each is delayed by up to 29 minutes. When
                             absent: members are defragmented only when etcd runs out of space."
                           type: string
                           maxLength: 128
@@ -5203,7 +5205,8 @@ spec:
                           type: object
                           properties:
                             schedule:
-                              description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
+                              description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. If more
+                                than ten clusters share a schedule, each is delayed by up to 29 minutes. When
                                 absent: members are defragmented only when etcd runs out of space."
                               type: string
                               maxLength: 128
@@ -6388,6 +6391,7 @@ spec:
             - --cluster-domain=auto
             - --sidecar-mode=auto
             - --workers=8
+            - --concurrent-upgrades=5
             - --log-level=info
             - --metrics-bind-address=:8080
             - --health-probe-bind-address=:8081

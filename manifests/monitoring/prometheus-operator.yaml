@@ -1,7 +1,7 @@
 # Scrape targets and alerting rules for the Prometheus Operator. Each alert has a runbook in docs/runbooks.
 # kube-prometheus-stack selects these objects by the `release` label. Set the label to the name of the stack's Helm release.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:6467ab3e5362ec2009ac189d667d96d53a116ad7221eb1123ee9205d029740db
+# Sources: sha256:7c9995139441c77965d07ef445b7765f83230914c6396024ad9a7996713b4a83
 #
 #   kubectl apply --server-side -f prometheus-operator.yaml
 ---

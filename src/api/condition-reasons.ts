@@ -19,6 +19,7 @@ export const CONDITION_REASONS = [
   'ScalingInSteps',
   'ScalingUnderWay',
   'RollingOut',
+  'UpgradeQueued',
   'UpgradeUnderWay',
   'LogsTooOld',
   'ResumingMembers',

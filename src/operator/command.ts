@@ -9,6 +9,8 @@ const WORKERS_MAX = 64;
 const WEBHOOK_ADDRESS = ':9443';
 /** A reconcile mostly waits for the API server. */
 const WORKERS_DEFAULT = 8;
+const UPGRADES_DEFAULT = 5;
+const UPGRADES_MAX = 10_000;
 
 /** Defines `quorate operator`, which runs in a Deployment, or outside the cluster with a kubeconfig. */
 export function operatorCommand(): Command {
@@ -48,6 +50,13 @@ function scopeOptions(): readonly Option[] {
       .argParser(wholeNumber(1, WORKERS_MAX))
       .default(WORKERS_DEFAULT)
       .env('QUORATE_WORKERS'),
+    new Option(
+      '--concurrent-upgrades <n>',
+      'number of clusters whose Pods are replaced at once after the operator has changed; 0 starts none',
+    )
+      .argParser(wholeNumber(0, UPGRADES_MAX))
+      .default(UPGRADES_DEFAULT)
+      .env('QUORATE_CONCURRENT_UPGRADES'),
   ];
 }
 

@@ -133,6 +133,7 @@ async function runAsLeader(
           secretsAccess: config.secretsAccess,
           namespaces: config.namespaces,
           workers: config.workers,
+          concurrentUpgrades: config.concurrentUpgrades,
           instance,
           clock: systemClock,
           random: Math.random,

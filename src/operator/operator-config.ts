@@ -30,6 +30,7 @@ export type OperatorConfig = {
   readonly sidecarMode: SidecarMode;
   /** The number of clusters to reconcile concurrently. */
   readonly workers: number;
+  readonly concurrentUpgrades: number;
   readonly metricsAddress: ListenAddress | undefined;
   readonly healthAddress: ListenAddress | undefined;
   /** Undefined if the webhook is disabled. */
@@ -47,6 +48,7 @@ export type OperatorArguments = {
   readonly clusterDomain: string;
   readonly sidecarMode: SidecarMode;
   readonly workers: number;
+  readonly concurrentUpgrades: number;
   readonly leaderElect: boolean;
   readonly leaseNamespace?: string;
   readonly leaseName: string;

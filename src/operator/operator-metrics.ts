@@ -5,6 +5,7 @@ import { pluralInPath } from '../adapters/kube/resource-type.ts';
 import type { CachedRestore } from '../resources/read/parse-restore-resource.ts';
 import { registerProcessMetrics } from '../runtime/process-metrics.ts';
 import { createClusterMetrics, type ResettableClusterMetrics } from './cluster/cluster-metrics.ts';
+import type { UpgradeCounts } from './cluster/reconcile/upgrade-turns.ts';
 
 /** The metrics of the operator and of its clusters. */
 export type OperatorMetrics = ResettableClusterMetrics & {
@@ -13,6 +14,8 @@ export type OperatorMetrics = ResettableClusterMetrics & {
   readonly leading: Gauge;
   readonly reviews: Counter<'outcome'>;
   readonly followRehearsals: ReturnType<typeof createRehearsalMetrics>;
+  /** Sets the source of the counts, which is read at each scrape. */
+  followUpgrades(source: () => UpgradeCounts | undefined): void;
   observeQueue(notification: QueueNotification): void;
 };
 
@@ -52,6 +55,7 @@ export function createOperatorMetrics(
     ...ofClusters,
     registry,
     followRehearsals: createRehearsalMetrics(registers),
+    followUpgrades: createUpgradeMetrics(registers),
     apiCalls: new Counter({
       name: 'quorate_operator_api_calls_total',
       help: 'Total number of Kubernetes API requests, including watches.',
@@ -75,6 +79,25 @@ export function createOperatorMetrics(
         durations.observe(notification.durationMs / 1_000);
       }
     },
+  };
+}
+
+function createUpgradeMetrics(registers: Registry[]): OperatorMetrics['followUpgrades'] {
+  let counts = (): UpgradeCounts | undefined => undefined;
+  new Gauge({
+    name: 'quorate_operator_upgrades',
+    help: 'Number of clusters that do not run the Pod template of this operator yet, by state.',
+    labelNames: ['state'],
+    registers,
+    collect() {
+      this.reset();
+      for (const [state, count] of Object.entries(counts() ?? {})) {
+        this.set({ state }, count);
+      }
+    },
+  });
+  return (source) => {
+    counts = source;
   };
 }
 

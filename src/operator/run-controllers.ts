@@ -12,6 +12,7 @@ import {
   createWorkQueue,
   type QueueNotification,
   type WorkQueue,
+  type WorkQueueOptions,
 } from '../adapters/controller-runtime/queue/work-queue.ts';
 import type {
   ObjectDryRunner,
@@ -35,7 +36,10 @@ import { observeCluster } from './cluster/observe/observe-cluster.ts';
 import { Warnings } from './cluster/observe/read-warning-events.ts';
 import { OwnWrites } from './cluster/observe/track-uncached-writes.ts';
 import type { SecretsAccess } from './cluster/reconcile/reconcile-certificates.ts';
+import { UpgradeTurns } from './cluster/reconcile/upgrade-turns.ts';
+import { reconcilePriorityOf } from './cluster/reconcile-priority.ts';
 import { ConnectionReconciler } from './connection/connection-reconciler.ts';
+import { CronSpread } from './objects/cron-spread.ts';
 import { AppliedObjects } from './objects/skip-unchanged-applies.ts';
 import type { OperatorMetrics } from './operator-metrics.ts';
 import { createRestoreController } from './restore/controller.ts';
@@ -57,6 +61,8 @@ export type OperateDeps = {
   /** Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
   readonly workers: number;
+  /** The number of clusters whose Pods are replaced at once because the operator has changed. */
+  readonly concurrentUpgrades: number;
   readonly instance: string;
   readonly metrics: OperatorMetrics;
   readonly clock: Clock;
@@ -75,17 +81,14 @@ const COMPONENT = 'quorate-operator';
 /** Runs the controllers until `signal` fires. The next leader does not need any of their in-memory state. */
 export async function runControllers(deps: OperateDeps, signal: AbortSignal): Promise<void> {
   const { api, clock, random, namespaces } = deps;
-  const queue = createWorkQueue({
+  const observe = (key: string) => observeCluster(reconcile, key);
+  const queue = createClusterQueue(deps, {
     work: (key, workSignal) => reconcileCluster(reconcile, key, workSignal),
-    workers: deps.workers,
-    clock,
-    random,
-    onNotification: (notification) => {
-      deps.metrics.observeQueue(notification);
-      logQueue(deps.logger, notification);
-    },
+    priorityOf: (key) => reconcilePriorityOf(observe(key)),
   });
   const onChange = (cluster: string): void => {
+    const line = views.cluster(cluster)?.spec.maintenance?.defrag?.schedule;
+    reconcile.defragSpread.set(cluster, line === undefined ? undefined : { line, timeZone: undefined });
     queue.add(cluster);
     restores.enqueue(cluster);
     backups.enqueue(cluster);
@@ -106,15 +109,6 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
     onQueueNotification: (notification: QueueNotification) => logQueue(deps.logger, notification),
     settings: deps.settings,
   };
-  // Until the caches are synced, an object that is missing from them may still exist.
-  const onceSynced = async (work: () => Promise<void>): Promise<void> => {
-    await views.whenSynced(signal);
-    if (!signal.aborted) {
-      await work();
-    }
-  };
-  const observe = (key: string) => observeCluster(reconcile, key);
-  const clusterOf = (key: string) => clusterToBackUp(observe(key), deps.settings);
   const restores = createRestoreController({
     ...common,
     records: api,
@@ -123,23 +117,35 @@ export async function runControllers(deps: OperateDeps, signal: AbortSignal): Pr
   });
   const backups = createBackupController({
     ...common,
-    clusterOf,
+    clusterOf: (key) => clusterToBackUp(observe(key), deps.settings),
     events,
     childOf: views.child,
     schedules: reconcile.schedules,
     logger: deps.logger,
   });
   deps.metrics.followRehearsals(() => (signal.aborted ? [] : restores.rehearsals()));
-  await Promise.all([
-    views.run(signal),
-    events.run(signal),
-    onceSynced(async () => {
+  deps.metrics.followUpgrades(() => (signal.aborted ? undefined : reconcile.upgrades.counts()));
+  // Until the caches are synced, an object that is missing from them may still exist.
+  const runOnceSynced = async (): Promise<void> => {
+    await views.whenSynced(signal);
+    if (!signal.aborted) {
+      reconcile.upgrades.restore(views.upgrading());
       deps.onReady(queue);
-      await queue.run(signal);
-    }),
-    onceSynced(() => backups.run(signal)),
-    onceSynced(() => restores.run(signal)),
-  ]);
+      await Promise.all([queue.run(signal), backups.run(signal), restores.run(signal)]);
+    }
+  };
+  await Promise.all([views.run(signal), events.run(signal), runOnceSynced()]);
+}
+
+function createClusterQueue(
+  { workers, clock, random, metrics, logger }: OperateDeps,
+  options: Pick<WorkQueueOptions, 'work' | 'priorityOf'>,
+): WorkQueue {
+  const onNotification = (notification: QueueNotification): void => {
+    metrics.observeQueue(notification);
+    logQueue(logger, notification);
+  };
+  return createWorkQueue({ ...options, workers, clock, random, onNotification });
 }
 
 type Watchers = {
@@ -152,7 +158,7 @@ function reconcileDepsOf(
   deps: OperateDeps,
   { views, events, onChange }: Watchers,
   signal: AbortSignal,
-): ReconcileDeps & { readonly schedules: KnownSchedules } {
+): ReconcileDeps & { readonly schedules: KnownSchedules; readonly defragSpread: CronSpread } {
   const { api, http, clock, random, logger, settings, issuer, metrics, agentPort, agentTlsPort } = deps;
   const { clusterDomain } = settings;
   const nowMs = (): number => Date.parse(clock.timestamp());
@@ -174,6 +180,8 @@ function reconcileDepsOf(
     records: api,
     applied: new AppliedObjects(api),
     own,
+    upgrades: new UpgradeTurns(deps.concurrentUpgrades, onChange),
+    defragSpread: new CronSpread(onChange),
     incarnations: new ClusterUidTracker(),
     encryption,
     auth: { reconciler: new AuthReconciler({ secrets, open: deps.openAuthClient, nowMs }), encryption },

@@ -1,5 +1,6 @@
 import type { Annotations, Labels, PassThrough } from '../api/types/kubernetes.ts';
 import { DEFRAG_ANNOTATION } from '../model/defrag-at-startup.ts';
+import { APPLIED_BY_ANNOTATION, type AppliedBy, appliedByText } from './applied-by-annotation.ts';
 import type { AppliedObject } from './applied-object-types.ts';
 import { type ClaimTemplate, claimTemplateOf } from './claim-template.ts';
 import { selectorLabelsOf } from './labels.ts';
@@ -43,6 +44,8 @@ export type StatefulSetOptions = {
   readonly volumesToDelete?: readonly number[];
   /** When the operator last triggered a retry by the StatefulSet controller (RFC 3339). Undefined if none is needed. */
   readonly triedAt?: string | undefined;
+  /** Undefined without an operator. */
+  readonly appliedBy?: AppliedBy | undefined;
 };
 
 /** Any change to a StatefulSet makes its controller reconcile it immediately. */
@@ -73,7 +76,7 @@ export function statefulSet(resolved: ResolvedSpec, options: StatefulSetOptions)
 
 function annotationsOf(
   resolved: ResolvedSpec,
-  { volumesToDelete = [], triedAt }: StatefulSetOptions,
+  { volumesToDelete = [], triedAt, appliedBy }: StatefulSetOptions,
 ): Annotations | undefined {
   const freeRatio = freeRatioAtStart(resolved);
   const annotations = {
@@ -82,6 +85,7 @@ function annotationsOf(
       ? {}
       : { [VOLUMES_TO_DELETE_ANNOTATION]: volumesToDeleteText(volumesToDelete) }),
     ...(triedAt === undefined ? {} : { [TRIED_AT_ANNOTATION]: triedAt }),
+    ...(appliedBy === undefined ? {} : { [APPLIED_BY_ANNOTATION]: appliedByText(appliedBy) }),
   };
   return Object.keys(annotations).length === 0 ? undefined : annotations;
 }

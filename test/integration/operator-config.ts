@@ -38,6 +38,7 @@ export function configWith(kubeconfig: string, namespace: string): OperatorConfi
     clusterDomain: 'cluster.local',
     sidecarMode: 'auto',
     workers: 2,
+    concurrentUpgrades: 5,
     metricsAddress: undefined,
     healthAddress: undefined,
     webhook: undefined,

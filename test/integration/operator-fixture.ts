@@ -112,6 +112,8 @@ export type OperatorOptions = {
   /** The user that the operator impersonates. Defaults to an administrator. */
   readonly user?: string;
   readonly secretsAccess?: SecretsAccess;
+  readonly agentImage?: string;
+  readonly concurrentUpgrades?: number;
   /** Called before the operator makes its first API call. */
   readonly onStart?: (watched: WatchedApi) => void;
 };
@@ -131,6 +133,7 @@ export function startOperator(
   const stopping = new AbortController();
   const log = captureLog();
   const ready = Promise.withResolvers<void>();
+  const settings = someSettings({ kubernetesMinor: 34 });
   const ended = runControllers(
     {
       api: watched.api,
@@ -139,10 +142,14 @@ export function startOperator(
       agentTlsPort: PORTS.agentTls,
       issuer: lazyIssuer,
       openAuthClient,
-      settings: someSettings({ kubernetesMinor: 34 }),
+      settings: {
+        ...settings,
+        agent: { ...settings.agent, image: options.agentImage ?? settings.agent.image },
+      },
       secretsAccess: options.secretsAccess,
       namespaces,
       workers: 8,
+      concurrentUpgrades: options.concurrentUpgrades ?? 5,
       instance: `operator-${randomBytes(3).toString('hex')}`,
       metrics: createOperatorMetrics(() => 0),
       clock: systemClock,

@@ -233,6 +233,7 @@ function ordinals(count: number): readonly number[] {
 export function viewsOf(worlds: readonly ClusterObjectSet[]): ClusterViews {
   return {
     run: async () => {},
+    upgrading: () => [],
     whenSynced: async () => {},
     cluster: (key) => {
       const world = worlds.find(({ namespace, name }) => `${namespace}/${name}` === key);

@@ -17,7 +17,9 @@ import { AgentWatch } from '../../src/operator/cluster/observe/agent-status-poll
 import { createClusterViews } from '../../src/operator/cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../../src/operator/cluster/observe/read-warning-events.ts';
 import { OwnWrites } from '../../src/operator/cluster/observe/track-uncached-writes.ts';
+import { UpgradeTurns } from '../../src/operator/cluster/reconcile/upgrade-turns.ts';
 import { ConnectionReconciler } from '../../src/operator/connection/connection-reconciler.ts';
+import { CronSpread } from '../../src/operator/objects/cron-spread.ts';
 import { AppliedObjects } from '../../src/operator/objects/skip-unchanged-applies.ts';
 import { createOperatorMetrics } from '../../src/operator/operator-metrics.ts';
 import type { Issuer } from '../../src/operator/tls/certificate-reconcile-types.ts';
@@ -173,6 +175,8 @@ function depsOf(
     records: api,
     applied: new AppliedObjects(api),
     own,
+    upgrades: new UpgradeTurns(1, () => {}),
+    defragSpread: new CronSpread(() => {}),
     incarnations: new ClusterUidTracker(),
     connections: new ConnectionReconciler({ secrets: api, nowMs }),
     warnings: new Warnings(api, clock),

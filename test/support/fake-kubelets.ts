@@ -151,7 +151,8 @@ export class FakeKubelets {
     while (voice === undefined) {
       voice = await voices.open(addresses.take(), status);
     }
-    const process = pod.containers.main.every(({ image }) => canPullImage(image)) ? 'at-gate' : 'absent';
+    const { init, main } = pod.containers;
+    const process = [...init, ...main].every(({ image }) => canPullImage(image)) ? 'at-gate' : 'absent';
     const state = { process, isReady: false, isEnding: false, step: undefined, since } as const;
     this.#runners.set(pod.metadata.uid, { pod, volume, voice, ...state });
   }

@@ -50,6 +50,9 @@ sidecarMode: auto
 # The number of clusters that are reconciled concurrently.
 workers: 8
 
+# The number of clusters whose Pods are replaced at once after an upgrade of the operator. 0 starts none.
+concurrentUpgrades: 5
+
 # The minimum level of log messages.
 logLevel: info
 

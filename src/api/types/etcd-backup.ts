@@ -42,7 +42,8 @@ export interface EtcdBackupSpec extends BackupStore {
   readonly clusterNamespace?: string;
   /**
    * When to take backups: a five-field cron expression, a macro such as `@daily`, or an interval such as `@every 6h`.
-   * If not set, one backup is taken immediately.
+   * If not set, one backup is taken immediately. If more than ten EtcdBackups share a schedule, each is delayed by up
+   * to 29 minutes.
    */
   readonly schedule?: CronLine;
   /**

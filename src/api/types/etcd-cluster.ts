@@ -177,7 +177,8 @@ export interface MaintenanceSpec {
  */
 export interface DefragSpec {
   /**
-   * When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`.
+   * When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. If more than ten clusters
+   * share a schedule, each is delayed by up to 29 minutes.
    * @assumed members are defragmented only when etcd runs out of space
    */
   readonly schedule?: CronLine;

@@ -11,6 +11,7 @@ import { CLUSTER_LABEL, MANAGED_BY, TARGET_CLUSTER_LABEL } from '../../resources
 import { type CachedBackup, readBackup } from '../../resources/read/parse-backup-resource.ts';
 import { type ControllerOptions, splitKey } from '../cluster/observe/kubernetes-object-caches.ts';
 import { Warnings } from '../cluster/observe/read-warning-events.ts';
+import { CronSpread } from '../objects/cron-spread.ts';
 import { AppliedObjects } from '../objects/skip-unchanged-applies.ts';
 import { finishJob } from './clean-up-jobs.ts';
 import type { BackupOptions, Workloads } from './controller-dependencies.ts';
@@ -32,7 +33,8 @@ const MANAGED_SELECTOR = `app.kubernetes.io/managed-by=${MANAGED_BY},${CLUSTER_L
 export function createBackupController(options: BackupOptions & ControllerOptions): BackupController {
   const { reader, namespaces, clock, random, onNotification } = options;
   const source = { reader, namespaces, clock, random };
-  const { deps, forget, reconcile } = createReconciler(options);
+  const spread = new CronSpread((key) => queue.add(key));
+  const { deps, forget, reconcile } = createReconciler(options, spread);
   const watch = <T extends OfCluster>(
     type: ResourceType,
     transform: (object: LiveObject) => T,
@@ -54,6 +56,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
     if ('old' in change && change.old.value.uid !== ('now' in change ? change.now.value.uid : undefined)) {
       forget(change.old.value);
     }
+    spread.set(change.key, 'now' in change ? validScheduleOf(backup) : undefined);
     queue.add(change.key);
     enqueue(clusterKeyOf(backup));
   });
@@ -104,7 +107,7 @@ export function createBackupController(options: BackupOptions & ControllerOption
 }
 
 /** Creates the reconcile function, and the state that is cached for each backup between reconciles. */
-function createReconciler(options: BackupOptions) {
+function createReconciler(options: BackupOptions, spread: CronSpread) {
   const { reader, writer, clock, schedules } = options;
   const deps = {
     ...options,
@@ -132,10 +135,22 @@ function createReconciler(options: BackupOptions) {
     }
     const cache = scheduleCaches.get(backup.uid) ?? { desired: undefined, report: undefined, problems: {} };
     scheduleCaches.set(backup.uid, cache);
-    const schedule = { ...backup, spec: { schedule: '', ...backup.spec } };
-    return reconcileSchedule(deps, schedule, workloads, cache, signal);
+    const { schedule: line = '' } = backup.spec;
+    const schedule = spread.lineOf(`${backup.namespace}/${backup.name}`, line);
+    const delayedTo = schedule === line ? undefined : schedule;
+    return reconcileSchedule(
+      deps,
+      { ...backup, spec: { ...backup.spec, schedule }, delayedTo },
+      workloads,
+      cache,
+      signal,
+    );
   };
   return { deps, forget, reconcile };
+}
+
+function validScheduleOf({ spec: { schedule, timeZone }, invalid }: CachedBackup) {
+  return schedule === undefined || invalid !== undefined ? undefined : { line: schedule, timeZone };
 }
 
 type OfCluster = { readonly namespace: string; readonly cluster: string };

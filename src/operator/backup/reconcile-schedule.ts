@@ -52,7 +52,9 @@ import {
   scheduleStatusOf,
 } from './schedule-status.ts';
 
-const SLOW_POLL_MS = 30_000;
+/** Every change triggers a reconcile. These polls catch changes that were missed, and restore tests that did not start. */
+const RESYNC_MS = 300_000;
+const DRILL_POLL_MS = 30_000;
 
 export async function reconcileSchedule(
   deps: BackupDeps,
@@ -92,7 +94,9 @@ export async function reconcileSchedule(
     spec.continuous !== undefined ||
     workloads.jobs.some((job) => !isFinishedJob(job));
   const dueMs = cluster && backup.invalid === undefined ? backupDueMs(timesOf(backup, cluster)) : undefined;
-  return isBusy || (dueMs ?? Infinity) < nowMsOf(deps) ? POLL : { kind: 'again', afterMs: SLOW_POLL_MS };
+  const untilDueMs = (dueMs ?? Infinity) - nowMsOf(deps);
+  const afterMs = Math.min(untilDueMs, spec.drill === undefined ? RESYNC_MS : DRILL_POLL_MS);
+  return isBusy || afterMs <= 0 ? POLL : { kind: 'again', afterMs };
 }
 
 async function applyAndCheckHealth(
@@ -226,7 +230,11 @@ async function expireArchiveStatus(
 
 // Gathers the facts from which the health of a schedule is derived.
 
-type Schedule = CachedBackup & { readonly spec: ScheduleFacts['spec'] };
+/** If the schedule is spread, both `spec.schedule` and `delayedTo` have the expression on which its Jobs run. */
+type Schedule = CachedBackup & {
+  readonly spec: ScheduleFacts['spec'];
+  readonly delayedTo?: string | undefined;
+};
 type BackedUpCluster = ResolvedBackup['cluster'];
 
 type ScheduleContext = {

@@ -62,7 +62,7 @@ export function predecessorText(backup: CachedBackup, cluster: Cluster | undefin
 }
 
 export function scheduleStatusOf(
-  backup: CachedBackup,
+  backup: CachedBackup & { readonly delayedTo?: string | undefined },
   cluster: Cluster | undefined,
   problem: BackupProblem | undefined,
   nowMs: number,
@@ -76,6 +76,10 @@ export function scheduleStatusOf(
     problem === undefined
       ? healthyVerdict(backup, cluster, lastSuccessMs)
       : { ...problem, status: 'False' as const };
+  const delay =
+    backup.delayedTo === undefined || problem !== undefined
+      ? ''
+      : ` Many EtcdBackups share this schedule, so this one runs at "${backup.delayedTo}".`;
   const found = { status: 'True', reason: 'PredecessorBackups' } as const;
   const snapshotMs = msOf(currentCatalog(backup, cluster)?.lastBackupTime) || (lastSuccessMs ?? 0);
   const recoveryMs = Math.max(
@@ -93,7 +97,7 @@ export function scheduleStatusOf(
     ...(lastSuccessMs === undefined ? {} : { lastSuccessfulTime: timestampOf(lastSuccessMs) }),
     ...(recoveryMs === 0 ? {} : { recoveryPoint: timestampOf(recoveryMs) }),
     conditions: [
-      condition('Ready', ready),
+      condition('Ready', { ...ready, message: `${ready.message}${delay}` }),
       ...(predecessor === undefined
         ? []
         : [condition('PredecessorFound', { ...found, message: predecessor })]),

@@ -85,6 +85,11 @@ async function reconcileSpec(
     plan.blocked === undefined
       ? await applyClusterPlan({ ...deps, announce }, observed, plan, signal)
       : await renewCertificatesOnly(deps, observed, plan, signal);
+  if (plan.blocked !== undefined) {
+    deps.upgrades.forget(key);
+  } else if (outcome.upgrade === undefined) {
+    deps.upgrades.skip(key);
+  }
   recordEvents(deps.report, observed, authEvents(outcome.auth?.changes ?? []));
   const suspects = findStuckObjects(observed);
   const lookup = await deps.warnings.lookUp(key, namespace, suspects.stuck, signal);
@@ -135,6 +140,7 @@ async function reconcileDeletion(
   signal: AbortSignal,
 ): Promise<WorkResult> {
   const announce = announcerOf(deps, observed);
+  deps.upgrades.forget(observed.key);
   const ended = await tearDownCluster({ ...deps, observed, announce }, signal);
   // After the last step, the name may belong to a new cluster. A status update by name would be written to the new
   // cluster, even if the update has the old UID (Kubernetes 1.34).
@@ -159,7 +165,7 @@ function isSameGeneration(one: ClusterObservation, other: ClusterObservation): b
   return one.uid === other.uid && one.cluster.metadata.generation === other.cluster.metadata.generation;
 }
 
-function resultsOf({ tls, auth, end }: ClusterPlanOutcome): Partial<Reconciled> {
+function resultsOf({ tls, auth, upgrade, end }: ClusterPlanOutcome): Partial<Reconciled> {
   const ofAuth = auth?.result?.kind === 'blocked' ? auth.result.problem : undefined;
   const problem =
     (end.kind === 'failed' ? end.problem : undefined) ??
@@ -170,6 +176,7 @@ function resultsOf({ tls, auth, end }: ClusterPlanOutcome): Partial<Reconciled> 
     ...(auth?.result === undefined ? {} : { auth: auth.result }),
     ...(problem === undefined ? {} : { problem }),
     ...(awaited === undefined ? {} : { awaited }),
+    ...(upgrade !== undefined && 'queued' in upgrade ? { upgradeQueued: upgrade.queued } : {}),
   };
 }
 
@@ -195,6 +202,7 @@ function forget(deps: ReconcileDeps, key: string): void {
   deps.agents.follow(key, []);
   deps.applied.forget(key);
   deps.own.forget(key);
+  deps.upgrades.forget(key);
   deps.encryption.identities.forget(key);
   deps.encryption.certificates.forget(key);
   deps.auth.reconciler.forget(key);

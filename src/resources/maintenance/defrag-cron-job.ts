@@ -24,8 +24,12 @@ type DefragCronJob = AppliedObject & {
 
 /**
  * Builds the CronJob that defragments the members of a cluster on a schedule, even while the operator is not running.
+ * `lineOf` turns the schedule of the spec into that of the CronJob.
  */
-export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
+export function defragCronJob(
+  resolved: ResolvedSpec,
+  lineOf = (line: string): string => line,
+): DefragCronJob {
   const { names, namespace = '', spec, settings, tls = PLAIN } = resolved;
   const { schedule = '@yearly' } = spec.maintenance?.defrag ?? {};
   const config: DefragJobConfig = {
@@ -57,6 +61,6 @@ export function defragCronJob(resolved: ResolvedSpec): DefragCronJob {
     kind: 'CronJob',
     metadata,
     // A hibernated cluster has no running members to defragment.
-    spec: cronJobSpec({ schedule, suspend: spec.size === 0 }, template, settings),
+    spec: cronJobSpec({ schedule: lineOf(schedule), suspend: spec.size === 0 }, template, settings),
   };
 }

@@ -11,6 +11,7 @@ import type { VersionedRecord } from '../../model/cluster-formation-record.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import type { AllEntries } from '../../model/restore/config-map-state.ts';
 import type { RestoreRecord } from '../../model/restore-progress-record.ts';
+import type { AppliedBy } from '../applied-by-annotation.ts';
 import type { TlsMode } from '../tls-mode.ts';
 
 /** An EtcdCluster in which every field has the type that the schema specifies. */
@@ -62,6 +63,8 @@ export type ObservedStatefulSet = {
    * left.
    */
   readonly volumesToDelete: readonly number[];
+  /** What the template was built from. Absent if an earlier release applied the StatefulSet. */
+  readonly appliedBy?: AppliedBy;
   /** Why the StatefulSet controller cannot create Pods, such as an exceeded quota, from a recent Event. */
   readonly problem?: PodProblem;
 };

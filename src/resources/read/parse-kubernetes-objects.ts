@@ -9,6 +9,7 @@ import { type EtcdVersion, parseEtcdVersion } from '../../model/etcd-version.ts'
 import { ordinalOfPodName } from '../../model/member-names-and-urls.ts';
 import { MIGRATION_KEY } from '../../model/migration/migration-record.ts';
 import { parseWithRestores } from '../../model/restore/config-map-state.ts';
+import { APPLIED_BY_ANNOTATION, appliedByIn } from '../applied-by-annotation.ts';
 import { ARGO_CD_NO_PRUNE_ANNOTATIONS } from '../claim-template.ts';
 import { ETCD_CONTAINER } from '../etcd-container.ts';
 import { TLS_ANNOTATION, tlsModeIn } from '../tls-mode.ts';
@@ -65,6 +66,7 @@ export function readStatefulSet(object: unknown): ObservedStatefulSet | undefine
   }
   const { metadata, spec, status } = parsed.output;
   const isObserved = (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
+  const appliedBy = appliedByIn(metadata.annotations?.[APPLIED_BY_ANNOTATION]);
   return {
     name: metadata.name,
     uid: metadata.uid,
@@ -77,6 +79,7 @@ export function readStatefulSet(object: unknown): ObservedStatefulSet | undefine
     tls: tlsModeIn(spec.template?.metadata?.annotations?.[TLS_ANNOTATION]),
     deleting: isDeleting(metadata),
     volumesToDelete: volumesToDeleteIn(metadata.annotations?.[VOLUMES_TO_DELETE_ANNOTATION]),
+    ...(appliedBy === undefined ? {} : { appliedBy }),
   };
 }
 

@@ -53,6 +53,7 @@ export function startOperator(stage: Stage): void {
     agentPort: 2382,
     agentTlsPort: 2383,
     workers: 2,
+    concurrentUpgrades: 1,
     instance: 'sim',
     onReady: () => undefined,
     namespaces: undefined,

@@ -85,7 +85,8 @@ spec:
                   maxLength: 63
                 schedule:
                   description: "When to take backups: a five-field cron expression, a macro such as `@daily`, or an interval
-                    such as `@every 6h`. If not set, one backup is taken immediately."
+                    such as `@every 6h`. If not set, one backup is taken immediately. If more than ten
+                    EtcdBackups share a schedule, each is delayed by up to 29 minutes."
                   type: string
                   maxLength: 128
                   x-kubernetes-validations:

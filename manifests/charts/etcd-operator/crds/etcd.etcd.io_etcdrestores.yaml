@@ -1746,7 +1746,8 @@ spec:
                           type: object
                           properties:
                             schedule:
-                              description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. When
+                              description: "When to defragment: a five-field cron expression in UTC, or a macro such as `@weekly`. If more
+                                than ten clusters share a schedule, each is delayed by up to 29 minutes. When
                                 absent: members are defragmented only when etcd runs out of space."
                               type: string
                               maxLength: 128

@@ -52,6 +52,10 @@ spec:
             - --cluster-domain={{ .Values.clusterDomain }}
             - --sidecar-mode={{ .Values.sidecarMode }}
             - --workers={{ int .Values.workers }}
+            {{- /* `helm upgrade --reuse-values` does not add the defaults of a newer chart. */}}
+            {{- if hasKey .Values "concurrentUpgrades" }}
+            - --concurrent-upgrades={{ int .Values.concurrentUpgrades }}
+            {{- end }}
             - --log-level={{ .Values.logLevel }}
             - --metrics-bind-address={{ if .Values.metrics.enabled }}:8080{{ else }}0{{ end }}
             - --health-probe-bind-address=:8081

@@ -72,6 +72,8 @@ export type ClusterViews = {
   whenSynced(signal: AbortSignal): Promise<void>;
   cluster(key: string): TypedCluster | undefined;
   child(type: ResourceType, namespace: string, name: string): Child | undefined;
+  /** Returns the keys of the clusters whose StatefulSet records a turn in an operator upgrade. */
+  upgrading(): readonly string[];
 };
 
 /** Creates caches for all resource types. The caches are incomplete until `whenSynced` resolves. */
@@ -96,6 +98,10 @@ export function createClusterViews(options: ClusterViewsOptions): ClusterViews {
     },
     cluster: (key) => clusters.get(...splitKey(key))?.value,
     child: (type, namespace, name) => children.get(type.plural)?.get(namespace, name)?.value,
+    upgrading: () =>
+      (children.get(STATEFUL_SET.plural)?.all() ?? []).flatMap(({ value: { cluster, part } }) =>
+        part.kind === 'set' && part.value.set.appliedBy?.hasTurn === true ? [cluster] : [],
+      ),
   };
 }
 

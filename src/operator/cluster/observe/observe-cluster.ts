@@ -50,7 +50,7 @@ export type ClusterObservation = ObservedCluster & {
 };
 
 export type ObserveDeps = {
-  readonly views: ClusterViews;
+  readonly views: Pick<ClusterViews, 'cluster' | 'child'>;
   readonly agents: Pick<AgentWatch, 'reportOf'>;
   readonly clock: Clock;
   readonly applied: {

@@ -144,6 +144,8 @@ export type Reconciled = ClusterPlan & {
   readonly problem?: Problem<ConditionReason>;
   /** What the reconcile is waiting for. */
   readonly awaited?: Problem<ConditionReason>;
+  /** Why the cluster does not have the Pod template of this operator yet. */
+  readonly upgradeQueued?: string;
 };
 
 export type TlsResult = TlsPlan & {

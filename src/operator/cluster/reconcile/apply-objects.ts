@@ -23,27 +23,39 @@ import {
 /** The cache shows the deletion within this time, which triggers a reconcile anyway. */
 const DELETION_SEEN_MS = 5_000;
 
-/** Applies every object of the cluster. The StatefulSet is applied last, with the planned size. */
+/**
+ * Applies every object of the cluster. The StatefulSet is applied last, with the planned size, unless the cluster waits
+ * for its turn in an operator upgrade.
+ */
 export const applyObjects: ReconcileStep = async (context, signal) => {
-  const { observed, plan, resolved } = context;
+  const { observed, plan, resolved, upgrade } = context;
   const { replicas } = plan.size;
   const options = {
     replicas,
     claimTemplates: observed.claimTemplates,
     volumesToDelete: volumesToDelete(observed, replicas),
     triedAt: triedAtOf(observed),
+    appliedBy: 'appliedBy' in upgrade ? upgrade.appliedBy : undefined,
   };
   const objects = clusterObjects(resolved, options);
   const needed = objects.slice(0, -1).filter(({ kind }) => kind !== CRON_JOB.kind);
   const results = await Promise.all(needed.map((object) => applyOne(context, object, signal)));
   const stopped = results.find((end) => end.kind !== 'continue');
-  const set = objects.at(-1);
+  const set = 'queued' in upgrade ? undefined : objects.at(-1);
   return stopped ?? (set === undefined ? CONTINUE : await applyOne(context, set, signal));
 };
 
 /** Applies the defragmentation CronJob. This is a separate step so that no other step depends on it. */
-export const applyDefragSchedule: ReconcileStep = async (context, signal) =>
-  isDefragScheduled(context.resolved) ? applyOne(context, defragCronJob(context.resolved), signal) : CONTINUE;
+export const applyDefragSchedule: ReconcileStep = async (context, signal) => {
+  const { observed, resolved, defragSpread } = context;
+  return isDefragScheduled(resolved)
+    ? applyOne(
+        context,
+        defragCronJob(resolved, (line) => defragSpread.lineOf(observed.key, line)),
+        signal,
+      )
+    : CONTINUE;
+};
 
 /**
  * After a quota is raised, the StatefulSet controller can take 15 minutes to notice, because it retries Pod creation

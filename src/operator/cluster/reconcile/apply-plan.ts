@@ -39,8 +39,10 @@ import { backUpBeforeUpgrade, checkSigningKey, rollOut } from './rollout.ts';
 import type { NamedStep, ReconcileContext, StepsOutcome } from './run-reconcile-steps.ts';
 import { blockedBy, type ReconcileStepResult, runSteps } from './run-reconcile-steps.ts';
 import { applyOldDataDecision, confirmNewVolumes, recordAppliedIndexes } from './update-formation-record.ts';
+import type { UpgradeDecision, UpgradeTurns } from './upgrade-turns.ts';
 
-export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 'resolved'> & {
+export type ApplyClusterPlanDeps = Omit<ReconcileContext, 'observed' | 'plan' | 'resolved' | 'upgrade'> & {
+  readonly upgrades: UpgradeTurns;
   readonly settings: ResourceSettings;
   readonly encryption: ReconcileCertificatesDeps;
   readonly auth: ReconcileAuthDeps;
@@ -51,6 +53,7 @@ export type ClusterPlanOutcome = StepsOutcome & {
   /** Undefined if the reconcile stopped before this step. */
   readonly tls?: ClusterTlsOutcome;
   readonly auth?: ClusterAuthOutcome;
+  readonly upgrade?: UpgradeDecision;
   /** When the connection Secrets are due for a check. */
   readonly connectionsAgainAtMs?: number | undefined;
 };
@@ -118,7 +121,8 @@ export async function applyClusterPlan(
   if ('reason' in resolved) {
     return { step: 'blueprint', end: { kind: 'failed', why: resolved.message } }; // prose-check: allow
   }
-  const context: ReconcileContext = { ...deps, observed, plan, resolved };
+  const upgrade = deps.upgrades.decide(observed, plan, resolved);
+  const context: ReconcileContext = { ...deps, observed, plan, resolved, upgrade };
   const result = await runSteps(STEPS, context, signal);
   // These run regardless of the result of the steps, because etcd may be serving anyway.
   const recorded = await runSteps([['applied-indexes', recordAppliedIndexes]], context, signal);
@@ -128,5 +132,5 @@ export async function applyClusterPlan(
   const stopped = [result, recorded, { step: 'connection-secrets', end }].find(
     (each) => each.end.kind !== 'continue',
   );
-  return { tls, auth, connectionsAgainAtMs: againAtMs, ...(stopped ?? checked) };
+  return { tls, auth, upgrade, connectionsAgainAtMs: againAtMs, ...(stopped ?? checked) };
 }

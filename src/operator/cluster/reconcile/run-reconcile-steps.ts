@@ -17,10 +17,12 @@ import type { ConditionReason } from '../../../api/condition-reasons.ts';
 import type { Problem } from '../../../model/problem-reason-and-message.ts';
 import { withRemedy } from '../../../resources/diagnosis/look-up-problem-advice.ts';
 import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
+import type { CronSpread } from '../../objects/cron-spread.ts';
 import type { AppliedObjects } from '../../objects/skip-unchanged-applies.ts';
 import type { ClusterObservation } from '../observe/observe-cluster.ts';
 import type { OwnWrites } from '../observe/track-uncached-writes.ts';
 import type { Announce, ClusterPlan } from '../plan/cluster-plan.ts';
+import type { UpgradeDecision } from './upgrade-turns.ts';
 
 export type ReconcileStepResult =
   | { readonly kind: 'continue' }
@@ -50,6 +52,8 @@ export type ReconcileContext = StepContext & {
   readonly resolved: ResolvedSpec;
   readonly applied: AppliedObjects;
   readonly own: OwnWrites;
+  readonly upgrade: UpgradeDecision;
+  readonly defragSpread: Pick<CronSpread, 'lineOf'>;
 };
 
 export type Step<T = StepContext> = (context: T, signal: AbortSignal) => Promise<ReconcileStepResult>;

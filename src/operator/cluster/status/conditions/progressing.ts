@@ -39,6 +39,7 @@ export function progressingCondition(observed: ObservedCluster, plan: Reconciled
     growing(observed) ??
     busy(observed) ??
     wrongClusterDomain(observed) ??
+    upgradeQueued(plan) ??
     verdict('False', SETTLED, `No changes are in progress.${unreplacedVolumesText(observed)}`)
   );
 }
@@ -80,6 +81,10 @@ function scaling(observed: ObservedCluster): Verdict | undefined {
 
 function rolling({ rollout }: ClusterPlan): Verdict | undefined {
   return 'message' in rollout ? verdict('True', 'RollingOut', rollout.message) : undefined;
+}
+
+function upgradeQueued({ upgradeQueued: message }: Reconciled): Verdict | undefined {
+  return message === undefined ? undefined : verdict('True', 'UpgradeQueued', message);
 }
 
 function replacingVolumes(observed: ObservedCluster): Verdict | undefined {

@@ -1,0 +1,156 @@
+/**
+ * Limits how many clusters replace their Pods at once because the operator has changed. The StatefulSets record which
+ * clusters have a turn, so the limit holds across restarts (ADR 0022).
+ */
+
+import { type AppliedBy, digestsOf } from '../../../resources/applied-by-annotation.ts';
+import type { ResolvedSpec } from '../../../resources/resolved-spec.ts';
+import { PLAIN, tlsAnnotationOf } from '../../../resources/tls-mode.ts';
+import type { ClusterObservation } from '../observe/observe-cluster.ts';
+import type { ClusterPlan } from '../plan/cluster-plan.ts';
+import { planOperatorUpgrade, type UpgradeNeed } from '../plan/plan-operator-upgrade.ts';
+import { versionToReplace } from '../plan/plan-version.ts';
+
+/** Either the annotation with which the StatefulSet is applied, or why the StatefulSet is left as it is. */
+export type UpgradeDecision = { readonly appliedBy: AppliedBy } | { readonly queued: string };
+
+export type UpgradeCounts = Readonly<Record<'queued' | 'rolling' | 'failing', number>>;
+
+/** A turn is `unchecked` from the start of the operator until the first reconcile of its cluster. */
+type Turn = 'unchecked' | 'rolling' | 'failing';
+
+const WAITS = 'The operator has changed, and the Pods of this cluster will be replaced';
+const LIST = '"kubectl get etcd -A | grep Upgrading" lists';
+
+export class UpgradeTurns {
+  readonly #limit: number;
+  readonly #wake: (cluster: string) => void;
+  readonly #turns = new Map<string, Turn>();
+  /** The healthy clusters that wait for a turn, in order of arrival. */
+  readonly #ready = new Set<string>();
+  readonly #unhealthy = new Set<string>();
+  /** For StatefulSets without the annotation: the inputs at the first reconcile, unless an edit was pending then. */
+  readonly #firstInputs = new Map<string, string | undefined>();
+
+  /** `wake` requests a reconcile of a cluster. */
+  constructor(limit: number, wake: (cluster: string) => void) {
+    this.#limit = limit;
+    this.#wake = wake;
+  }
+
+  /** Takes over the turns that the StatefulSets record. Must be called before the first reconcile. */
+  restore(clusters: readonly string[]): void {
+    for (const cluster of clusters) {
+      this.#turns.set(cluster, 'unchecked');
+    }
+  }
+
+  decide(observed: ClusterObservation, plan: ClusterPlan, resolved: ResolvedSpec): UpgradeDecision {
+    const { key, cluster, statefulSet } = observed;
+    const desired = digestsOf(resolved, cluster.metadata.generation ?? 0);
+    const recorded = statefulSet?.appliedBy;
+    const applied = {
+      inputs: recorded?.inputs ?? this.#assumedInputs(observed, plan, resolved, desired.inputs),
+      template: recorded?.template,
+      // The cache may not show the turn yet.
+      hasTurn: recorded?.hasTurn === true || this.#turns.has(key),
+    };
+    const need = planOperatorUpgrade(observed, plan, { desired, applied });
+    const queued = this.request(key, need);
+    return queued === undefined ? { appliedBy: { ...desired, hasTurn: need !== 'none' } } : { queued };
+  }
+
+  /** Records what a cluster needs. Returns why the cluster must wait, or undefined if it may proceed. */
+  request(cluster: string, need: UpgradeNeed): string | undefined {
+    const before = {
+      turn: this.#turns.get(cluster),
+      isReady: this.#ready.has(cluster),
+      isHalted: this.#has('failing'),
+    };
+    const isQueued = need === 'ready' && this.#freeTurns() <= 0;
+    setMembership(this.#ready, cluster, isQueued);
+    setMembership(this.#unhealthy, cluster, need === 'unhealthy');
+    if (need === 'none' || need === 'unhealthy' || isQueued) {
+      this.#turns.delete(cluster);
+    } else {
+      // A container that keeps crashing is not reported as stuck while it runs, so a turn stays failing until it ends.
+      this.#turns.set(cluster, need === 'failing' || before.turn === 'failing' ? 'failing' : 'rolling');
+    }
+    if (before.isHalted !== this.#has('failing')) {
+      // The status of every waiting cluster changes.
+      this.#wakeReady(this.#ready.size);
+    } else if (before.turn !== this.#turns.get(cluster) || before.isReady !== isQueued) {
+      this.#wakeReady(this.#freeTurns());
+    }
+    return isQueued || need === 'unhealthy' ? this.#whyQueued() : undefined;
+  }
+
+  /** Lets the next cluster go first, after a reconcile that stopped before `decide`. A turn is kept. */
+  skip(cluster: string): void {
+    if (this.#turns.get(cluster) === 'unchecked') {
+      this.request(cluster, 'rolling');
+    } else if (!this.#turns.has(cluster)) {
+      this.request(cluster, 'none');
+    }
+  }
+
+  /** Ends the turn or the wait of a cluster that is paused or deleted. */
+  forget(cluster: string): void {
+    this.request(cluster, 'none');
+    this.#firstInputs.delete(cluster);
+  }
+
+  counts(): UpgradeCounts {
+    const failing = [...this.#turns.values()].filter((turn) => turn === 'failing').length;
+    return { queued: this.#ready.size + this.#unhealthy.size, rolling: this.#turns.size - failing, failing };
+  }
+
+  /** Returns the inputs from which an earlier release built the StatefulSet, or undefined if they have changed. */
+  #assumedInputs(
+    observed: ClusterObservation,
+    plan: ClusterPlan,
+    { tls }: ResolvedSpec,
+    inputs: string,
+  ): string | undefined {
+    const { key, cluster, statefulSet } = observed;
+    if (statefulSet !== undefined && !this.#firstInputs.has(key)) {
+      const isApplied =
+        cluster.status?.observedGeneration === cluster.metadata.generation &&
+        versionToReplace(observed, plan.version) === undefined &&
+        tlsAnnotationOf(tls ?? PLAIN) === tlsAnnotationOf(statefulSet.tls);
+      this.#firstInputs.set(key, isApplied ? inputs : undefined);
+    }
+    return this.#firstInputs.get(key);
+  }
+
+  #whyQueued(): string {
+    if (this.#has('failing')) {
+      return `${WAITS}, but the upgrade has stopped because a member of an upgraded cluster is failing. ${LIST} that cluster. Fix or pause it, or roll back the operator.`;
+    }
+    return this.#limit === 0
+      ? `${WAITS} after --concurrent-upgrades of the operator is raised from 0.`
+      : `${WAITS} in its turn, while all members are healthy. The operator upgrades clusters ${this.#limit} at a time (--concurrent-upgrades), and ${LIST} the current ones.`;
+  }
+
+  #freeTurns(): number {
+    return this.#has('failing') || this.#has('unchecked') ? 0 : this.#limit - this.#turns.size;
+  }
+
+  #has(turn: Turn): boolean {
+    return [...this.#turns.values()].includes(turn);
+  }
+
+  #wakeReady(count: number): void {
+    for (const cluster of [...this.#ready].slice(0, Math.max(0, count))) {
+      this.#wake(cluster);
+    }
+  }
+}
+
+function setMembership(set: Set<string>, cluster: string, isMember: boolean): void {
+  if (isMember) {
+    set.add(cluster);
+  } else {
+    set.delete(cluster);
+  }
+}

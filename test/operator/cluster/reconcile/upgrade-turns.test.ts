@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { UpgradeTurns } from '../../../../src/operator/cluster/reconcile/upgrade-turns.ts';
+import { fc } from '../../../support/fast-check.ts';
+
+const CLUSTERS = ['a', 'b', 'c', 'd', 'e'];
+
+type State = 'old' | 'unhealthy' | 'rolling' | 'failing' | 'done';
+
+/** A fleet whose StatefulSets are `states`, with an operator that can restart. */
+function aFleet(limit: number) {
+  const states = new Map<string, State>(CLUSTERS.map((name) => [name, 'old']));
+  const queue = new Set<string>();
+  const having = (...some: State[]) => CLUSTERS.filter((name) => some.includes(states.get(name) ?? 'done'));
+  const start = (): UpgradeTurns => {
+    const started = new UpgradeTurns(limit, (name) => queue.add(name));
+    started.restore(having('rolling', 'failing'));
+    for (const name of CLUSTERS) {
+      queue.add(name);
+    }
+    return started;
+  };
+  let turns = start();
+  const reconcile = (name: string): void => {
+    queue.delete(name);
+    const state = states.get(name) ?? 'done';
+    const hasSeenFailure = having('failing').some((each) => !queue.has(each) || isRestarted);
+    const queued = turns.request(name, state === 'old' ? 'ready' : state === 'done' ? 'none' : state);
+    if (state === 'old' && queued === undefined) {
+      assert.ok(!hasSeenFailure, `${name} started although a cluster is failing`);
+      states.set(name, 'rolling');
+    }
+    assert.ok(having('rolling', 'failing').length <= limit, 'too many clusters are upgrading');
+  };
+  let isRestarted = false;
+  const change = (name: string, from: State[], to: State): void => {
+    if (having(...from).includes(name)) {
+      states.set(name, to);
+      queue.add(name);
+      isRestarted = false;
+    }
+  };
+  const restart = (): void => {
+    turns = start();
+    isRestarted = true;
+  };
+  return { queue, having, reconcile, change, restart };
+}
+
+describe('the turns of an operator upgrade', () => {
+  it('stay within the limit, stop at a failure, and reach every cluster without a periodic reconcile', () => {
+    const action = fc.constantFrom('reconcile', 'reconcile', 'fail', 'finish', 'break', 'heal', 'restart');
+    const steps = fc.array(fc.tuple(action, fc.constantFrom(...CLUSTERS)), { maxLength: 60, size: 'max' });
+    const holds = fc.property(fc.integer({ min: 1, max: 3 }), steps, (limit, actions) => {
+      const { queue, having, reconcile, change, restart } = aFleet(limit);
+      for (const [what, name] of actions) {
+        const act = {
+          reconcile: () => reconcile(name),
+          fail: () => change(name, ['rolling'], 'failing'),
+          finish: () => change(name, ['rolling', 'failing'], 'done'),
+          break: () => change(name, ['old'], 'unhealthy'),
+          heal: () => change(name, ['unhealthy'], 'old'),
+          restart,
+        };
+        act[what]();
+      }
+      for (let step = 0; step < 1_000; step++) {
+        for (const name of CLUSTERS) {
+          change(name, ['unhealthy'], 'old');
+          change(name, ['rolling', 'failing'], 'done');
+        }
+        const [next] = queue;
+        if (next === undefined) {
+          break;
+        }
+        reconcile(next);
+      }
+      assert.deepEqual([having('done'), queue.size], [CLUSTERS, 0]);
+    });
+    fc.assert(holds, { numRuns: 2_000 });
+  });
+
+  it('go to the next cluster if the first one cannot be reconciled, and are counted', () => {
+    const woken: string[] = [];
+    const turns = new UpgradeTurns(1, (name) => woken.push(name));
+    for (const name of ['a', 'b', 'c']) {
+      turns.request(name, 'ready');
+    }
+    turns.skip('a');
+    assert.deepEqual(turns.counts(), { queued: 2, rolling: 1, failing: 0 });
+    turns.forget('a');
+    turns.skip('b');
+    assert.deepEqual(woken, ['b', 'c']);
+  });
+});
