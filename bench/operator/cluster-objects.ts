@@ -1,3 +1,6 @@
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { objectNamesOf } from '../../src/resources/object-names.ts';
+import { timestampOf } from '../../src/runtime/timestamp.ts';
 import { type RealApiClient, valueAt } from '../../test/support/real-api-server-client.ts';
 import type { ReadinessTracker } from './readiness-tracker.ts';
 
@@ -5,6 +8,9 @@ import type { ReadinessTracker } from './readiness-tracker.ts';
 const CLUSTERS_PER_NAMESPACE = 20;
 /** The number of concurrent create requests. */
 const CREATORS = 8;
+export const SIZE = 3;
+/** In a varied fleet, one in this many clusters has TLS, and one in this many has a backup schedule. */
+const VARIED = { tlsEvery: 4, scheduleEvery: 2 };
 
 /** Creates the namespaces for `clusters` clusters, and returns a `NAMESPACE/NAME` key for each cluster. */
 export async function createNamespaces(client: RealApiClient, clusters: number): Promise<readonly string[]> {
@@ -19,39 +25,97 @@ export async function createNamespaces(client: RealApiClient, clusters: number):
   return keys;
 }
 
+/** Calls `act` for every key, for several keys at a time. */
+export async function forEachConcurrently(
+  keys: readonly string[],
+  act: (key: string, index: number) => Promise<unknown>,
+): Promise<void> {
+  const remaining = keys.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, key] of remaining) {
+      await act(key, index);
+    }
+  };
+  await Promise.all(Array.from({ length: CREATORS }, work));
+}
+
 /** Creates the clusters, and returns the creation time of each on the monotonic clock. */
 export async function createClusters(
   client: RealApiClient,
   keys: readonly string[],
-  size: number,
+  isVaried: boolean,
 ): Promise<ReadonlyMap<string, number>> {
   const createdAtMs = new Map<string, number>();
-  const remaining = [...keys];
-  const create = async (): Promise<void> => {
-    for (let key = remaining.shift(); key !== undefined; key = remaining.shift()) {
-      createdAtMs.set(key, performance.now());
-      const object = {
-        apiVersion: 'etcd.etcd.io/v1alpha1',
-        kind: 'EtcdCluster',
-        metadata: { name: key.split('/')[1] },
-        spec: { size },
-      };
-      const { status, body } = await client.send('POST', collectionOf(key), object);
-      if (status !== 201) {
-        throw new Error(`failed to create EtcdCluster ${key}: ${status} ${JSON.stringify(body)}`);
-      }
+  await forEachConcurrently(keys, async (key, index) => {
+    createdAtMs.set(key, performance.now());
+    const tls = isVaried && index % VARIED.tlsEvery === 1 ? { security: { tls: { enabled: true } } } : {};
+    const uid = await create(client, key, 'EtcdCluster', { size: SIZE, ...tls });
+    if (isVaried && index % VARIED.scheduleEvery === 0) {
+      await createSchedule(client, key, uid);
     }
-  };
-  await Promise.all(Array.from({ length: CREATORS }, create));
+  });
   return createdAtMs;
+}
+
+/** Creates a daily schedule that is not due during the run. No Job runs here, so this function reports the empty store. */
+async function createSchedule(client: RealApiClient, cluster: string, clusterUID: unknown): Promise<void> {
+  const key = `${cluster}-daily`;
+  const schedule = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
+  const store = { storageType: 'S3', s3: { bucket: 'backups' } };
+  await create(client, key, 'EtcdBackup', {
+    clusterName: cluster.split('/')[1],
+    ...store,
+    schedule,
+    suspend: true,
+  });
+  const path = `${collectionOf(key, 'etcdbackups')}/${key.split('/')[1]}`;
+  const catalog = {
+    time: timestampOf(Date.now()),
+    location: 's3://backups',
+    observedGeneration: 2,
+    clusterUID,
+    histories: [],
+  };
+  await send(client, 'PATCH', `${path}/status`, { status: { catalog } });
+  await send(client, 'PATCH', path, { spec: { suspend: false } });
+}
+
+/** Creates a custom resource, and returns its UID. */
+async function create(client: RealApiClient, key: string, kind: string, spec: object): Promise<unknown> {
+  const object = { apiVersion: 'etcd.etcd.io/v1alpha1', kind, metadata: { name: key.split('/')[1] }, spec };
+  return valueAt(
+    await send(client, 'POST', collectionOf(key, `${kind.toLowerCase()}s`), object),
+    'metadata.uid',
+  );
+}
+
+async function send(
+  client: RealApiClient,
+  method: 'POST' | 'PATCH',
+  path: string,
+  json: object,
+): Promise<unknown> {
+  const contentType = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+  const { status, body } = await client.send(method, path, json, { contentType });
+  if (status >= 300) {
+    throw new Error(`${method} ${path} failed: ${status} ${JSON.stringify(body)}`);
+  }
+  return body;
+}
+
+/** Returns the certificate of the agent with this DNS name, from the Secret that its Pod would mount. */
+export async function secureContextOf(client: RealApiClient, serverName: string): Promise<SecureContext> {
+  const [, service = '', namespace] = serverName.split('.');
+  const { agentSecret } = objectNamesOf(service.replace(/-peer$/, ''));
+  const { body } = await client.send('GET', `/api/v1/namespaces/${namespace}/secrets/${agentSecret}`);
+  const read = (name: string): Buffer => Buffer.from(Object(valueAt(body, 'data'))[name], 'base64');
+  return createSecureContext({ cert: read('tls.crt'), key: read('tls.key') });
 }
 
 /** Applies `change` as a merge patch, and returns the new generation. */
 export async function editCluster(client: RealApiClient, key: string, change: object): Promise<number> {
   const path = `${collectionOf(key)}/${key.split('/')[1]}`;
-  const contentType = 'application/merge-patch+json';
-  const { body } = await client.send('PATCH', path, change, { contentType });
-  return Number(valueAt(body, 'metadata.generation'));
+  return Number(valueAt(await send(client, 'PATCH', path, change), 'metadata.generation'));
 }
 
 /** Edits one cluster at a time while all others are ready. Returns the seconds until the status reflects each edit. */
@@ -94,6 +158,6 @@ export async function countRunningEvents(client: RealApiClient): Promise<number>
 
 const PAGE_SIZE = 500;
 
-function collectionOf(key: string): string {
-  return `/apis/etcd.etcd.io/v1alpha1/namespaces/${key.split('/')[0]}/etcdclusters`;
+function collectionOf(key: string, plural = 'etcdclusters'): string {
+  return `/apis/etcd.etcd.io/v1alpha1/namespaces/${key.split('/')[0]}/${plural}`;
 }

@@ -8,7 +8,7 @@ import { signalWithTimeout } from '../../src/runtime/abort-signals.ts';
 import { startFakeKubernetes } from '../../test/support/fake-kubernetes.ts';
 import { claimLoopbackAddresses } from '../../test/support/loopback-address.ts';
 import { type RealApiServer, startRealApiServer } from '../../test/support/real-api-server.ts';
-import { createRealApiClient, type RealApiClient } from '../../test/support/real-api-server-client.ts';
+import { createRealApiClient } from '../../test/support/real-api-server-client.ts';
 import { installKinds } from '../../test/support/real-api-server-kinds.ts';
 import { readProcessUsage } from '../harness/process-usage.ts';
 import { round } from '../harness/statistics.ts';
@@ -18,7 +18,10 @@ import {
   createNamespaces,
   editCluster,
   measureEdits,
+  SIZE,
+  secureContextOf,
 } from './cluster-objects.ts';
+import { breakCluster, type Fleet, measureDetectionInRollout } from './measure-detection.ts';
 import {
   measureQuiet,
   type OperatorLoad,
@@ -33,6 +36,8 @@ import { createReadinessTracker, type ReadinessTracker } from './readiness-track
 
 export type ScaleOptions = {
   readonly clusters: number;
+  /** Whether some clusters have TLS, and some have a backup schedule. */
+  readonly isVaried: boolean;
   readonly program: string;
   /** Node flags for the operator process. */
   readonly flags: readonly string[];
@@ -47,6 +52,8 @@ export type ScaleOptions = {
 type Percentiles = { readonly median: number; readonly p99: number };
 
 export type ScaleFigures = {
+  /** Whether the figures are those of the bundle in `--baseline`. */
+  readonly isBaseline?: boolean;
   readonly clusters: number;
   readonly residentMBEmpty: number;
   /** From the creation of the first cluster until all clusters are ready. */
@@ -67,22 +74,25 @@ export type ScaleFigures = {
     /** Until all clusters are ready, including those that were edited while the operator was down. */
     readonly allRightSeconds: number;
     readonly edited: number;
+    /** Until the status of a cluster that broke while the operator was down shows the failure. */
+    readonly detectedSeconds: number;
   };
+  /** From the failure of a cluster, while nearly all others roll, until its status shows the failure. */
+  readonly detectedInRolloutSeconds: number;
 };
 
-type Environment = {
-  readonly client: RealApiClient;
-  readonly tracker: ReadinessTracker;
+type Environment = Fleet & {
   /** Starts an operator, which is killed when the environment is cleaned up. */
   readonly start: () => OperatorProcess;
   /** Errors of the fake controllers, by cluster. */
   readonly fakeErrors: ReadonlyMap<string, unknown>;
 };
 
-const SIZE = 3;
 const EDITS = 20;
 const FAKE_CONTROLLER_WORKERS = 8;
-const ALL_MS_MAX = 3_600_000;
+const ALL_MS_MAX = 3 * 3_600_000;
+/** The clusters that break during the mass rollout. One more breaks during the restart. */
+const VICTIMS = 3;
 
 export async function measureScale(options: ScaleOptions, interrupted: AbortSignal): Promise<ScaleFigures> {
   await using cleanup = new AsyncDisposableStack();
@@ -106,10 +116,13 @@ export async function measureScale(options: ScaleOptions, interrupted: AbortSign
   await operator.stop();
   const restarted = await measureRestart(environment, keys, signal);
   log(`restarted: ${JSON.stringify(restarted)}`);
+  const roles = { rolling: keys.slice(0, -VICTIMS - 1), victims: keys.slice(-VICTIMS - 1, -1) };
+  const detectedInRolloutSeconds = await measureDetectionInRollout(environment, roles, signal);
+  log(`a failure during the rollout was reported within ${detectedInRolloutSeconds} s`);
   for (const [key, error] of environment.fakeErrors) {
     log(`a fake controller failed for ${key}: ${error}`);
   }
-  return { clusters, residentMBEmpty, ...created, quiet, editSeconds, restarted };
+  return { clusters, residentMBEmpty, ...created, quiet, editSeconds, restarted, detectedInRolloutSeconds };
 }
 
 async function prepare(
@@ -122,12 +135,20 @@ async function prepare(
   await installKinds(client, signal);
   const fakeErrors = new Map<string, unknown>();
   const onError = (key: string, error: unknown): void => void fakeErrors.set(key, error);
-  cleanup.use(await startFakeKubernetes({ server, workers: FAKE_CONTROLLER_WORKERS, onError }));
+  const played = cleanup.use(
+    await startFakeKubernetes({
+      server,
+      workers: FAKE_CONTROLLER_WORKERS,
+      onError,
+      secureContextOf: (name) => secureContextOf(client, name),
+    }),
+  );
   const addresses = cleanup.use(await claimLoopbackAddresses());
   const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'quorate-bench-operator-'))).path;
   const metricsAddress = `${addresses.of(0)}:8080`;
   return {
     client,
+    played,
     tracker: startTracker(cleanup, server),
     start: () => cleanup.use(startOperatorProcess({ ...options, folder, server, metricsAddress })),
     fakeErrors,
@@ -155,12 +176,12 @@ async function measureCreation(
   { client, tracker }: Environment,
   operator: OperatorProcess,
   keys: readonly string[],
-  { log, onAllReady }: ScaleOptions,
+  { log, onAllReady, isVaried }: ScaleOptions,
   signal: AbortSignal,
 ): Promise<Pick<ScaleFigures, 'allRightSeconds' | 'rightSeconds' | 'created' | 'runningTold' | 'elsewhere'>> {
   const before = cpuOfOtherProcesses(operator);
   const startedMs = performance.now();
-  const createdAtMs = await createClusters(client, keys, SIZE);
+  const createdAtMs = await createClusters(client, keys, isVaried);
   log(`all clusters created after ${secondsSince(startedMs)} s`);
   await tracker.waitUntilReady(keys.length, new Map(), signal);
   const allRightSeconds = secondsSince(startedMs);
@@ -184,26 +205,30 @@ async function measureCreation(
   return { allRightSeconds, rightSeconds, created, runningTold, elsewhere };
 }
 
-/** Edits some clusters while the operator is down, then starts the operator and measures its recovery. */
+/** Edits some clusters and breaks the last one while the operator is down, then starts the operator and measures its recovery. */
 async function measureRestart(
-  { client, tracker, start }: Environment,
+  environment: Environment,
   keys: readonly string[],
   signal: AbortSignal,
 ): Promise<ScaleFigures['restarted']> {
+  const { client, tracker, start } = environment;
   const generations = new Map<string, number>();
-  for (const key of keys.slice(0, EDITS)) {
+  for (const key of keys.slice(0, -VICTIMS - 1).slice(0, EDITS)) {
     generations.set(key, await editCluster(client, key, { spec: { size: SIZE + 2 } }));
   }
+  const broken = keys.at(-1) ?? '';
+  await breakCluster(environment, broken);
   const startedMs = performance.now();
   const operator = start();
-  const [passedSeconds, allRightSeconds] = await Promise.all([
-    waitUntilReconciled(operator, keys.length, signal).then(() => secondsSince(startedMs)),
-    tracker.waitUntilReady(keys.length, generations, signal).then(() => secondsSince(startedMs)),
+  const timed = (wait: Promise<void>): Promise<number> => wait.then(() => secondsSince(startedMs));
+  const [passedSeconds, allRightSeconds, detectedSeconds] = await Promise.all([
+    timed(waitUntilReconciled(operator, keys.length, signal)),
+    timed(tracker.waitUntilReady(keys.length - 1, generations, signal)),
+    timed(tracker.waitUntilUnavailable(broken, signal)),
   ]);
   await waitUntilIdle(operator, signal);
   const load = await readOperatorLoad(operator);
-  await operator.stop();
-  return { ...load, passedSeconds, allRightSeconds, edited: generations.size };
+  return { ...load, passedSeconds, allRightSeconds, detectedSeconds, edited: generations.size };
 }
 
 /** Returns the CPU seconds of this process, which runs the fake controllers, and of the servers that it started. */

@@ -1,7 +1,6 @@
 /** Reads the operator's activity and resource usage from its metrics and from /proc. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { estimateQuantile, sumMetric } from '../harness/metrics.ts';
-import { poll } from '../harness/poll.ts';
 import { readProcessUsage } from '../harness/process-usage.ts';
 import { round } from '../harness/statistics.ts';
 import type { OperatorProcess } from './operator-process.ts';
@@ -18,7 +17,10 @@ export type OperatorLoad = {
 export type QuietLoad = OperatorLoad & {
   readonly seconds: number;
   readonly callsPerSecond: number;
+  /** Without scrapes of the metrics. */
   readonly cpuPercent: number;
+  /** The CPU time of one scrape. */
+  readonly scrapeMs: number;
 };
 
 const API_CALLS = 'quorate_operator_api_calls_total';
@@ -26,10 +28,12 @@ const RECONCILES = 'quorate_operator_reconciles_total';
 const DURATIONS = 'quorate_operator_reconcile_duration_seconds';
 const VERBS = ['GET', 'POST', 'PATCH', 'PUT', 'DELETE', 'WATCH'];
 
-const IDLE_POLL_MS = 500;
 /** The operator counts as idle after this time without an API call. */
 const IDLE_MS = 3_000;
-const POLL_MS = 100;
+const POLL_MS_MIN = 100;
+/** The pause after a scrape, as a multiple of its duration. Frequent scrapes of many clusters would slow the operator. */
+const PAUSE_PER_SCRAPE = 10;
+const POLL_MS_MAX = 10_000;
 
 export async function readOperatorLoad(operator: OperatorProcess): Promise<OperatorLoad> {
   const text = await operator.metrics();
@@ -58,9 +62,10 @@ export async function measureQuiet(
 ): Promise<QuietLoad> {
   const before = await readOperatorLoad(operator);
   await delay(seconds * 1_000, undefined, { signal });
+  const idleCpuMs = readProcessUsage(operator.pid).cpuMs;
   const after = await readOperatorLoad(operator);
   const apiCalls = after.apiCalls - before.apiCalls;
-  const cpuSeconds = round(after.cpuSeconds - before.cpuSeconds);
+  const cpuSeconds = round(idleCpuMs / 1_000 - before.cpuSeconds);
   const calls = Object.entries(after.callsByVerb).map(
     ([verb, total]) => [verb, total - (before.callsByVerb[verb] ?? 0)] as const,
   );
@@ -71,6 +76,7 @@ export async function measureQuiet(
     callsByVerb: Object.fromEntries(calls),
     reconciles: after.reconciles - before.reconciles,
     cpuSeconds,
+    scrapeMs: round(after.cpuSeconds * 1_000 - idleCpuMs),
     callsPerSecond: round(apiCalls / seconds),
     cpuPercent: round((cpuSeconds / seconds) * 100),
   };
@@ -94,17 +100,14 @@ export function waitUntilReconciled(
   );
 }
 
-/** Waits until the only API calls are Lease renewals (PUT). By then, Events are written and caches are current. */
+/** Waits until the only writes are Lease renewals (PUT). By then, Events are written and caches are current. */
 export async function waitUntilIdle(operator: OperatorProcess, signal: AbortSignal): Promise<void> {
-  let calls = -1;
-  for (let sinceMs = performance.now(); performance.now() - sinceMs < IDLE_MS; ) {
-    await delay(IDLE_POLL_MS, undefined, { signal });
-    const now = sumMetric(await operator.metrics(), API_CALLS, /verb="(?!PUT)/);
-    if (now !== calls) {
-      calls = now;
-      sinceMs = performance.now();
-    }
-  }
+  let last = { calls: -1, sinceMs: 0 };
+  await waitForMetrics(operator, signal, (text) => {
+    const calls = sumMetric(text, API_CALLS, /verb="(?!PUT|WATCH|GET)/);
+    last = calls === last.calls ? last : { calls, sinceMs: performance.now() };
+    return performance.now() - last.sinceMs >= IDLE_MS;
+  });
 }
 
 async function waitForMetrics(
@@ -112,9 +115,14 @@ async function waitForMetrics(
   signal: AbortSignal,
   holds: (text: string) => boolean,
 ): Promise<void> {
-  await poll(POLL_MS, signal, async () => {
+  for (;;) {
+    const startedMs = performance.now();
     // The request fails until the operator listens.
     const text = await operator.metrics().catch(() => '');
-    return text !== '' && holds(text);
-  });
+    if (text !== '' && holds(text)) {
+      return;
+    }
+    const pauseMs = Math.min(POLL_MS_MAX, PAUSE_PER_SCRAPE * (performance.now() - startedMs));
+    await delay(Math.max(POLL_MS_MIN, pauseMs), undefined, { signal });
+  }
 }

@@ -11,12 +11,14 @@ export type ReadinessTracker = {
   run(signal: AbortSignal): Promise<void>;
   /** Waits until `total` clusters are ready and each cluster in `generations` has reached the given generation. */
   waitUntilReady(total: number, generations: ReadonlyMap<string, number>, signal: AbortSignal): Promise<void>;
+  /** Waits until the status of the cluster reports that no member is serving. */
+  waitUntilUnavailable(key: string, signal: AbortSignal): Promise<void>;
   /** Returns the time at which the cluster first became ready, on the monotonic clock. */
   firstReadyAtMs(key: string): number | undefined;
   ready(): number;
 };
 
-type Row = { readonly generation: number; readonly isReady: boolean };
+type Row = { readonly generation: number; readonly isReady: boolean; readonly isAvailable: boolean };
 
 export function createReadinessTracker(reader: ObjectReader): ReadinessTracker {
   const changes = new EventTarget();
@@ -49,6 +51,12 @@ export function createReadinessTracker(reader: ObjectReader): ReadinessTracker {
         await once(changes, 'change', { signal });
       }
     },
+    waitUntilUnavailable: async (key, signal) => {
+      const [namespace, name = ''] = key.split('/');
+      while (reflector.get(namespace, name)?.value.isAvailable !== false) {
+        await once(changes, 'change', { signal });
+      }
+    },
     firstReadyAtMs: (key) => firstReady.get(key),
     ready: () => ready.size,
   };
@@ -68,5 +76,5 @@ function rowOf(object: LiveObject): Row {
     valueAt(object, 'status.observedGeneration') === generation &&
     statusOf('Ready') === 'True' &&
     statusOf('Progressing') === 'False';
-  return { generation, isReady };
+  return { generation, isReady, isAvailable: statusOf('Available') === 'True' };
 }

@@ -36,6 +36,8 @@ const command = new Command('bench-operator')
     "space-separated Node flags that replace those of the operator's Deployment",
   )
   .option('--program <file>', 'bundle to run', PROGRAM)
+  .option('--baseline <file>', 'bundle of another commit to measure in the same run')
+  .option('--varied', 'give every fourth cluster TLS, and every second cluster a backup schedule')
   .option(
     '--profile <directory>',
     'write a CPU profile and a heap snapshot to an existing directory; this distorts the memory results',
@@ -46,12 +48,16 @@ const {
   quietSeconds,
   nodeFlags,
   program,
+  baseline,
+  varied = false,
   profile,
 } = exitOnUsageErrors(command).parse().opts<{
   clusters: number[];
   quietSeconds: number;
   nodeFlags?: string;
   program: string;
+  baseline?: string;
+  varied?: boolean;
   profile?: string;
 }>();
 
@@ -63,6 +69,7 @@ const status = await runBenchmark(command, async ({ signal, log }) => {
   for (const clusters of counts) {
     const options = {
       clusters,
+      isVaried: varied,
       program: resolve(program),
       flags: [...flags, ...(profile === undefined ? [] : profilingFlags(resolve(profile)))],
       environment,
@@ -75,6 +82,12 @@ const status = await runBenchmark(command, async ({ signal, log }) => {
       },
     };
     measured.push(await measureScale(options, signal));
+    if (baseline !== undefined) {
+      measured.push({
+        ...(await measureScale({ ...options, program: resolve(baseline) }, signal)),
+        isBaseline: true,
+      });
+    }
   }
   const machine = readMachine();
   return {

@@ -10,9 +10,12 @@ type Row = {
 };
 
 /** The targets for many clusters and for few clusters. */
-const MANY = { clusters: 1_000, residentMB: 300 };
+const MANY = { clusters: 1_000, residentMB: 300, cpuPercent: 5 };
 const FEW = { clusters: 5, residentMB: 100 };
 const QUIET_CALLS_PER_SECOND = 1;
+const DETECTION_SECONDS = 10;
+
+const multipleOfMany = (clusters: number): number => Math.max(1, clusters / MANY.clusters);
 
 const ROWS: readonly Row[] = [
   { name: 'time until all clusters are ready, s', show: ({ allRightSeconds }) => fixed(allRightSeconds) },
@@ -43,9 +46,10 @@ const ROWS: readonly Row[] = [
     name: 'resident memory, MB',
     show: ({ quiet }) => fixed(quiet.residentMB),
     target: {
-      text: `≤ ${FEW.residentMB} with ${FEW.clusters} clusters, < ${MANY.residentMB} with ${MANY.clusters}`,
+      text: `≤ ${FEW.residentMB} with ${FEW.clusters} clusters, < ${MANY.residentMB} per ${MANY.clusters}`,
       isMet: ({ quiet, clusters }) =>
-        quiet.residentMB < (clusters <= FEW.clusters ? FEW.residentMB : MANY.residentMB),
+        quiet.residentMB <
+        (clusters <= FEW.clusters ? FEW.residentMB : MANY.residentMB * multipleOfMany(clusters)),
     },
   },
   {
@@ -56,7 +60,15 @@ const ROWS: readonly Row[] = [
       isMet: ({ quiet }) => quiet.callsPerSecond < QUIET_CALLS_PER_SECOND,
     },
   },
-  { name: 'CPU when idle, % of one core', show: ({ quiet: { cpuPercent } }) => fixed(cpuPercent) },
+  {
+    name: 'CPU when idle, % of one core',
+    show: ({ quiet: { cpuPercent } }) => fixed(cpuPercent),
+    target: {
+      text: `≤ ${MANY.cpuPercent} per ${MANY.clusters} clusters`,
+      isMet: ({ quiet, clusters }) => quiet.cpuPercent <= MANY.cpuPercent * multipleOfMany(clusters),
+    },
+  },
+  { name: 'CPU time per scrape of the metrics, ms', show: ({ quiet }) => fixed(quiet.scrapeMs) },
   {
     name: 'time from an edit to its status update, s',
     show: ({ editSeconds: { median, p99 } }) => `${fixed(median)} / ${fixed(p99)}`,
@@ -71,11 +83,25 @@ const ROWS: readonly Row[] = [
     show: ({ restarted, clusters }) => fixed(restarted.apiCalls / clusters),
   },
   { name: 'restart: resident memory, MB', show: ({ restarted }) => fixed(restarted.residentMB) },
+  detectionRow('restart', ({ restarted }) => restarted.detectedSeconds),
+  detectionRow('mass rollout', ({ detectedInRolloutSeconds }) => detectedInRolloutSeconds),
 ];
+
+function detectionRow(during: string, secondsOf: (figures: ScaleFigures) => number): Row {
+  return {
+    name: `${during}: time until a failure is in the status, s`,
+    show: (figures) => fixed(secondsOf(figures)),
+    target: { text: `≤ ${DETECTION_SECONDS}`, isMet: (figures) => secondsOf(figures) <= DETECTION_SECONDS },
+  };
+}
 
 /** Returns a table with a column for each number of clusters. The text ends with a newline. */
 export function renderScale(measured: readonly ScaleFigures[], machine: Machine, paint: Paint): string {
-  const head = ['three-member clusters', ...measured.map(({ clusters }) => String(clusters)), 'target'];
+  const head = [
+    'three-member clusters',
+    ...measured.map(({ clusters, isBaseline }) => `${clusters}${isBaseline ? ', baseline' : ''}`),
+    'target',
+  ];
   const rows = ROWS.map(({ name, show, target }) => [
     name,
     ...measured.map((each) =>
