@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { UpgradeTurns } from '../../../../src/operator/cluster/reconcile/upgrade-turns.ts';
-import { fc } from '../../../support/fast-check.ts';
+import fc from '../../../support/fast-check.ts';
 
 const CLUSTERS = ['a', 'b', 'c', 'd', 'e'];
 
