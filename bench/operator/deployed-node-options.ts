@@ -42,8 +42,9 @@ const HEAP_SHARE = 0.5;
 /**
  * Reads the options from `manifests/install.yaml`. Outside a container there is no memory limit, and V8 collects
  * garbage later if it has more memory, so this function adds the heap limit that V8 would have in the container.
+ * The manual advises the default memory limit for each 1,000 clusters.
  */
-export function readDeployedNodeOptions(): NodeOptions {
+export function readDeployedNodeOptions(clusters: number): NodeOptions {
   for (const document of parseAllDocuments(readFileSync(INSTALL, 'utf8'))) {
     const parsed = v.safeParse(deploymentSchema, document.toJSON());
     if (parsed.success) {
@@ -51,7 +52,7 @@ export function readDeployedNodeOptions(): NodeOptions {
       const variables = env.flatMap(({ name, value }) =>
         FOR_NODE.test(name) && value !== undefined ? [[name, value] as const] : [],
       );
-      const heapMiB = Number.parseInt(resources.limits.memory, 10) * HEAP_SHARE;
+      const heapMiB = Number.parseInt(resources.limits.memory, 10) * HEAP_SHARE * Math.ceil(clusters / 1_000);
       return {
         flags: [...command.filter((word) => word.startsWith('--')), `--max-old-space-size=${heapMiB}`],
         environment: Object.fromEntries(variables),

@@ -113,12 +113,15 @@ export async function measureScale(options: ScaleOptions, interrupted: AbortSign
   );
   log(`edits: ${JSON.stringify(editSeconds)}`);
   await waitUntilIdle(operator, signal);
+  options.onAllReady(operator.pid);
+  await waitUntilIdle(operator, signal);
   await operator.stop();
-  const restarted = await measureRestart(environment, keys, signal);
+  const { restarted, successor } = await measureRestart(environment, keys, signal);
   log(`restarted: ${JSON.stringify(restarted)}`);
   const roles = { rolling: keys.slice(0, -VICTIMS - 1), victims: keys.slice(-VICTIMS - 1, -1) };
   const detectedInRolloutSeconds = await measureDetectionInRollout(environment, roles, signal);
   log(`a failure during the rollout was reported within ${detectedInRolloutSeconds} s`);
+  await successor.stop();
   for (const [key, error] of environment.fakeErrors) {
     log(`a fake controller failed for ${key}: ${error}`);
   }
@@ -176,7 +179,7 @@ async function measureCreation(
   { client, tracker }: Environment,
   operator: OperatorProcess,
   keys: readonly string[],
-  { log, onAllReady, isVaried }: ScaleOptions,
+  { log, isVaried }: ScaleOptions,
   signal: AbortSignal,
 ): Promise<Pick<ScaleFigures, 'allRightSeconds' | 'rightSeconds' | 'created' | 'runningTold' | 'elsewhere'>> {
   const before = cpuOfOtherProcesses(operator);
@@ -191,7 +194,6 @@ async function measureCreation(
   await waitUntilIdle(operator, signal);
   const created = await readOperatorLoad(operator);
   log(`all clusters ready after ${allRightSeconds} s: ${JSON.stringify(created)}`);
-  onAllReady(operator.pid);
   const elsewhere = Object.fromEntries(
     Object.entries(cpuOfOtherProcesses(operator)).map(([name, seconds]) => [
       name,
@@ -210,7 +212,7 @@ async function measureRestart(
   environment: Environment,
   keys: readonly string[],
   signal: AbortSignal,
-): Promise<ScaleFigures['restarted']> {
+): Promise<{ readonly restarted: ScaleFigures['restarted']; readonly successor: OperatorProcess }> {
   const { client, tracker, start } = environment;
   const generations = new Map<string, number>();
   for (const key of keys.slice(0, -VICTIMS - 1).slice(0, EDITS)) {
@@ -228,7 +230,8 @@ async function measureRestart(
   ]);
   await waitUntilIdle(operator, signal);
   const load = await readOperatorLoad(operator);
-  return { ...load, passedSeconds, allRightSeconds, detectedSeconds, edited: generations.size };
+  const restarted = { ...load, passedSeconds, allRightSeconds, detectedSeconds, edited: generations.size };
+  return { restarted, successor: operator };
 }
 
 /** Returns the CPU seconds of this process, which runs the fake controllers, and of the servers that it started. */

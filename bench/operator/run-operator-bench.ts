@@ -62,7 +62,7 @@ const {
 }>();
 
 const status = await runBenchmark(command, async ({ signal, log }) => {
-  const { environment, flags: deployedFlags } = readDeployedNodeOptions();
+  const { environment, flags: deployedFlags } = readDeployedNodeOptions(Math.max(...counts));
   const flags = nodeFlags?.split(' ').filter((flag) => flag !== '') ?? deployedFlags;
   const readMachine = trackMachineLoad();
   const measured: ScaleFigures[] = [];

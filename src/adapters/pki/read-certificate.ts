@@ -125,9 +125,18 @@ function isSelfSigned(certificate: X509Certificate | undefined): boolean {
   return certificate?.issuer === certificate?.subject && certificate?.verify(certificate.publicKey) === true;
 }
 
+/** One reconcile reads the same few certificates dozens of times. */
+const PARSED_MAX = 64;
+const parsed = new Map<string, X509Certificate>();
+
 function parse(pem: string): X509Certificate | undefined {
   try {
-    return new X509Certificate(pem);
+    const certificate = parsed.get(pem) ?? new X509Certificate(pem);
+    if (parsed.size >= PARSED_MAX) {
+      parsed.clear();
+    }
+    parsed.set(pem, certificate);
+    return certificate;
   } catch {
     return undefined;
   }
