@@ -185,6 +185,8 @@ async function readLines(
   response: IncomingMessage,
   onLine: (line: string) => void,
 ): Promise<string> {
+  // The idle timer of the connection pool would wake the process once more for each line.
+  response.socket.setTimeout(0);
   let rest = '';
   response.setEncoding('utf8').on('data', (chunk: string) => {
     const lines = `${rest}${chunk}`.split('\n');
