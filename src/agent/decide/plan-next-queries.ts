@@ -9,6 +9,7 @@ import { isQuotaTooLarge } from './disk-space/check-quota-fits-volume.ts';
 import { lacksFreeSpace } from './disk-space/low-disk-space-protection.ts';
 import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { isListedElsewhere } from './membership/correct-peer-url.ts';
+import { awaitsClientPort } from './membership/promotion.ts';
 import { mayBeMigrating } from './migration/join-source.ts';
 import { needsFasterLeaderDisk, needsHealthierLeader } from './running/move-slow-leader.ts';
 import { isOwnWithoutRecord, markerOf } from './startup/volume-data-ownership.ts';
@@ -78,7 +79,7 @@ const ASK_SOURCE: ObservationPlan = { ...NOTHING, api: true, voters: 'peers', co
 function planWhileRunning(view: MemberView, status: EtcdStatus, confirming: boolean): ObservationPlan {
   const plan = status.isLearner ? planForLearner() : planForVoter(view, confirming);
   if (!mayBeMigrating(view)) {
-    return plan;
+    return awaitsClientPort(view) ? NOTHING : plan;
   }
   return !status.isLearner && status.leaderId === null ? ASK_SOURCE : { ...plan, api: true, contacts: true };
 }

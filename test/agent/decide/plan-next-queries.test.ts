@@ -94,6 +94,11 @@ describe('the observation plan', () => {
     }
   });
 
+  it('has nothing for a learner that waits for its client port', () => {
+    const view = aVoter({ etcd: running({ isLearner: true, isPublishing: true }) });
+    assert.deepEqual(planObservation(view, false), NOTHING);
+  });
+
   it('has the peers, the siblings and reachability for a learner', () => {
     const view = aVoter({ etcd: running({ isLearner: true }) });
     assert.deepEqual(planObservation(view, false), {

@@ -32,6 +32,13 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
   if (excluded !== undefined) {
     return excluded;
   }
+  if (awaitsClientPort(view)) {
+    return wait(
+      'catching-up',
+      'ClientPortShut',
+      'This learner is promoted after etcd has opened its client port. After a snapshot, that can take 7 s.',
+    );
+  }
   const finding = findQuorum(view.voters);
   if (!finding.found) {
     return { ...finding.wait, stage: 'catching-up' };
@@ -53,7 +60,6 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
     (needsSourceContact(view) ? waitUntilSourceConnects(view) : waitUntilReachable(view, quorum)) ??
     waitForCutover(view, quorum) ??
     waitForSiblingsToRegister(view, quorum) ??
-    waitUntilServing(view, status) ??
     waitForPromotionTurn(view, quorum, status) ?? {
       kind: 'promote-self',
       stage: 'promoting',
@@ -62,6 +68,19 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
       memberId: status.memberId,
       leaderUrl: quorum.leader.clientUrl,
     }
+  );
+}
+
+/**
+ * Returns whether the promotion waits for etcd's client port, so that a new voter serves immediately (ADR 0016). A member
+ * that replaces a lost one does not wait, because the cluster lacks its vote.
+ */
+export function awaitsClientPort({ etcd, history, askedAtMs }: MemberView): boolean {
+  return (
+    etcd.kind === 'running' &&
+    etcd.status.isPublishing === true &&
+    !history.replacesMember &&
+    askedAtMs - etcd.sinceMs < TIMEOUTS_MS.publication
   );
 }
 
@@ -166,20 +185,6 @@ function waitForSiblingsToRegister(view: MemberView, quorum: Quorum): Decision |
         'promoting',
         'HoldingDoor',
         `This learner has caught up. Delaying its promotion briefly so that ${missing.map((sibling) => memberNameOf(view.self.names, sibling.ordinal)).join(', ')} can register with the cluster first.`,
-      )
-    : undefined;
-}
-
-/**
- * Waits until etcd opens its client port, so that a new voter serves immediately (ADR 0016). A member that replaces a
- * lost one does not wait, because the cluster lacks its vote.
- */
-function waitUntilServing(view: MemberView, { isPublishing }: EtcdStatus): Decision | undefined {
-  return isPublishing && !view.history.replacesMember && waitedMs(view, 'promoting') < TIMEOUTS_MS.publication
-    ? wait(
-        'promoting',
-        'ClientPortShut',
-        'This learner has caught up, and is promoted when etcd opens its client port. After a snapshot, that can take 7 s.',
       )
     : undefined;
 }

@@ -42,9 +42,13 @@ export function aLearner(fields: Partial<MemberView> = {}, lag = 0n): MemberView
   });
 }
 
-function publishing(history: MemberView['history']): MemberView {
+function publishing(waitedMs: number, replacesMember = false): MemberView {
   const etcd = running({ isLearner: true, raftAppliedIndex: LEADER_INDEX, isPublishing: true });
-  return aLearner({ etcd, history });
+  return aLearner({
+    etcd,
+    askedAtMs: NOW_MS + waitedMs,
+    history: aHistory('promoting', 0, { replacesMember }),
+  });
 }
 
 /** Returns a learner during a scale-up from 1 to 3, whose sibling has not registered yet. */
@@ -128,17 +132,17 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'is not promoted while its client port is closed',
-    view: publishing(aHistory('promoting', TIMEOUTS_MS.publication - 1)),
+    view: publishing(TIMEOUTS_MS.publication - 1),
     expected: 'wait ClientPortShut',
   },
   {
     behaviour: 'is promoted with a closed client port after the timeout',
-    view: publishing(aHistory('promoting', TIMEOUTS_MS.publication)),
+    view: publishing(TIMEOUTS_MS.publication),
     expected: 'promote-self CaughtUp',
   },
   {
     behaviour: 'is promoted with a closed client port if it replaces a lost member',
-    view: publishing({ ...aHistory('promoting'), replacesMember: true }),
+    view: publishing(0, true),
     expected: 'promote-self CaughtUp',
   },
   {
