@@ -159,6 +159,7 @@ const OPERATOR_VALUES = {
   clusterDomain: 'corp.example',
   sidecarMode: 'ordinary',
   workers: 3,
+  concurrentUpgrades: 0,
   logLevel: 'error',
 } as const;
 
@@ -280,6 +281,7 @@ describe('the chart', () => {
       });
       assert.match(JSON.stringify(agent), /corp\.example/);
       assert.ok(args.includes('--workers=3'));
+      assert.ok(args.includes('--concurrent-upgrades=0'));
       assert.equal(valueAt(await unmanaged.read(), 'status'), undefined);
       const metrics = await fetch(`http://${HOST}:8080/metrics`, { signal: t.signal });
       assert.match(await metrics.text(), /^quorate_operator_leading 1$/m);

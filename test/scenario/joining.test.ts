@@ -89,10 +89,11 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 
   test(`a learner whose publish request was lost in a snapshot is promoted only after the retry (${version})`, async (t) => {
-    const scenario = await startCluster(t, { size: 1, version });
+    // etcd truncates its raft log early, so that new members need a snapshot. About half of them then lose the request.
+    const etcdOptions = { snapshotCount: 50, extraArgs: { 'snapshot-catchup-entries': '10' } };
+    const scenario = await startCluster(t, { size: 1, version, etcdOptions });
     await waitUntilHealthy(scenario, 1);
     const writer = startWriter(scenario);
-    // etcd 3.6 and later truncate their raft log after 100 entries, and then send new members a snapshot.
     await writer.waitForWrites(200);
     scenario.local().scale(5);
     await waitUntilHealthy(scenario, 5, 120_000);

@@ -15,15 +15,20 @@ import { later, type Stage, sleep, traceLine } from './stage.ts';
 export const NEVER = (): Promise<never> => new Promise(() => undefined);
 const metrics = createOperatorMetrics(() => 0);
 
-export function startOperator(stage: Stage): void {
+/** Every third process is a new release, with another agent image. */
+const STARTS_PER_RELEASE = 3;
+
+export function startOperator(stage: Stage, restarts = 0): void {
   const { world } = stage;
+  const settings = someSettings();
+  const image = `quorate:${Math.floor(restarts / STARTS_PER_RELEASE)}`;
   const stop = new AbortController();
   setMaxListeners(0, stop.signal);
   stage.killOperator = () => {
     if (!stop.signal.aborted) {
       traceLine(stage, 'the operator dies');
       stop.abort();
-      later(stage, world.random.between(200, 15_000), () => startOperator(stage));
+      later(stage, world.random.between(200, 15_000), () => startOperator(stage, restarts + 1));
     }
   };
   const clock: Clock = {
@@ -46,7 +51,7 @@ export function startOperator(stage: Stage): void {
     logger,
     metrics,
     random: world.random.next,
-    settings: someSettings(),
+    settings: { ...settings, agent: { ...settings.agent, image } },
     api: objectApiOf(stage.store, connectionOf(stage, stop.signal)),
     http: agentClientOf(stage, stop.signal),
     openSecureHttp: () => agentClientOf(stage, stop.signal),
