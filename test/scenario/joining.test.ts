@@ -89,7 +89,7 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 
   test(`a learner whose publish request was lost in a snapshot is promoted only after the retry (${version})`, async (t) => {
-    // etcd truncates its raft log early, so that new members need a snapshot. About half of them then lose the request.
+    // etcd truncates its raft log early, so that new members need a snapshot. Some of them then lose the request.
     const etcdOptions = { snapshotCount: 50, extraArgs: { 'snapshot-catchup-entries': '10' } };
     const scenario = await startCluster(t, { size: 1, version, etcdOptions });
     await waitUntilHealthy(scenario, 1);
