@@ -183,7 +183,7 @@ function findEarlyReplacement(
   outdated: readonly ObservedPod[],
 ): ObservedPod | undefined {
   const candidates = outdated.filter((pod) => !pod.deleting).toReversed();
-  const newcomer = candidates.find((pod) => !isListedVoter(observed, pod.name) && isIdle(observed, pod));
+  const newcomer = candidates.find((pod) => isNewcomer(observed, pod) && isIdle(observed, pod));
   if (newcomer !== undefined) {
     return newcomer;
   }
@@ -198,6 +198,17 @@ function findEarlyReplacement(
     : candidates.find(
         (pod) => (recoveryDeadlineMs(observed, pod) ?? Number.POSITIVE_INFINITY) <= observed.nowMs,
       );
+}
+
+/**
+ * Returns whether the Pod has no voter. An ephemeral volume is deleted with its Pod, so a member list that is missing or
+ * may be outdated is not enough.
+ */
+function isNewcomer(observed: ObservedCluster, pod: ObservedPod): boolean {
+  const { source } = membershipOf(observed);
+  const isProven = source === 'voter' || (source !== 'none' && freshStatus(observed, pod)?.hasData === false);
+  const losesNothing = isProven || !isEphemeral(observed) || formationOf(observed) !== 'Formed';
+  return losesNothing && !isListedVoter(observed, pod.name);
 }
 
 /** Returns when a timeout next allows one of the `outdated` Pods to be replaced early. */

@@ -179,6 +179,15 @@ export const CASES: readonly Case[] = [
     'waiting for demo-3 (QuorumLost), demo-4 (EtcdFails)',
   ],
   [
+    'keeps an ephemeral Pod that may have the last copy, while the member list is unknown',
+    edited(3)
+      .withSpec({ storage: { medium: 'Ephemeral' } })
+      .joining(0, 1, 2)
+      .listing()
+      .unwritten(),
+    'waiting',
+  ],
+  [
     'skips a Pod with ephemeral data while others are down',
     leaderless(edited(3), 600_000, 1, 2).withSpec({ storage: { medium: 'Ephemeral' } }),
     'waiting for demo-1 (QuorumLost), demo-2 (QuorumLost)',
