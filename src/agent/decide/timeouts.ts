@@ -52,8 +52,8 @@ export const TIMEOUTS_MS = {
    * register first.
    */
   promotionDelay: 3_000,
-  /** etcd repeats a publish request after 5 s and two election timeouts. A longer wait has another cause. */
-  publication: 10_000,
+  /** Two election timeouts are added. etcd repeats a publish request after those and 5 s. */
+  publication: 8_000,
   /** A learner with a lower ordinal is promoted first. Raft drops a change that follows another too closely. */
   promotionTurn: 1_000,
   /** The time that a registered learner's Pod may take to pull images and wait for volumes. */

@@ -1,5 +1,6 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import { isOwnPodStaying, type MemberView, waitedMs } from '../../../model/agent-observed-state.ts';
+import { ELECTION_TIMEOUT_MS_DEFAULT } from '../../../model/etcd-options.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
 import type { Quorum } from '../../../model/member-list-query-result.ts';
@@ -75,12 +76,13 @@ export function decidePromotion(view: MemberView, status: EtcdStatus): Decision 
  * Returns whether the promotion waits for etcd's client port, so that a new voter serves immediately (ADR 0016). A member
  * that replaces a lost one does not wait, because the cluster lacks its vote.
  */
-export function awaitsClientPort({ etcd, history, askedAtMs }: MemberView): boolean {
+export function awaitsClientPort({ etcd, history, askedAtMs, self }: MemberView): boolean {
+  const electionMs = self.etcdOptions?.electionTimeoutMs ?? ELECTION_TIMEOUT_MS_DEFAULT;
   return (
     etcd.kind === 'running' &&
     etcd.status.isPublishing === true &&
     !history.replacesMember &&
-    askedAtMs - etcd.sinceMs < TIMEOUTS_MS.publication
+    askedAtMs - etcd.sinceMs < TIMEOUTS_MS.publication + 2 * electionMs
   );
 }
 

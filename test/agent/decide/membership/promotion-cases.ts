@@ -132,12 +132,20 @@ export const PROMOTION_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'is not promoted while its client port is closed',
-    view: publishing(TIMEOUTS_MS.publication - 1),
+    view: publishing(9_999),
+    expected: 'wait ClientPortShut',
+  },
+  {
+    behaviour: 'waits longer for its client port if the election timeout is longer',
+    view: {
+      ...publishing(17_999),
+      self: { ...aSelf(), etcdOptions: { electionTimeoutMs: 5_000, extraArgs: {} } },
+    },
     expected: 'wait ClientPortShut',
   },
   {
     behaviour: 'is promoted with a closed client port after the timeout',
-    view: publishing(TIMEOUTS_MS.publication),
+    view: publishing(10_000),
     expected: 'promote-self CaughtUp',
   },
   {
