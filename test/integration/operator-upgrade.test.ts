@@ -121,6 +121,34 @@ describe('an operator with a new agent image', () => {
     assert.deepEqual(await clustersWith(namespace, 'agent:2'), ['a', 'b']);
   });
 
+  it('gives an evicted Pod of a waiting cluster the previous image', async (t) => {
+    const { namespace, upgrade } = await createFleet(t);
+    const single = await createCluster(testbed, namespace, 'single', { size: 1 });
+    await single.untilSettled();
+    await upgrade('nowhere:2', 0);
+    await untilQueued(single, /raised from 0/);
+    const down = single.until('down', (each) => conditionOf(each, 'Ready')?.status === 'False');
+    testbed.played().hold(single.key, 'end', 'single-0');
+    await testbed.client().send('DELETE', `/api/v1/namespaces/${namespace}/pods/single-0`);
+    await down;
+    testbed.played().release(single.key, 'end', 'single-0');
+    await untilQueued(single, /raised from 0/);
+    assert.deepEqual(await clustersWith(namespace, 'nowhere:2'), []);
+  });
+
+  it('does not let a cluster whose StatefulSet cannot be applied block the others', async (t) => {
+    const { namespace, clusters, upgrade } = await createFleet(t);
+    const [blocked, ...others] = clusters;
+    await upgrade('agent:2', 0);
+    await untilQueued(blocked, /raised from 0/);
+    const foreign = { metadata: { labels: null, ownerReferences: null } };
+    await testbed.client().send('PATCH', `/api/v1/namespaces/${namespace}/services/a-client`, foreign, MERGE);
+    await blocked.until('blocked', (each) => conditionOf(each, 'Progressing')?.reason === 'NameTaken');
+    await upgrade('agent:2');
+    await Promise.all(others.map((cluster) => untilReplaced(t, cluster)));
+    assert.deepEqual(await clustersWith(namespace, 'agent:2'), ['b', 'c']);
+  });
+
   it('continues with the next cluster if the failing one is paused', async (t) => {
     const { namespace, clusters, upgrade } = await createFleet(t);
     await upgrade('nowhere:2');

@@ -45,6 +45,7 @@ export type ReconcileDeps = ObserveDeps &
 const SLOW_RESYNC_MS = 300_000;
 /** Nodes are not watched, so they are polled at this interval while a member's Pod cannot be scheduled. */
 const NODE_POLL_MS = 10_000;
+const UPGRADE_POLL_MS = 30_000;
 
 /** Reconciles the cluster with this `key`. An error fails only the reconcile of this cluster. */
 export async function reconcileCluster(
@@ -85,10 +86,10 @@ async function reconcileSpec(
     plan.blocked === undefined
       ? await applyClusterPlan({ ...deps, announce }, observed, plan, signal)
       : await renewCertificatesOnly(deps, observed, plan, signal);
-  if (plan.blocked !== undefined) {
+  if (plan.blocked === undefined) {
+    deps.upgrades.finishReconcile(observeCluster(deps, key) ?? observed, outcome.upgrade);
+  } else {
     deps.upgrades.forget(key);
-  } else if (outcome.upgrade === undefined) {
-    deps.upgrades.skip(key);
   }
   recordEvents(deps.report, observed, authEvents(outcome.auth?.changes ?? []));
   const suspects = findStuckObjects(observed);
@@ -112,6 +113,7 @@ async function reconcileSpec(
     lookup.againAfterMs,
     untilMs(suspects.nextAtMs),
     strandedMembers(after).length > 0 ? NODE_POLL_MS : undefined,
+    deps.upgrades.isTimed(key) ? UPGRADE_POLL_MS : undefined,
     ...after.pods.map((pod) => untilMs(readinessDoubtedUntilMs(after, pod))),
     untilMs(quorumStartupDeadlineMs(after)),
     untilMs(reconciled.size.againAtMs),

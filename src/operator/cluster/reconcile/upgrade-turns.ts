@@ -16,11 +16,10 @@ export type UpgradeDecision = { readonly appliedBy: AppliedBy } | { readonly que
 
 export type UpgradeCounts = Readonly<Record<'queued' | 'rolling' | 'failing', number>>;
 
-/** A turn is `unchecked` from the start of the operator until the first reconcile of its cluster. */
-type Turn = 'unchecked' | 'rolling' | 'failing';
+/** An `inherited` turn is from the previous operator process, which may have seen the cluster fail. */
+type Turn = 'inherited' | 'rolling' | 'failing';
 
 const WAITS = 'The operator has changed, and the Pods of this cluster will be replaced';
-const LIST = '"kubectl get etcd -A | grep Upgrading" lists';
 
 export class UpgradeTurns {
   readonly #limit: number;
@@ -41,7 +40,7 @@ export class UpgradeTurns {
   /** Takes over the turns that the StatefulSets record. Must be called before the first reconcile. */
   restore(clusters: readonly string[]): void {
     for (const cluster of clusters) {
-      this.#turns.set(cluster, 'unchecked');
+      this.#turns.set(cluster, 'inherited');
     }
   }
 
@@ -57,7 +56,7 @@ export class UpgradeTurns {
     };
     const need = planOperatorUpgrade(observed, plan, { desired, applied });
     const queued = this.request(key, need);
-    return queued === undefined ? { appliedBy: { ...desired, hasTurn: need !== 'none' } } : { queued };
+    return queued === undefined ? { appliedBy: { ...desired, hasTurn: this.#turns.has(key) } } : { queued };
   }
 
   /** Records what a cluster needs. Returns why the cluster must wait, or undefined if it may proceed. */
@@ -65,33 +64,45 @@ export class UpgradeTurns {
     const before = {
       turn: this.#turns.get(cluster),
       isReady: this.#ready.has(cluster),
-      isHalted: this.#has('failing'),
+      failing: this.#find('failing'),
     };
     const isQueued = need === 'ready' && this.#freeTurns() <= 0;
+    // A template that fails elsewhere, or that the administrator holds back, is not a repair.
+    const isHeld =
+      need === 'unhealthy' || (need === 'broken' && (before.failing !== undefined || this.#limit === 0));
     setMembership(this.#ready, cluster, isQueued);
-    setMembership(this.#unhealthy, cluster, need === 'unhealthy');
-    if (need === 'none' || need === 'unhealthy' || isQueued) {
-      this.#turns.delete(cluster);
-    } else {
+    setMembership(this.#unhealthy, cluster, isHeld);
+    if (need === 'failing') {
+      this.#turns.set(cluster, need);
+    } else if (need === 'rolling' || (need === 'ready' && !isQueued)) {
       // A container that keeps crashing is not reported as stuck while it runs, so a turn stays failing until it ends.
-      this.#turns.set(cluster, need === 'failing' || before.turn === 'failing' ? 'failing' : 'rolling');
+      this.#turns.set(cluster, before.turn ?? 'rolling');
+    } else {
+      this.#turns.delete(cluster);
     }
-    if (before.isHalted !== this.#has('failing')) {
+    if (before.failing !== this.#find('failing')) {
       // The status of every waiting cluster changes.
       this.#wakeReady(this.#ready.size);
     } else if (before.turn !== this.#turns.get(cluster) || before.isReady !== isQueued) {
       this.#wakeReady(this.#freeTurns());
     }
-    return isQueued || need === 'unhealthy' ? this.#whyQueued() : undefined;
+    return isQueued || isHeld ? this.#whyQueued() : undefined;
   }
 
-  /** Lets the next cluster go first, after a reconcile that stopped before `decide`. A turn is kept. */
-  skip(cluster: string): void {
-    if (this.#turns.get(cluster) === 'unchecked') {
-      this.request(cluster, 'rolling');
-    } else if (!this.#turns.has(cluster)) {
-      this.request(cluster, 'none');
+  /** Lets the next cluster go first if a reconcile neither queued its cluster nor recorded a turn in the StatefulSet. */
+  finishReconcile({ key, statefulSet }: ClusterObservation, decision: UpgradeDecision | undefined): void {
+    // The revision is unknown while the cache lacks the last apply.
+    const mayHaveTurn =
+      statefulSet?.appliedBy?.hasTurn === true ||
+      (statefulSet?.updateRevision === null && this.#turns.has(key));
+    if (!mayHaveTurn && (decision === undefined || 'appliedBy' in decision)) {
+      this.request(key, 'none');
     }
+  }
+
+  /** Returns whether the passing of time alone can change what the cluster needs. */
+  isTimed(cluster: string): boolean {
+    return this.#turns.has(cluster) || this.#unhealthy.has(cluster);
   }
 
   /** Ends the turn or the wait of a cluster that is paused or deleted. */
@@ -124,20 +135,23 @@ export class UpgradeTurns {
   }
 
   #whyQueued(): string {
-    if (this.#has('failing')) {
-      return `${WAITS}, but the upgrade has stopped because a member of an upgraded cluster is failing. ${LIST} that cluster. Fix or pause it, or roll back the operator.`;
+    const failing = this.#find('failing');
+    if (failing !== undefined) {
+      return `${WAITS}, but the upgrade has stopped because EtcdCluster ${failing} does not become healthy. Fix or pause that cluster, or roll back the operator.`;
     }
     return this.#limit === 0
       ? `${WAITS} after --concurrent-upgrades of the operator is raised from 0.`
-      : `${WAITS} in its turn, while all members are healthy. The operator upgrades clusters ${this.#limit} at a time (--concurrent-upgrades), and ${LIST} the current ones.`;
+      : `${WAITS} in its turn, while all members are healthy. The operator upgrades clusters ${this.#limit} at a time (--concurrent-upgrades). To skip the queue, pause and resume this cluster.`;
   }
 
   #freeTurns(): number {
-    return this.#has('failing') || this.#has('unchecked') ? 0 : this.#limit - this.#turns.size;
+    return (this.#find('failing') ?? this.#find('inherited')) !== undefined
+      ? 0
+      : this.#limit - this.#turns.size;
   }
 
-  #has(turn: Turn): boolean {
-    return [...this.#turns.values()].includes(turn);
+  #find(turn: Turn): string | undefined {
+    return [...this.#turns].find(([, each]) => each === turn)?.[0];
   }
 
   #wakeReady(count: number): void {

@@ -94,7 +94,8 @@ function messageOf(observed: ObservedCluster, plan: Reconciled, findings: readon
   // Members that restart for a restore report a missing quorum, which is expected.
   const restore = restoreInEffect(observed);
   return restore === undefined
-    ? worstMessage(findings) || shortened(earlyWarning(observed) ?? standingWarning(findings) ?? '')
+    ? worstMessage(findings.filter(({ reason }) => reason !== 'UpgradeQueued')) ||
+        shortened(earlyWarning(observed) ?? standingWarning(findings) ?? plan.upgradeQueued ?? '')
     : `EtcdRestore ${restore.name} is in state ${restore.state}. See its status for details.`;
 }
 

@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
 import { planOperatorUpgrade } from '../../../../src/operator/cluster/plan/plan-operator-upgrade.ts';
-import { aNewCluster, anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
+import {
+  type AnObservedCluster,
+  aNewCluster,
+  anObservedCluster,
+} from '../../../support/observed-cluster-fixture.ts';
 
 const desired = { inputs: 'spec', template: 'new' };
 const OLD = { inputs: 'spec', template: 'old', hasTurn: false };
@@ -10,6 +14,19 @@ const TURN = { ...desired, hasTurn: true };
 const healthy = anObservedCluster();
 const crashing = healthy.pod(1, { ready: false, problem: { reason: 'CrashLoopBackOff', message: '' } });
 const unscheduled = { ready: false, nodeName: undefined, problem: { reason: 'Unschedulable', message: '' } };
+const refused = healthy.withoutPod(1).set({ problem: { reason: 'FailedCreate', message: 'exceeded quota' } });
+
+/** Returns the cluster after it has been in its state for an hour. */
+function aged(cluster: AnObservedCluster): AnObservedCluster {
+  const written = cluster.written();
+  const { nowMs, pods, cluster: object } = written.observed;
+  const lastTransitionTime = new Date(nowMs - 3_600_000).toISOString();
+  const conditions = (object.status?.conditions ?? []).map((each) => ({ ...each, lastTransitionTime }));
+  return pods.reduce(
+    (each, { ordinal }) => each.pod(ordinal, { createdAtMs: nowMs - 3_600_000 }),
+    written.withStatusFields({ conditions }),
+  );
+}
 
 describe('the upgrade of a cluster to the template of the operator', () => {
   for (const [what, cluster, applied, expected] of [
@@ -20,8 +37,19 @@ describe('the upgrade of a cluster to the template of the operator', () => {
     ['has not formed', aNewCluster(), OLD, 'none'],
     ['has a scaled StatefulSet', healthy.set({ replicas: 4 }), OLD, 'none'],
     ['is in a rollout already', healthy.set({ updateRevision: 'r2' }), OLD, 'none'],
-    ['has a crashing member', crashing, OLD, 'none'],
-    ['has no ready member', healthy.starting(0, 1, 2), OLD, 'none'],
+    ['has a member that has been crashing for minutes', aged(crashing), OLD, 'broken'],
+    [
+      'has a member that has been starting for minutes',
+      aged(healthy.gated(1, 'EtcdNotAsking')),
+      OLD,
+      'broken',
+    ],
+    ['has an agent that has been silent for minutes', aged(healthy.withUnreachableAgents(1)), OLD, 'broken'],
+    ['has had its Pods refused for minutes', aged(refused), OLD, 'broken'],
+    ['has a member that has just crashed', crashing.written(), OLD, 'unhealthy'],
+    ['has just lost all readiness', healthy.starting(0, 1, 2).written(), OLD, 'unhealthy'],
+    ['has its only Pod evicted', aged(anObservedCluster(1).withoutPod(0)), OLD, 'unhealthy'],
+    ['has lost a node', aged(healthy.withUnreachableAgents(1).pod(1, { ready: false })), OLD, 'unhealthy'],
     [
       'would lose its only copy',
       anObservedCluster(1).withSpec({ storage: { medium: 'Ephemeral' } }),
@@ -29,10 +57,17 @@ describe('the upgrade of a cluster to the template of the operator', () => {
       'none',
     ],
     ['has a member that is starting', healthy.starting(1), OLD, 'unhealthy'],
-    ['has a member without a node', healthy.pod(1, unscheduled), OLD, 'unhealthy'],
+    ['has a member without a node', aged(healthy.pod(1, unscheduled)), OLD, 'unhealthy'],
     ['has a turn and outdated Pods', healthy.set({ updateRevision: 'r2' }), TURN, 'rolling'],
     ['has a turn from the previous operator', healthy, { ...OLD, hasTurn: true }, 'rolling'],
-    ['has a turn and a silent agent', healthy.withUnreachableAgents(1), TURN, 'rolling'],
+    [
+      'has a turn and a new Pod',
+      healthy.starting(1).pod(1, { createdAtMs: healthy.observed.nowMs }),
+      TURN,
+      'rolling',
+    ],
+    ['has a turn and a Pod that never serves', aged(healthy.starting(1)), TURN, 'failing'],
+    ['has a turn and its Pods are refused', refused, TURN, 'failing'],
     ['has a turn and a crashing member', crashing, TURN, 'failing'],
     ['has finished its turn', healthy, TURN, 'none'],
   ] as const) {

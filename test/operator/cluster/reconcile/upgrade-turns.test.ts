@@ -80,16 +80,22 @@ describe('the turns of an operator upgrade', () => {
     fc.assert(holds, { numRuns: 2_000 });
   });
 
-  it('go to the next cluster if the first one cannot be reconciled, and are counted', () => {
-    const woken: string[] = [];
-    const turns = new UpgradeTurns(1, (name) => woken.push(name));
-    for (const name of ['a', 'b', 'c']) {
-      turns.request(name, 'ready');
-    }
-    turns.skip('a');
-    assert.deepEqual(turns.counts(), { queued: 2, rolling: 1, failing: 0 });
-    turns.forget('a');
-    turns.skip('b');
-    assert.deepEqual(woken, ['b', 'c']);
+  it('are not given out while a turn of the previous process lasts, because its cluster may be between two crashes', () => {
+    const turns = new UpgradeTurns(3, () => {});
+    turns.restore(['a']);
+    turns.request('a', 'rolling');
+    assert.match(turns.request('b', 'ready') ?? '', /in its turn/);
+    turns.request('a', 'none');
+    assert.equal(turns.request('b', 'ready'), undefined);
+  });
+
+  it('are not needed for a repair, unless the template is failing elsewhere or held back', () => {
+    const turns = new UpgradeTurns(1, () => {});
+    turns.request('ns/a', 'ready');
+    assert.equal(turns.request('ns/b', 'broken'), undefined);
+    turns.request('ns/a', 'failing');
+    assert.match(turns.request('ns/c', 'broken') ?? '', /has stopped because EtcdCluster ns\/a /);
+    assert.deepEqual(turns.counts(), { queued: 1, rolling: 0, failing: 1 });
+    assert.match(new UpgradeTurns(0, () => {}).request('ns/c', 'broken') ?? '', /raised from 0/);
   });
 });

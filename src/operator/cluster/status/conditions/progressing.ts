@@ -37,7 +37,7 @@ export function progressingCondition(observed: ObservedCluster, plan: Reconciled
     rolling(plan) ??
     replacingVolumes(observed) ??
     growing(observed) ??
-    busy(observed) ??
+    withQueuedUpgrade(busy(observed), plan) ??
     wrongClusterDomain(observed) ??
     upgradeQueued(plan) ??
     verdict('False', SETTLED, `No changes are in progress.${unreplacedVolumesText(observed)}`)
@@ -85,6 +85,15 @@ function rolling({ rollout }: ClusterPlan): Verdict | undefined {
 
 function upgradeQueued({ upgradeQueued: message }: Reconciled): Verdict | undefined {
   return message === undefined ? undefined : verdict('True', 'UpgradeQueued', message);
+}
+
+function withQueuedUpgrade(
+  busy: Verdict | undefined,
+  { upgradeQueued: queued }: Reconciled,
+): Verdict | undefined {
+  return busy === undefined || queued === undefined
+    ? busy
+    : { ...busy, message: `${busy.message} ${queued}` };
 }
 
 function replacingVolumes(observed: ObservedCluster): Verdict | undefined {
