@@ -155,7 +155,8 @@ export class UpgradeTurns {
   }
 
   #wakeReady(count: number): void {
-    for (const cluster of [...this.#ready].slice(0, Math.max(0, count))) {
+    // Every cluster that joins the queue gets here, usually while no turn is free.
+    for (const cluster of count > 0 ? [...this.#ready].slice(0, count) : []) {
       this.#wake(cluster);
     }
   }
