@@ -2,13 +2,14 @@
 
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isStuck, whyPodsAreMissing } from '../../../cluster/members/describe-pod-state.ts';
-import { isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
+import { FAULT_TOLERANT_VOTERS_MIN, isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
 import { freshStatus, isAgentUnresponsive, isHealthyVoter } from '../../../cluster/members/member-health.ts';
+import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { AppliedBy } from '../../../resources/applied-by-annotation.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { isMigrating } from './plan-migration.ts';
-import { isRollingOut, isTooSmallToRoll } from './plan-rollout.ts';
+import { isIdle, isRollingOut, isTooSmallToRoll } from './plan-rollout.ts';
 import { volumesToDelete } from './volumes-to-delete-after-scale-down.ts';
 
 export type UpgradeNeed =
@@ -20,7 +21,7 @@ export type UpgradeNeed =
   | 'failing'
   /** The cluster is healthy and needs a turn. */
   | 'ready'
-  /** A member has been failing for a while, and the new template may be the fix. */
+  /** A member has been unable to run for a while, and the new template may be the fix. */
   | 'broken'
   /** The cluster needs a turn, but could not use it now. */
   | 'unhealthy';
@@ -63,12 +64,18 @@ export function planOperatorUpgrade(
 
 function isFailing(observed: ObservedCluster): boolean {
   const { pods, statefulSet, nowMs } = observed;
+  const isUnhealthy = (pod: ObservedPod): boolean =>
+    freshStatus(observed, pod) === undefined
+      ? isAgentUnresponsive(observed, pod)
+      : !isHealthyVoter(observed, pod);
   const isLate = (pod: ObservedPod): boolean =>
     pod.revision === statefulSet?.updateRevision &&
     nowMs - pod.createdAtMs > FAILING_AFTER_MS &&
-    (!pod.ready || isFailingOnItsNode(observed, pod));
+    (!pod.ready || isUnhealthy(pod));
   return (
-    whyPodsAreMissing(observed) !== undefined || pods.some((pod) => isStuck(observed, pod) || isLate(pod))
+    whyPodsAreMissing(observed) !== undefined ||
+    msInCondition(observed, 'Degraded', 'True') > FAILING_AFTER_MS ||
+    pods.some((pod) => isStuck(observed, pod) || isLate(pod))
   );
 }
 
@@ -82,30 +89,37 @@ function hasOtherWork(observed: ObservedCluster, { size, rollout }: ClusterPlan)
     formationOf(observed) !== 'Formed' ||
     (record.kind === 'present' && record.restores?.active !== undefined) ||
     isMigrating(observed) ||
-    isTooSmallToRoll(observed)
+    // A larger cluster has too few voters only while a member rejoins.
+    (isTooSmallToRoll(observed) && size.replicas < FAULT_TOLERANT_VOTERS_MIN)
   );
 }
 
-/** Returns whether a member has been failing for a while, for a reason that a Pod template could fix. */
+/**
+ * Returns whether a member has been unable to run for a while, for a reason that a Pod template could fix. A running
+ * etcd that lacks quorum or catches up does not count, and neither does an agent that is only unreachable.
+ */
 function isBroken(observed: ObservedCluster): boolean {
-  const { cluster, pods, statefulSet, nowMs } = observed;
-  const hasLasted = (cluster.status?.conditions ?? []).some(
-    ({ type, status, lastTransitionTime }) =>
-      status === { Ready: 'False', Degraded: 'True' }[type] &&
-      nowMs - Date.parse(lastTransitionTime) > BROKEN_AFTER_MS,
+  const { pods, statefulSet, nowMs } = observed;
+  const lastedMs = Math.max(
+    msInCondition(observed, 'Ready', 'False'),
+    msInCondition(observed, 'Degraded', 'True'),
   );
   const isRefused = statefulSet?.problem !== undefined && pods.length < statefulSet.replicas;
   const isBrokenPod = (pod: ObservedPod): boolean =>
-    nowMs - pod.createdAtMs > BROKEN_AFTER_MS && isFailingOnItsNode(observed, pod);
-  return hasLasted && (isRefused || pods.some(isBrokenPod));
+    pod.nodeName !== undefined &&
+    !pod.deleting &&
+    nowMs - pod.createdAtMs > BROKEN_AFTER_MS &&
+    // A Pod on a lost node has neither a problem nor a fresh status.
+    (pod.problem !== undefined || (freshStatus(observed, pod) !== undefined && isIdle(observed, pod)));
+  return lastedMs > BROKEN_AFTER_MS && (isRefused || pods.some(isBrokenPod));
 }
 
-/** A Pod on a lost node is neither ready nor stuck, and its agent does not respond. */
-function isFailingOnItsNode(observed: ObservedCluster, pod: ObservedPod): boolean {
-  if (pod.nodeName === undefined || pod.deleting) {
-    return false;
-  }
-  return freshStatus(observed, pod) === undefined
-    ? isStuck(observed, pod) || (pod.ready && isAgentUnresponsive(observed, pod))
-    : !isHealthyVoter(observed, pod);
+/** Returns for how long a condition has had this status, or 0 if it has another status. */
+function msInCondition(
+  { cluster, nowMs }: ObservedCluster,
+  type: 'Ready' | 'Degraded',
+  status: 'True' | 'False',
+): number {
+  const condition = findCondition(cluster.status, type);
+  return condition?.status === status ? nowMs - Date.parse(condition.lastTransitionTime) : 0;
 }

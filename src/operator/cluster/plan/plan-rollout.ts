@@ -247,7 +247,7 @@ function recoveryDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number
  * Returns whether etcd is not running or is waiting for its configuration, so that replacing the Pod interrupts
  * nothing.
  */
-function isIdle(observed: ObservedCluster, pod: ObservedPod): boolean {
+export function isIdle(observed: ObservedCluster, pod: ObservedPod): boolean {
   const state = freshStatus(observed, pod)?.etcd.state;
   return !pod.ready && (!pod.etcdRuns || state === 'at-gate' || state === 'gate-unusable');
 }

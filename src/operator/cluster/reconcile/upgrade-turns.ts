@@ -20,6 +20,7 @@ export type UpgradeCounts = Readonly<Record<'queued' | 'rolling' | 'failing', nu
 type Turn = 'inherited' | 'rolling' | 'failing';
 
 const WAITS = 'The operator has changed, and the Pods of this cluster will be replaced';
+const SKIP = 'To skip the queue, pause and resume this cluster.';
 
 export class UpgradeTurns {
   readonly #limit: number;
@@ -64,12 +65,13 @@ export class UpgradeTurns {
     const before = {
       turn: this.#turns.get(cluster),
       isReady: this.#ready.has(cluster),
+      blocker: this.#blocker(),
       failing: this.#find('failing'),
     };
     const isQueued = need === 'ready' && this.#freeTurns() <= 0;
-    // A template that fails elsewhere, or that the administrator holds back, is not a repair.
+    // A template that may be failing elsewhere, or that the administrator holds back, is not a repair.
     const isHeld =
-      need === 'unhealthy' || (need === 'broken' && (before.failing !== undefined || this.#limit === 0));
+      need === 'unhealthy' || (need === 'broken' && (before.blocker !== undefined || this.#limit === 0));
     setMembership(this.#ready, cluster, isQueued);
     setMembership(this.#unhealthy, cluster, isHeld);
     if (need === 'failing') {
@@ -80,7 +82,7 @@ export class UpgradeTurns {
     } else {
       this.#turns.delete(cluster);
     }
-    if (before.failing !== this.#find('failing')) {
+    if (before.blocker !== this.#blocker() || before.failing !== this.#find('failing')) {
       // The status of every waiting cluster changes.
       this.#wakeReady(this.#ready.size);
     } else if (before.turn !== this.#turns.get(cluster) || before.isReady !== isQueued) {
@@ -137,17 +139,24 @@ export class UpgradeTurns {
   #whyQueued(): string {
     const failing = this.#find('failing');
     if (failing !== undefined) {
-      return `${WAITS}, but the upgrade has stopped because EtcdCluster ${failing} does not become healthy. Fix or pause that cluster, or roll back the operator.`;
+      return `${WAITS}, but the upgrade has stopped because EtcdCluster ${failing} does not become healthy. Fix or pause that cluster, or roll back the operator. ${SKIP}`;
     }
-    return this.#limit === 0
-      ? `${WAITS} after --concurrent-upgrades of the operator is raised from 0.`
-      : `${WAITS} in its turn, while all members are healthy. The operator upgrades clusters ${this.#limit} at a time (--concurrent-upgrades). To skip the queue, pause and resume this cluster.`;
+    if (this.#limit === 0) {
+      return `${WAITS} after --concurrent-upgrades of the operator is raised from 0. ${SKIP}`;
+    }
+    const inherited = this.#find('inherited');
+    return inherited === undefined
+      ? `${WAITS} in its turn, while all members are healthy. The operator upgrades clusters ${this.#limit} at a time (--concurrent-upgrades). ${SKIP}`
+      : `${WAITS} after EtcdCluster ${inherited} has finished the upgrade that began before the operator restarted. ${SKIP}`;
   }
 
   #freeTurns(): number {
-    return (this.#find('failing') ?? this.#find('inherited')) !== undefined
-      ? 0
-      : this.#limit - this.#turns.size;
+    return this.#blocker() === undefined ? this.#limit - this.#turns.size : 0;
+  }
+
+  /** Returns a cluster that must finish its turn before another cluster gets the template. */
+  #blocker(): string | undefined {
+    return this.#find('failing') ?? this.#find('inherited');
   }
 
   #find(turn: Turn): string | undefined {

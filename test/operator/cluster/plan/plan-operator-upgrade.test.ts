@@ -7,6 +7,7 @@ import {
   aNewCluster,
   anObservedCluster,
 } from '../../../support/observed-cluster-fixture.ts';
+import { aRow } from '../../../support/observed-objects-fixture.ts';
 
 const desired = { inputs: 'spec', template: 'new' };
 const OLD = { inputs: 'spec', template: 'old', hasTurn: false };
@@ -15,6 +16,18 @@ const healthy = anObservedCluster();
 const crashing = healthy.pod(1, { ready: false, problem: { reason: 'CrashLoopBackOff', message: '' } });
 const unscheduled = { ready: false, nodeName: undefined, problem: { reason: 'Unschedulable', message: '' } };
 const refused = healthy.withoutPod(1).set({ problem: { reason: 'FailedCreate', message: 'exceeded quota' } });
+const catchingUp = healthy.learner(2).listing(aRow(0), aRow(1), { ...aRow(2), role: 'Learner' });
+const rejoining = healthy
+  .withSpec({ storage: { medium: 'Ephemeral' } })
+  .joining(2)
+  .listing(aRow(0), aRow(1));
+const terminating = healthy
+  .set({ updateRevision: 'r2' })
+  .withUnreachableAgents(2)
+  .pod(2, { ready: false, deleting: true });
+const survivor = [0, 1, 2]
+  .reduce((each, ordinal) => each.pod(ordinal, { ready: false }), healthy.withUnreachableAgents(1, 2))
+  .withAgentStatus(0, { etcd: { leaderId: null }, decision: { reason: 'QuorumLost' } });
 
 /** Returns the cluster after it has been in its state for an hour. */
 function aged(cluster: AnObservedCluster): AnObservedCluster {
@@ -44,7 +57,17 @@ describe('the upgrade of a cluster to the template of the operator', () => {
       OLD,
       'broken',
     ],
-    ['has an agent that has been silent for minutes', aged(healthy.withUnreachableAgents(1)), OLD, 'broken'],
+    [
+      'serves while its agents are unreachable',
+      aged(healthy.withUnreachableAgents(0, 1, 2)),
+      OLD,
+      'unhealthy',
+    ],
+    ['has a learner that is catching up', aged(catchingUp), OLD, 'unhealthy'],
+    ['has lost two nodes, and quorum with them', aged(survivor), OLD, 'unhealthy'],
+    ['replaces an evicted ephemeral member', rejoining, OLD, 'unhealthy'],
+    ['has a turn and a Pod that never terminates', aged(terminating), TURN, 'failing'],
+    ['has a turn and a Pod that is terminating', terminating.written(), TURN, 'rolling'],
     ['has had its Pods refused for minutes', aged(refused), OLD, 'broken'],
     ['has a member that has just crashed', crashing.written(), OLD, 'unhealthy'],
     ['has just lost all readiness', healthy.starting(0, 1, 2).written(), OLD, 'unhealthy'],

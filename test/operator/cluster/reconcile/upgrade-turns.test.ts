@@ -84,9 +84,20 @@ describe('the turns of an operator upgrade', () => {
     const turns = new UpgradeTurns(3, () => {});
     turns.restore(['a']);
     turns.request('a', 'rolling');
-    assert.match(turns.request('b', 'ready') ?? '', /in its turn/);
+    assert.match(turns.request('b', 'ready') ?? '', /after EtcdCluster a has finished/);
+    assert.match(turns.request('c', 'broken') ?? '', /after EtcdCluster a has finished/);
     turns.request('a', 'none');
     assert.equal(turns.request('b', 'ready'), undefined);
+  });
+
+  it('update the status of every waiting cluster when the cluster that it names has finished', () => {
+    const woken = new Set();
+    const turns = new UpgradeTurns(1, (name) => woken.add(name));
+    turns.restore(['a']);
+    turns.request('b', 'ready');
+    turns.request('c', 'ready');
+    turns.request('a', 'none');
+    assert.deepEqual([...woken], ['b', 'c']);
   });
 
   it('are not needed for a repair, unless the template is failing elsewhere or held back', () => {
