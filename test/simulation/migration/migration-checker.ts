@@ -40,14 +40,22 @@ const OBSERVATION_MS = 10_000;
 
 type Truth = { readonly voters: number; readonly source: number; readonly own: number };
 
+type Facts = {
+  readonly listed: Truth;
+  /** A restarted member votes before it opens its client port. */
+  readonly voting: Truth;
+  readonly serving: Truth;
+  readonly ownMembers: number;
+};
+
 /** What must have been true if the status contains the text. */
-const CLAIMS: Readonly<Record<string, (listed: Truth, serving: Truth, ownMembers: number) => boolean>> = {
-  'majority on its own': (listed, serving) => serving.source >= quorumOf(listed.voters),
-  'The new members serve clients': (_, serving) => serving.own > 0,
-  'only that member': (listed) => listed.own >= 3,
-  'The source has not been changed': (_, __, ownMembers) => ownMembers === 0,
-  'the source has only its own members': (_, __, ownMembers) => ownMembers === 0,
-  'All members of the source have been removed': (listed) => listed.source === 0,
+const CLAIMS: Readonly<Record<string, (facts: Facts) => boolean>> = {
+  'majority on its own': ({ listed, voting }) => voting.source >= quorumOf(listed.voters),
+  'The new members serve clients': ({ serving }) => serving.own > 0,
+  'only that member': ({ listed }) => listed.own >= 3,
+  'The source has not been changed': ({ ownMembers }) => ownMembers === 0,
+  'the source has only its own members': ({ ownMembers }) => ownMembers === 0,
+  'All members of the source have been removed': ({ listed }) => listed.source === 0,
 };
 
 export class MigrationChecker {
@@ -111,9 +119,10 @@ export class MigrationChecker {
       return { voters: ids.length, source: ofSource, own: ids.length - ofSource };
     };
     const listed = count(voterIds);
-    const serving = count(
-      voterIds.filter((id) => world.etcd.procs.some((proc) => proc.id === id && isServing(proc))),
-    );
+    const countIf = (holds: typeof isServing): Truth =>
+      count(voterIds.filter((id) => world.etcd.procs.some((proc) => proc.id === id && holds(proc))));
+    const voting = countIf(({ isAlive, isPaused }) => isAlive && !isPaused);
+    const serving = countIf(isServing);
     const ownMembers = members.filter(({ id }) => !source.has(id)).length;
     const isOverdue = world.nowMs - (source.shrunkAtMs ?? world.nowMs) > REBALANCE_MS;
     if (isGone && listed.source > 0 && listed.own > 0 && !source.hasLostData) {
@@ -122,7 +131,7 @@ export class MigrationChecker {
       this.#fail('sourceKeepsMajority', `the source still has ${listed.source} of ${listed.voters} votes`);
     }
     for (const [claim, holds] of Object.entries(CLAIMS)) {
-      if (holds(listed, serving, ownMembers)) {
+      if (holds({ listed, voting, serving, ownMembers })) {
         this.#trueAtMs.set(claim, world.nowMs);
       } else if (
         world.nowMs - (this.#trueAtMs.get(claim) ?? Number.NEGATIVE_INFINITY) > STATUS_LAG_MS &&

@@ -30,7 +30,10 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     const pod = world.kube.pods[world.random.below(3)];
     const { voterIds } = source.membership;
     const isRetiring = world.kube.api.migration?.state === 'Retiring';
-    if (pod?.stage === 'running' && source.isEveryVoterServing && voterIds.length !== 2 && !isRetiring) {
+    // A cluster that was scaled down to one member after the migration has no other copy.
+    const keepsQuorum =
+      voterIds.length > 2 || (voterIds.length === 1 && voterIds.every((id) => source.has(id)));
+    if (pod?.stage === 'running' && source.isEveryVoterServing && keepsQuorum && !isRetiring) {
       forceDeletePod(world, pod.ordinal, 0);
       killPod(world, pod);
       replaceVolume(world, pod.ordinal);
