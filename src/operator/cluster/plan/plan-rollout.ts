@@ -183,7 +183,9 @@ function findEarlyReplacement(
   outdated: readonly ObservedPod[],
 ): ObservedPod | undefined {
   const candidates = outdated.filter((pod) => !pod.deleting).toReversed();
-  const newcomer = candidates.find((pod) => isNewcomer(observed, pod) && isIdle(observed, pod));
+  const newcomer = candidates.find(
+    (pod) => (newcomerDeadlineMs(observed, pod) ?? Number.POSITIVE_INFINITY) <= observed.nowMs,
+  );
   if (newcomer !== undefined) {
     return newcomer;
   }
@@ -198,6 +200,21 @@ function findEarlyReplacement(
     : candidates.find(
         (pod) => (recoveryDeadlineMs(observed, pod) ?? Number.POSITIVE_INFINITY) <= observed.nowMs,
       );
+}
+
+/**
+ * Returns when a Pod without a running member may be replaced. The member may have become a voter since the last report.
+ * A small ephemeral cluster would then lose its quorum permanently, so its Pod must have stopped making progress.
+ */
+function newcomerDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
+  if (!isNewcomer(observed, pod) || !isIdle(observed, pod)) {
+    return undefined;
+  }
+  if (!isTooSmallToRoll(observed) || isStuck(observed, pod)) {
+    return observed.nowMs;
+  }
+  const since = freshStatus(observed, pod)?.decision.since;
+  return (since === undefined ? pod.createdAtMs : Date.parse(since)) + DOWN_MS;
 }
 
 /**
@@ -217,7 +234,7 @@ function nextEarlyReplacementMs(
   outdated: readonly ObservedPod[],
 ): number | undefined {
   const laterMs = outdated
-    .flatMap((pod) => recoveryDeadlineMs(observed, pod) ?? [])
+    .flatMap((pod) => newcomerDeadlineMs(observed, pod) ?? recoveryDeadlineMs(observed, pod) ?? [])
     .filter((ms) => ms > observed.nowMs);
   return laterMs.length === 0 ? undefined : Math.min(...laterMs);
 }

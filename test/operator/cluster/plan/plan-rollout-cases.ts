@@ -188,6 +188,21 @@ export const CASES: readonly Case[] = [
     'waiting',
   ],
   [
+    'keeps an ephemeral Pod that may just have become the second voter',
+    joiningEphemeral(1_000),
+    'waiting for demo-1 (NotListed), demo-2 (NotListed)',
+  ],
+  [
+    'replaces an ephemeral Pod that has been joining for a minute',
+    joiningEphemeral(60_000),
+    'replace demo-2: unhealthy',
+  ],
+  [
+    'replaces an ephemeral Pod that cannot start to join',
+    joiningEphemeral(1_000).stuck(1, 'ImagePullBackOff'),
+    'replace demo-1: unhealthy',
+  ],
+  [
     'skips a Pod with ephemeral data while others are down',
     leaderless(edited(3), 600_000, 1, 2).withSpec({ storage: { medium: 'Ephemeral' } }),
     'waiting for demo-1 (QuorumLost), demo-2 (QuorumLost)',
@@ -266,4 +281,15 @@ function ledBy(ordinal: number, cluster: AnObservedCluster): AnObservedCluster {
     next = next.withAgentStatus(pod.ordinal, { etcd: { leaderId: `a${ordinal}` } });
   }
   return next;
+}
+
+/** Returns an outdated ephemeral cluster with one voter, whose other members made their last step `agoMs` ago. */
+function joiningEphemeral(agoMs: number): AnObservedCluster {
+  const decision = { since: new Date(NOW_MS - agoMs).toISOString() };
+  return edited(3)
+    .withSpec({ storage: { medium: 'Ephemeral' } })
+    .joining(1, 2)
+    .withAgentStatus(1, { decision })
+    .withAgentStatus(2, { decision })
+    .listing(aRow(0));
 }
