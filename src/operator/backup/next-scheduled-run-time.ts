@@ -7,6 +7,9 @@ import { parseCronLine } from '../../api/validation/cron-line.ts';
  */
 const SKIPS_MAX = 64;
 
+/** One format for each valid time zone. Each format holds native memory until the next full garbage collection. */
+const hourFormats = new Map<string, Intl.DateTimeFormat>();
+
 /** Returns the first time after `afterMs` at which Kubernetes runs the schedule, or undefined if it never does. */
 export function nextRunMs(line: string, zone: string | undefined, afterMs: number): number | undefined {
   const schedule = parseCronLine(line);
@@ -17,7 +20,10 @@ export function nextRunMs(line: string, zone: string | undefined, afterMs: numbe
   // Explicit lists leave no syntax on which the library and Kubernetes could disagree.
   const cron = new Cron(schedule.fields.map((values) => values?.join(',') ?? '*').join(' '), { timezone });
   const [, hours] = schedule.fields;
-  const hourFormat = new Intl.DateTimeFormat('en', { timeZone: timezone, hour: 'numeric', hourCycle: 'h23' });
+  const hourFormat =
+    hourFormats.get(timezone) ??
+    new Intl.DateTimeFormat('en', { timeZone: timezone, hour: 'numeric', hourCycle: 'h23' });
+  hourFormats.set(timezone, hourFormat);
   let next = cron.nextRun(new Date(afterMs));
   // If daylight saving time skips the hour of a run, the library moves that run, but Kubernetes omits it.
   for (

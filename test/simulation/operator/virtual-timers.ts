@@ -27,7 +27,7 @@ export function useVirtualTimers(world: World): void {
       const timer = start(end, signal.aborted ? 0 : ms);
       signal.addEventListener('abort', end);
     });
-  Object.assign(globalThis, { setTimeout: start, clearTimeout: clear });
+  Object.assign(globalThis, { setTimeout: start, clearTimeout: clear, setImmediate: queueMicrotask });
   Object.assign(timers, { setTimeout: sleep });
   syncBuiltinESMExports();
 }

@@ -250,6 +250,9 @@ class KeyedQueue implements WorkQueue {
       return await this.#options.work(key, signal);
     } catch (error) {
       return { kind: 'thrown', error };
+    } finally {
+      // Work that changes nothing needs no I/O. Thousands of such keys in a row would block the renewal of the Lease.
+      await new Promise((resolve) => setImmediate(resolve));
     }
   }
 

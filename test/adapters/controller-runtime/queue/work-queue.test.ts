@@ -143,6 +143,21 @@ describe('a work queue', () => {
     assert.deepEqual(keys, ['a']);
   });
 
+  it('lets the event loop run between keys whose work needs no I/O', async (t) => {
+    let processed = 0;
+    const { queue } = aFixture(t, {
+      work: async () => {
+        processed += 1;
+        return DONE;
+      },
+    });
+    const turn = new Promise((resolve) => setImmediate(() => resolve(processed)));
+    for (let key = 0; key < 100; key++) {
+      queue.add(String(key));
+    }
+    assert.equal(await turn, 2, 'one key for each worker');
+  });
+
   it('on shutdown, cancels and awaits the running work, and starts nothing new', async (t) => {
     const { queue, begun, untakenKeys, stop, ended } = aFixture(t, { workers: 1 });
     queue.add('a');
