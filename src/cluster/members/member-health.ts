@@ -38,6 +38,11 @@ export function lastStatus({ agent, uid }: ObservedPod): AgentStatus | undefined
   return agent.kind === 'heard' && agent.status.podUid === uid ? agent.status : undefined;
 }
 
+/** Returns for how long the agent's decision had been unchanged at the time of this report, on the agent's own clock. */
+export function msInDecision({ observedAt, decision }: AgentStatus): number {
+  return Date.parse(observedAt) - Date.parse(decision.since);
+}
+
 /** Returns whether the agent was polled and did not respond. */
 export function isAgentUnresponsive(observed: At, pod: ObservedPod): boolean {
   if (pod.agent.kind === 'heard') {

@@ -3,7 +3,12 @@
 import { formationOf } from '../../../cluster/members/cluster-formation-state.ts';
 import { isStuck, whyPodsAreMissing } from '../../../cluster/members/describe-pod-state.ts';
 import { FAULT_TOLERANT_VOTERS_MIN, isSettled } from '../../../cluster/members/find-unhealthy-members.ts';
-import { freshStatus, isAgentUnresponsive, isHealthyVoter } from '../../../cluster/members/member-health.ts';
+import {
+  freshStatus,
+  isAgentUnresponsive,
+  isHealthyVoter,
+  msInDecision,
+} from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
 import type { AppliedBy } from '../../../resources/applied-by-annotation.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
@@ -72,10 +77,10 @@ function isFailing(observed: ObservedCluster): boolean {
     pod.revision === statefulSet?.updateRevision &&
     nowMs - pod.createdAtMs > FAILING_AFTER_MS &&
     (!pod.ready || isUnhealthy(pod));
+  const staysTerminating = (pod: ObservedPod): boolean => nowMs - (pod.endsByMs ?? nowMs) > FAILING_AFTER_MS;
   return (
     whyPodsAreMissing(observed) !== undefined ||
-    msInCondition(observed, 'Degraded', 'True') > FAILING_AFTER_MS ||
-    pods.some((pod) => isStuck(observed, pod) || isLate(pod))
+    pods.some((pod) => isStuck(observed, pod) || isLate(pod) || staysTerminating(pod))
   );
 }
 
@@ -95,8 +100,8 @@ function hasOtherWork(observed: ObservedCluster, { size, rollout }: ClusterPlan)
 }
 
 /**
- * Returns whether a member has been unable to run for a while, for a reason that a Pod template could fix. A running
- * etcd that lacks quorum or catches up does not count, and neither does an agent that is only unreachable.
+ * Returns whether a member has been unable to run for a while, for a reason that a Pod template could fix. A member
+ * that waits for other members or catches up does not count, and neither does an agent that is only unreachable.
  */
 function isBroken(observed: ObservedCluster): boolean {
   const { pods, statefulSet, nowMs } = observed;
@@ -105,12 +110,17 @@ function isBroken(observed: ObservedCluster): boolean {
     msInCondition(observed, 'Degraded', 'True'),
   );
   const isRefused = statefulSet?.problem !== undefined && pods.length < statefulSet.replicas;
+  const cannotStart = (pod: ObservedPod): boolean => {
+    const status = freshStatus(observed, pod);
+    const neverAsks = status?.decision.reason === 'EtcdNotAsking' && msInDecision(status) > BROKEN_AFTER_MS;
+    return isIdle(observed, pod) && (neverAsks || isStuck(observed, pod));
+  };
   const isBrokenPod = (pod: ObservedPod): boolean =>
     pod.nodeName !== undefined &&
     !pod.deleting &&
     nowMs - pod.createdAtMs > BROKEN_AFTER_MS &&
     // A Pod on a lost node has neither a problem nor a fresh status.
-    (pod.problem !== undefined || (freshStatus(observed, pod) !== undefined && isIdle(observed, pod)));
+    (pod.problem !== undefined || cannotStart(pod));
   return lastedMs > BROKEN_AFTER_MS && (isRefused || pods.some(isBrokenPod));
 }
 

@@ -21,6 +21,7 @@ import {
   isMember,
   lastStatus,
   leaderIdOf,
+  msInDecision,
   reportsServing,
 } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
@@ -204,17 +205,21 @@ function findEarlyReplacement(
 
 /**
  * Returns when a Pod without a running member may be replaced. The member may have become a voter since the last report.
- * A small ephemeral cluster would then lose its quorum permanently, so its Pod must have stopped making progress.
+ * An ephemeral cluster would lose its quorum permanently with its second voter, so that Pod must be known to make no
+ * progress. The window that remains is the time between the agent's next step and the arrival of its report.
  */
 function newcomerDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
   if (!isNewcomer(observed, pod) || !isIdle(observed, pod)) {
     return undefined;
   }
-  if (!isTooSmallToRoll(observed) || isStuck(observed, pod)) {
+  if (!isTooSmallToRoll(observed) || voterCountOf(observed) > 1 || isStuck(observed, pod)) {
     return observed.nowMs;
   }
-  const since = freshStatus(observed, pod)?.decision.since;
-  return (since === undefined ? pod.createdAtMs : Date.parse(since)) + DOWN_MS;
+  const status = freshStatus(observed, pod);
+  if (status === undefined) {
+    return pod.nodeName === undefined ? pod.createdAtMs + DOWN_MS : undefined;
+  }
+  return observed.nowMs + DOWN_MS - msInDecision(status);
 }
 
 /**
@@ -280,6 +285,13 @@ function isBroken(observed: ObservedCluster, pod: ObservedPod): boolean {
 
 /** Returns whether replacing a voter's Pod would delete data that no remaining quorum could restore. */
 export function isTooSmallToRoll(observed: ObservedCluster): boolean {
-  const voters = membershipOf(observed).members.filter(mayHaveVoted).length;
-  return isEphemeral(observed) && formationOf(observed) === 'Formed' && voters < FAULT_TOLERANT_VOTERS_MIN;
+  return (
+    isEphemeral(observed) &&
+    formationOf(observed) === 'Formed' &&
+    voterCountOf(observed) < FAULT_TOLERANT_VOTERS_MIN
+  );
+}
+
+function voterCountOf(observed: ObservedCluster): number {
+  return membershipOf(observed).members.filter(mayHaveVoted).length;
 }

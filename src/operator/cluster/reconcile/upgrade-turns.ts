@@ -139,7 +139,7 @@ export class UpgradeTurns {
   #whyQueued(): string {
     const failing = this.#find('failing');
     if (failing !== undefined) {
-      return `${WAITS}, but the upgrade has stopped because EtcdCluster ${failing} does not become healthy. Fix or pause that cluster, or roll back the operator. ${SKIP}`;
+      return `${WAITS}, but the upgrade has stopped because EtcdCluster ${failing} does not become healthy. Fix or pause that cluster, or roll back the operator. To apply the new template anyway, although it may fail here too, pause and resume this cluster.`;
     }
     if (this.#limit === 0) {
       return `${WAITS} after --concurrent-upgrades of the operator is raised from 0. ${SKIP}`;

@@ -7,7 +7,7 @@ import {
   aNewCluster,
   anObservedCluster,
 } from '../../../support/observed-cluster-fixture.ts';
-import { aRow } from '../../../support/observed-objects-fixture.ts';
+import { aRow, NOW_MS } from '../../../support/observed-objects-fixture.ts';
 
 const desired = { inputs: 'spec', template: 'new' };
 const OLD = { inputs: 'spec', template: 'old', hasTurn: false };
@@ -21,10 +21,13 @@ const rejoining = healthy
   .withSpec({ storage: { medium: 'Ephemeral' } })
   .joining(2)
   .listing(aRow(0), aRow(1));
-const terminating = healthy
-  .set({ updateRevision: 'r2' })
-  .withUnreachableAgents(2)
-  .pod(2, { ready: false, deleting: true });
+const lostNode = healthy.withUnreachableAgents(2).pod(2, { ready: false });
+const terminating = (endsByMs: number) =>
+  lostNode.set({ updateRevision: 'r2' }).pod(2, { deleting: true, endsByMs });
+const notAsking = (cluster: AnObservedCluster, ms: number) =>
+  cluster
+    .gated(1, 'EtcdNotAsking', { observedAt: new Date(NOW_MS).toISOString() })
+    .withAgentStatus(1, { decision: { since: new Date(NOW_MS - ms).toISOString() } });
 const survivor = [0, 1, 2]
   .reduce((each, ordinal) => each.pod(ordinal, { ready: false }), healthy.withUnreachableAgents(1, 2))
   .withAgentStatus(0, { etcd: { leaderId: null }, decision: { reason: 'QuorumLost' } });
@@ -51,28 +54,37 @@ describe('the upgrade of a cluster to the template of the operator', () => {
     ['has a scaled StatefulSet', healthy.set({ replicas: 4 }), OLD, 'none'],
     ['is in a rollout already', healthy.set({ updateRevision: 'r2' }), OLD, 'none'],
     ['has a member that has been crashing for minutes', aged(crashing), OLD, 'broken'],
-    [
-      'has a member that has been starting for minutes',
-      aged(healthy.gated(1, 'EtcdNotAsking')),
-      OLD,
-      'broken',
-    ],
+    ['has a member that has been starting for minutes', aged(notAsking(healthy, 180_000)), OLD, 'broken'],
     [
       'serves while its agents are unreachable',
       aged(healthy.withUnreachableAgents(0, 1, 2)),
       OLD,
       'unhealthy',
     ],
+    ['has a member whose etcd fails', aged(healthy.gated(1, 'EtcdFails')), OLD, 'broken'],
+    ['has lost a node, and restarts another etcd', notAsking(aged(lostNode), 200), OLD, 'unhealthy'],
+    [
+      'has a member that waits for a learner',
+      aged(catchingUp.gated(1, 'LearnerSlotTaken')),
+      OLD,
+      'unhealthy',
+    ],
+    [
+      'has a turn, and was degraded before',
+      healthy.after(aged(lostNode).status).set({ updateRevision: 'r2' }),
+      TURN,
+      'rolling',
+    ],
     ['has a learner that is catching up', aged(catchingUp), OLD, 'unhealthy'],
     ['has lost two nodes, and quorum with them', aged(survivor), OLD, 'unhealthy'],
     ['replaces an evicted ephemeral member', rejoining, OLD, 'unhealthy'],
-    ['has a turn and a Pod that never terminates', aged(terminating), TURN, 'failing'],
-    ['has a turn and a Pod that is terminating', terminating.written(), TURN, 'rolling'],
+    ['has a turn and a Pod that never terminates', terminating(NOW_MS - 900_000), TURN, 'failing'],
+    ['has a turn and a Pod that is terminating', aged(terminating(NOW_MS)), TURN, 'rolling'],
     ['has had its Pods refused for minutes', aged(refused), OLD, 'broken'],
     ['has a member that has just crashed', crashing.written(), OLD, 'unhealthy'],
     ['has just lost all readiness', healthy.starting(0, 1, 2).written(), OLD, 'unhealthy'],
     ['has its only Pod evicted', aged(anObservedCluster(1).withoutPod(0)), OLD, 'unhealthy'],
-    ['has lost a node', aged(healthy.withUnreachableAgents(1).pod(1, { ready: false })), OLD, 'unhealthy'],
+    ['has lost a node', aged(lostNode), OLD, 'unhealthy'],
     [
       'would lose its only copy',
       anObservedCluster(1).withSpec({ storage: { medium: 'Ephemeral' } }),

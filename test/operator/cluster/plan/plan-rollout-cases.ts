@@ -198,6 +198,31 @@ export const CASES: readonly Case[] = [
     'replace demo-2: unhealthy',
   ],
   [
+    'keeps a joining ephemeral Pod whose report is older than its progress may be',
+    joiningEphemeral(20_000).later(44_000),
+    'waiting for demo-1 (NotListed), demo-2 (NotListed)',
+  ],
+  [
+    'keeps an ephemeral Pod that was slow to start and has not reported yet',
+    joiningEphemeral(1_000)
+      .starting(2)
+      .pod(2, { etcdRuns: false, createdAtMs: NOW_MS - 300_000 }),
+    'waiting for demo-1 (NotListed), demo-2',
+  ],
+  [
+    'replaces an ephemeral Pod that no scheduler has handled',
+    joiningEphemeral(1_000).starting(2).pod(2, { etcdRuns: false, nodeName: undefined }),
+    'replace demo-2: unhealthy',
+  ],
+  [
+    'replaces a joining ephemeral Pod that two voters can do without',
+    edited(3)
+      .withSpec({ storage: { medium: 'Ephemeral' } })
+      .joining(2)
+      .listing(aRow(0), aRow(1)),
+    'replace demo-2: unhealthy',
+  ],
+  [
     'replaces an ephemeral Pod that cannot start to join',
     joiningEphemeral(1_000).stuck(1, 'ImagePullBackOff'),
     'replace demo-1: unhealthy',
@@ -284,12 +309,15 @@ function ledBy(ordinal: number, cluster: AnObservedCluster): AnObservedCluster {
 }
 
 /** Returns an outdated ephemeral cluster with one voter, whose other members made their last step `agoMs` ago. */
-function joiningEphemeral(agoMs: number): AnObservedCluster {
-  const decision = { since: new Date(NOW_MS - agoMs).toISOString() };
+export function joiningEphemeral(agoMs: number): AnObservedCluster {
+  const status = {
+    observedAt: new Date(NOW_MS).toISOString(),
+    decision: { since: new Date(NOW_MS - agoMs).toISOString() },
+  };
   return edited(3)
     .withSpec({ storage: { medium: 'Ephemeral' } })
     .joining(1, 2)
-    .withAgentStatus(1, { decision })
-    .withAgentStatus(2, { decision })
+    .withAgentStatus(1, status)
+    .withAgentStatus(2, status)
     .listing(aRow(0));
 }

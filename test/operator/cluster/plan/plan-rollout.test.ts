@@ -11,7 +11,7 @@ import fc from '../../../support/fast-check.ts';
 import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 import { NOW_MS } from '../../../support/observed-objects-fixture.ts';
 import { anyFormedCluster } from './arbitrary-formed-cluster.ts';
-import { CASES, edited, leaderless } from './plan-rollout-cases.ts';
+import { CASES, edited, joiningEphemeral, leaderless } from './plan-rollout-cases.ts';
 
 describe('a rollout', () => {
   for (const [behavior, { observed }, expected] of CASES) {
@@ -23,8 +23,10 @@ describe('a rollout', () => {
   }
 
   it('returns when to check again for members that may still recover', () => {
-    const plan = planRollout(leaderless(edited(5), 40_000, 3, 4).observed);
-    assert.equal(plan.kind === 'waiting' ? plan.againAtMs : undefined, NOW_MS + 20_000);
+    for (const { observed } of [leaderless(edited(5), 40_000, 3, 4), joiningEphemeral(40_000)]) {
+      const plan = planRollout(observed);
+      assert.equal(plan.kind === 'waiting' ? plan.againAtMs : undefined, NOW_MS + 20_000);
+    }
   });
 
   it('never stops a serving voter while anything else is unhealthy', () => {

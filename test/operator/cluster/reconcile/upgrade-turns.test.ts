@@ -105,7 +105,10 @@ describe('the turns of an operator upgrade', () => {
     turns.request('ns/a', 'ready');
     assert.equal(turns.request('ns/b', 'broken'), undefined);
     turns.request('ns/a', 'failing');
-    assert.match(turns.request('ns/c', 'broken') ?? '', /has stopped because EtcdCluster ns\/a /);
+    assert.match(
+      turns.request('ns/c', 'broken') ?? '',
+      /has stopped because EtcdCluster ns\/a .*may fail here too/,
+    );
     assert.deepEqual(turns.counts(), { queued: 1, rolling: 0, failing: 1 });
     assert.match(new UpgradeTurns(0, () => {}).request('ns/c', 'broken') ?? '', /raised from 0/);
   });
