@@ -24,7 +24,11 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a rollout replaces the only Pod of an ephemeral cluster',
-    edit: ['operator/cluster/plan/plan-rollout.ts', 'voters < FAULT_TOLERANT_VOTERS_MIN', 'false'],
+    edit: [
+      'operator/cluster/plan/plan-rollout.ts',
+      'voterCountOf(observed) < FAULT_TOLERANT_VOTERS_MIN',
+      'false',
+    ],
     breaks: 'lastCopyKept',
     focus: { start: 'running', isEphemeral: true, actions: ['scale', 'upgrade'] },
   },
