@@ -10,6 +10,7 @@ import {
   msInDecision,
 } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
+import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AppliedBy } from '../../../resources/applied-by-annotation.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
@@ -35,17 +36,27 @@ export type UpgradeFacts = {
   readonly desired: Omit<AppliedBy, 'hasTurn'>;
   /** What the StatefulSet was built from. A field is undefined if it is unknown. */
   readonly applied: { readonly [field in keyof AppliedBy]?: AppliedBy[field] | undefined };
+  /** For how long this operator process has known the cluster's turn. */
+  readonly msInTurn: number;
 };
 
 /** An eviction, a restart or a volume that moves to another node takes less time than this. */
 const BROKEN_AFTER_MS = 120_000;
 /** A replaced member normally serves within seconds. Defragmenting a large database at startup takes minutes. */
 const FAILING_AFTER_MS = 600_000;
+/** The reasons for which an agent waits for its own Pod to work, and not for other members. */
+const LOCAL_WAITS: ReadonlySet<string> = new Set<Reason>([
+  'EtcdNotAsking',
+  'CertificatesUnusable',
+  'FormationUnknown',
+  'IntentUnknown',
+  'OwnNameUnpublished',
+]);
 
 export function planOperatorUpgrade(
   observed: ObservedCluster,
   plan: ClusterPlan,
-  { desired, applied }: UpgradeFacts,
+  { desired, applied, msInTurn }: UpgradeFacts,
 ): UpgradeNeed {
   const isCurrent = applied.template === desired.template;
   if (observed.statefulSet === undefined || plan.size.replicas === 0) {
@@ -56,7 +67,7 @@ export function planOperatorUpgrade(
     if (isCurrent && isSettled(observed)) {
       return 'none';
     }
-    return isFailing(observed) ? 'failing' : 'rolling';
+    return isFailing(observed, msInTurn) ? 'failing' : 'rolling';
   }
   if (isCurrent || applied.inputs !== desired.inputs || hasOtherWork(observed, plan)) {
     return 'none';
@@ -67,7 +78,7 @@ export function planOperatorUpgrade(
   return isBroken(observed) ? 'broken' : 'unhealthy';
 }
 
-function isFailing(observed: ObservedCluster): boolean {
+function isFailing(observed: ObservedCluster, msInTurn: number): boolean {
   const { pods, statefulSet, nowMs } = observed;
   const isUnhealthy = (pod: ObservedPod): boolean =>
     freshStatus(observed, pod) === undefined
@@ -77,10 +88,16 @@ function isFailing(observed: ObservedCluster): boolean {
     pod.revision === statefulSet?.updateRevision &&
     nowMs - pod.createdAtMs > FAILING_AFTER_MS &&
     (!pod.ready || isUnhealthy(pod));
-  const staysTerminating = (pod: ObservedPod): boolean => nowMs - (pod.endsByMs ?? nowMs) > FAILING_AFTER_MS;
+  // The condition alone can be older than the turn, or span the replacement of several Pods.
+  const stalledMs = Math.min(
+    msInCondition(observed, 'Degraded', 'True'),
+    msInTurn,
+    ...pods.map((pod) => nowMs - pod.createdAtMs),
+  );
   return (
     whyPodsAreMissing(observed) !== undefined ||
-    pods.some((pod) => isStuck(observed, pod) || isLate(pod) || staysTerminating(pod))
+    stalledMs > FAILING_AFTER_MS ||
+    pods.some((pod) => isStuck(observed, pod) || isLate(pod))
   );
 }
 
@@ -112,8 +129,11 @@ function isBroken(observed: ObservedCluster): boolean {
   const isRefused = statefulSet?.problem !== undefined && pods.length < statefulSet.replicas;
   const cannotStart = (pod: ObservedPod): boolean => {
     const status = freshStatus(observed, pod);
-    const neverAsks = status?.decision.reason === 'EtcdNotAsking' && msInDecision(status) > BROKEN_AFTER_MS;
-    return isIdle(observed, pod) && (neverAsks || isStuck(observed, pod));
+    const staysWaiting =
+      status !== undefined &&
+      LOCAL_WAITS.has(status.decision.reason) &&
+      msInDecision(status) > BROKEN_AFTER_MS;
+    return isIdle(observed, pod) && (staysWaiting || isStuck(observed, pod));
   };
   const isBrokenPod = (pod: ObservedPod): boolean =>
     pod.nodeName !== undefined &&

@@ -170,6 +170,10 @@ function pendingText({ length }: readonly ObservedPod[]): string {
 
 /** Members that are starting, or that briefly lose contact, serve again within this time. */
 const DOWN_MS = 60_000;
+/** Scheduling, attaching volumes and pulling images take less time than this. */
+const START_MS_MAX = 600_000;
+/** Only the agent's next report can show that it has made no progress, so checking more often is useless. */
+const REPORT_CHECK_MS = 5_000;
 
 /**
  * Returns the first of the `outdated` Pods that may be replaced now:
@@ -205,21 +209,23 @@ function findEarlyReplacement(
 
 /**
  * Returns when a Pod without a running member may be replaced. The member may have become a voter since the last report.
- * An ephemeral cluster would lose its quorum permanently with its second voter, so that Pod must be known to make no
+ * A small ephemeral cluster could then lose its quorum permanently, so the Pod must be known to make no
  * progress. The window that remains is the time between the agent's next step and the arrival of its report.
  */
 function newcomerDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
   if (!isNewcomer(observed, pod) || !isIdle(observed, pod)) {
     return undefined;
   }
-  if (!isTooSmallToRoll(observed) || voterCountOf(observed) > 1 || isStuck(observed, pod)) {
+  const keepsQuorum = voterCountOf(observed) > 1 && healthGapsOf(observed).length === 1;
+  if (!isTooSmallToRoll(observed) || keepsQuorum || isStuck(observed, pod)) {
     return observed.nowMs;
   }
   const status = freshStatus(observed, pod);
   if (status === undefined) {
-    return pod.nodeName === undefined ? pod.createdAtMs + DOWN_MS : undefined;
+    return pod.createdAtMs + START_MS_MAX;
   }
-  return observed.nowMs + DOWN_MS - msInDecision(status);
+  const leftMs = DOWN_MS - msInDecision(status);
+  return observed.nowMs + (leftMs <= 0 ? 0 : Math.max(leftMs, REPORT_CHECK_MS));
 }
 
 /**

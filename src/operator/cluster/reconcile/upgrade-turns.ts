@@ -26,6 +26,7 @@ export class UpgradeTurns {
   readonly #limit: number;
   readonly #wake: (cluster: string) => void;
   readonly #turns = new Map<string, Turn>();
+  readonly #turnSinceMs = new Map<string, number>();
   /** The healthy clusters that wait for a turn, in order of arrival. */
   readonly #ready = new Set<string>();
   readonly #unhealthy = new Set<string>();
@@ -46,7 +47,7 @@ export class UpgradeTurns {
   }
 
   decide(observed: ClusterObservation, plan: ClusterPlan, resolved: ResolvedSpec): UpgradeDecision {
-    const { key, cluster, statefulSet } = observed;
+    const { key, cluster, statefulSet, nowMs } = observed;
     const desired = digestsOf(resolved, cluster.metadata.generation ?? 0);
     const recorded = statefulSet?.appliedBy;
     const applied = {
@@ -55,8 +56,12 @@ export class UpgradeTurns {
       // The cache may not show the turn yet.
       hasTurn: recorded?.hasTurn === true || this.#turns.has(key),
     };
-    const need = planOperatorUpgrade(observed, plan, { desired, applied });
+    const sinceMs = this.#turnSinceMs.get(key) ?? nowMs;
+    const need = planOperatorUpgrade(observed, plan, { desired, applied, msInTurn: nowMs - sinceMs });
     const queued = this.request(key, need);
+    if (this.#turns.has(key)) {
+      this.#turnSinceMs.set(key, sinceMs);
+    }
     return queued === undefined ? { appliedBy: { ...desired, hasTurn: this.#turns.has(key) } } : { queued };
   }
 
@@ -81,6 +86,7 @@ export class UpgradeTurns {
       this.#turns.set(cluster, before.turn ?? 'rolling');
     } else {
       this.#turns.delete(cluster);
+      this.#turnSinceMs.delete(cluster);
     }
     if (before.blocker !== this.#blocker() || before.failing !== this.#find('failing')) {
       // The status of every waiting cluster changes.

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { planCluster } from '../../../../src/operator/cluster/plan/cluster-plan.ts';
-import { planOperatorUpgrade } from '../../../../src/operator/cluster/plan/plan-operator-upgrade.ts';
+import {
+  planOperatorUpgrade,
+  type UpgradeFacts,
+} from '../../../../src/operator/cluster/plan/plan-operator-upgrade.ts';
 import {
   type AnObservedCluster,
   aNewCluster,
@@ -22,11 +25,11 @@ const rejoining = healthy
   .joining(2)
   .listing(aRow(0), aRow(1));
 const lostNode = healthy.withUnreachableAgents(2).pod(2, { ready: false });
-const terminating = (endsByMs: number) =>
-  lostNode.set({ updateRevision: 'r2' }).pod(2, { deleting: true, endsByMs });
-const notAsking = (cluster: AnObservedCluster, ms: number) =>
+const rolling = healthy.set({ updateRevision: 'r2' });
+const terminating = lostNode.set({ updateRevision: 'r2' }).pod(2, { deleting: true });
+const waiting = (cluster: AnObservedCluster, reason: string, ms = 180_000) =>
   cluster
-    .gated(1, 'EtcdNotAsking', { observedAt: new Date(NOW_MS).toISOString() })
+    .gated(1, reason, { observedAt: new Date(NOW_MS).toISOString() })
     .withAgentStatus(1, { decision: { since: new Date(NOW_MS - ms).toISOString() } });
 const survivor = [0, 1, 2]
   .reduce((each, ordinal) => each.pod(ordinal, { ready: false }), healthy.withUnreachableAgents(1, 2))
@@ -54,32 +57,65 @@ describe('the upgrade of a cluster to the template of the operator', () => {
     ['has a scaled StatefulSet', healthy.set({ replicas: 4 }), OLD, 'none'],
     ['is in a rollout already', healthy.set({ updateRevision: 'r2' }), OLD, 'none'],
     ['has a member that has been crashing for minutes', aged(crashing), OLD, 'broken'],
-    ['has a member that has been starting for minutes', aged(notAsking(healthy, 180_000)), OLD, 'broken'],
+    [
+      'has a member that has been starting for minutes',
+      aged(
+        waiting(healthy, 'EtcdNotAsking')
+          .withAgentStatus(1, { etcd: { state: 'absent' } })
+          .pod(1, { etcdRuns: false }),
+      ),
+      OLD,
+      'broken',
+    ],
     [
       'serves while its agents are unreachable',
       aged(healthy.withUnreachableAgents(0, 1, 2)),
       OLD,
       'unhealthy',
     ],
-    ['has a member whose etcd fails', aged(healthy.gated(1, 'EtcdFails')), OLD, 'broken'],
-    ['has lost a node, and restarts another etcd', notAsking(aged(lostNode), 200), OLD, 'unhealthy'],
     [
-      'has a member that waits for a learner',
-      aged(catchingUp.gated(1, 'LearnerSlotTaken')),
+      'has a member that cannot read its certificates',
+      aged(waiting(healthy, 'CertificatesUnusable')),
+      OLD,
+      'broken',
+    ],
+    [
+      'has a running member without free space',
+      aged(lostNode.withAgentStatus(1, { decision: { reason: 'SpaceExhausted' } })),
+      OLD,
+      'unhealthy',
+    ],
+    ['has a turn and a Pod that is not re-created', aged(rolling.withoutPod(2)), TURN, 'failing'],
+    [
+      'has a turn and an old Pod that stays unhealthy',
+      aged(rolling.withUnreachableAgents(1)),
+      TURN,
+      'failing',
+    ],
+    [
+      'has a turn and has been replacing Pods for long',
+      aged(rolling.starting(1)).pod(1, { revision: 'r2', createdAtMs: NOW_MS - 240_000 }),
+      TURN,
+      'rolling',
+    ],
+    ['has a member whose etcd fails', aged(healthy.gated(1, 'EtcdFails')), OLD, 'broken'],
+    [
+      'has lost a node, and restarts another etcd',
+      waiting(aged(lostNode), 'IntentUnknown', 200),
       OLD,
       'unhealthy',
     ],
     [
-      'has a turn, and was degraded before',
-      healthy.after(aged(lostNode).status).set({ updateRevision: 'r2' }),
-      TURN,
-      'rolling',
+      'has a member that waits for a learner',
+      aged(waiting(catchingUp, 'LearnerSlotTaken')),
+      OLD,
+      'unhealthy',
     ],
     ['has a learner that is catching up', aged(catchingUp), OLD, 'unhealthy'],
     ['has lost two nodes, and quorum with them', aged(survivor), OLD, 'unhealthy'],
     ['replaces an evicted ephemeral member', rejoining, OLD, 'unhealthy'],
-    ['has a turn and a Pod that never terminates', terminating(NOW_MS - 900_000), TURN, 'failing'],
-    ['has a turn and a Pod that is terminating', aged(terminating(NOW_MS)), TURN, 'rolling'],
+    ['has a turn and a Pod that never terminates', aged(terminating), TURN, 'failing'],
+    ['has a turn and a Pod that is terminating', terminating.written(), TURN, 'rolling'],
     ['has had its Pods refused for minutes', aged(refused), OLD, 'broken'],
     ['has a member that has just crashed', crashing.written(), OLD, 'unhealthy'],
     ['has just lost all readiness', healthy.starting(0, 1, 2).written(), OLD, 'unhealthy'],
@@ -107,8 +143,15 @@ describe('the upgrade of a cluster to the template of the operator', () => {
     ['has finished its turn', healthy, TURN, 'none'],
   ] as const) {
     it(`is ${expected} if the cluster ${what}`, () => {
-      const { observed } = cluster;
-      assert.equal(planOperatorUpgrade(observed, planCluster(observed), { desired, applied }), expected);
+      assert.equal(needOf(cluster, applied), expected);
     });
   }
+
+  it('does not count the time for which the cluster was degraded before its turn', () => {
+    assert.equal(needOf(aged(terminating), TURN, 1_000), 'rolling');
+  });
 });
+
+function needOf({ observed }: AnObservedCluster, applied: UpgradeFacts['applied'], msInTurn = 3_600_000) {
+  return planOperatorUpgrade(observed, planCluster(observed), { desired, applied, msInTurn });
+}

@@ -210,8 +210,10 @@ export const CASES: readonly Case[] = [
     'waiting for demo-1 (NotListed), demo-2',
   ],
   [
-    'replaces an ephemeral Pod that no scheduler has handled',
-    joiningEphemeral(1_000).starting(2).pod(2, { etcdRuns: false, nodeName: undefined }),
+    'replaces an ephemeral Pod whose containers never start',
+    joiningEphemeral(1_000)
+      .starting(2)
+      .pod(2, { etcdRuns: false, createdAtMs: NOW_MS - 600_000 }),
     'replace demo-2: unhealthy',
   ],
   [
@@ -221,6 +223,14 @@ export const CASES: readonly Case[] = [
       .joining(2)
       .listing(aRow(0), aRow(1)),
     'replace demo-2: unhealthy',
+  ],
+  [
+    'keeps several joining ephemeral Pods, which two voters could not all do without',
+    edited(5)
+      .withSpec({ storage: { medium: 'Ephemeral' } })
+      .joining(2, 3, 4)
+      .listing(aRow(0), aRow(1)),
+    'waiting for demo-2 (NotListed)',
   ],
   [
     'replaces an ephemeral Pod that cannot start to join',

@@ -29,6 +29,11 @@ describe('a rollout', () => {
     }
   });
 
+  it('does not spin while the next report of a joining Pod is due', () => {
+    const plan = planRollout(joiningEphemeral(59_950).observed);
+    assert.equal(plan.kind === 'waiting' ? plan.againAtMs : undefined, NOW_MS + 5_000);
+  });
+
   it('never stops a serving voter while anything else is unhealthy', () => {
     fc.assert(
       fc.property(anyFormedCluster(), ({ observed }) => {
