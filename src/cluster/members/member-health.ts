@@ -43,6 +43,11 @@ export function msInDecision({ observedAt, decision }: AgentStatus): number {
   return Date.parse(observedAt) - Date.parse(decision.since);
 }
 
+/** Returns when the agent last reported, or else when it was first polled. Returns undefined if it was never polled. */
+export function noReportSinceMs({ agent }: ObservedPod): number | undefined {
+  return agent.kind === 'heard' ? agent.reportedAtMs : agent.polledSinceMs;
+}
+
 /** Returns whether the agent was polled and did not respond. */
 export function isAgentUnresponsive(observed: At, pod: ObservedPod): boolean {
   if (pod.agent.kind === 'heard') {
@@ -108,7 +113,7 @@ export function servesClients(observed: ObservedCluster, pod: ObservedPod): bool
  * that do respond have no quorum.
  */
 export function readinessDoubtedUntilMs(observed: ObservedCluster, pod: ObservedPod): number | undefined {
-  const unresponsiveSinceMs = pod.agent.kind === 'heard' ? pod.agent.reportedAtMs : pod.agent.polledSinceMs;
+  const unresponsiveSinceMs = noReportSinceMs(pod);
   if (!pod.ready || !isAgentUnresponsive(observed, pod) || unresponsiveSinceMs === undefined) {
     return undefined;
   }

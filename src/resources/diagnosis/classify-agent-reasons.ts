@@ -1,5 +1,5 @@
 /**
- * Classifies the reasons of agents by the attention that they need. Waits that end automatically are in no category.
+ * Classifies the reasons of agents by the attention that they need.
  */
 import type { Reason } from '../../model/agent-decision-reasons.ts';
 
@@ -62,6 +62,13 @@ const RESTORE_ROLLBACK_REASONS: ReadonlySet<string> = new Set<Reason>([
   'DataTakenBack',
   'RestoredDataServes',
 ]);
+
+/** The agent waits for a part of its own Pod, and not for other members, DNS or the API server. */
+const OWN_POD_WAIT_REASONS: ReadonlySet<string> = new Set<Reason>(['EtcdNotAsking', 'CertificatesUnusable']);
+
+export function isOwnPodWaitReason(reason: string): boolean {
+  return OWN_POD_WAIT_REASONS.has(reason);
+}
 
 export function needsManualIntervention(reason: string): boolean {
   return INTERVENTION_REASONS.has(reason);

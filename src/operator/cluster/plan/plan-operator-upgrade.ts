@@ -10,8 +10,8 @@ import {
   msInDecision,
 } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
-import type { Reason } from '../../../model/agent-decision-reasons.ts';
 import type { AppliedBy } from '../../../resources/applied-by-annotation.ts';
+import { isOwnPodWaitReason } from '../../../resources/diagnosis/classify-agent-reasons.ts';
 import type { ObservedCluster, ObservedPod } from '../../../resources/read/observed-cluster.ts';
 import type { ClusterPlan } from './cluster-plan.ts';
 import { isMigrating } from './plan-migration.ts';
@@ -44,14 +44,6 @@ export type UpgradeFacts = {
 const BROKEN_AFTER_MS = 120_000;
 /** A replaced member normally serves within seconds. Defragmenting a large database at startup takes minutes. */
 const FAILING_AFTER_MS = 600_000;
-/** The reasons for which an agent waits for its own Pod to work, and not for other members. */
-const LOCAL_WAITS: ReadonlySet<string> = new Set<Reason>([
-  'EtcdNotAsking',
-  'CertificatesUnusable',
-  'FormationUnknown',
-  'IntentUnknown',
-  'OwnNameUnpublished',
-]);
 
 export function planOperatorUpgrade(
   observed: ObservedCluster,
@@ -88,6 +80,7 @@ function isFailing(observed: ObservedCluster, msInTurn: number): boolean {
     pod.revision === statefulSet?.updateRevision &&
     nowMs - pod.createdAtMs > FAILING_AFTER_MS &&
     (!pod.ready || isUnhealthy(pod));
+  const staysTerminating = (pod: ObservedPod): boolean => nowMs - (pod.endsByMs ?? nowMs) > FAILING_AFTER_MS;
   // The condition alone can be older than the turn, or span the replacement of several Pods.
   const stalledMs = Math.min(
     msInCondition(observed, 'Degraded', 'True'),
@@ -97,7 +90,7 @@ function isFailing(observed: ObservedCluster, msInTurn: number): boolean {
   return (
     whyPodsAreMissing(observed) !== undefined ||
     stalledMs > FAILING_AFTER_MS ||
-    pods.some((pod) => isStuck(observed, pod) || isLate(pod))
+    pods.some((pod) => isStuck(observed, pod) || isLate(pod) || staysTerminating(pod))
   );
 }
 
@@ -131,7 +124,7 @@ function isBroken(observed: ObservedCluster): boolean {
     const status = freshStatus(observed, pod);
     const staysWaiting =
       status !== undefined &&
-      LOCAL_WAITS.has(status.decision.reason) &&
+      isOwnPodWaitReason(status.decision.reason) &&
       msInDecision(status) > BROKEN_AFTER_MS;
     return isIdle(observed, pod) && (staysWaiting || isStuck(observed, pod));
   };

@@ -22,6 +22,7 @@ import {
   lastStatus,
   leaderIdOf,
   msInDecision,
+  noReportSinceMs,
   reportsServing,
 } from '../../../cluster/members/member-health.ts';
 import { findCondition } from '../../../cluster/status-conditions.ts';
@@ -222,7 +223,10 @@ function newcomerDeadlineMs(observed: ObservedCluster, pod: ObservedPod): number
   }
   const status = freshStatus(observed, pod);
   if (status === undefined) {
-    return pod.createdAtMs + START_MS_MAX;
+    const sinceMs = pod.podIP === undefined ? pod.createdAtMs : noReportSinceMs(pod);
+    return sinceMs === undefined
+      ? undefined
+      : sinceMs + (pod.nodeName === undefined ? DOWN_MS : START_MS_MAX);
   }
   const leftMs = DOWN_MS - msInDecision(status);
   return observed.nowMs + (leftMs <= 0 ? 0 : Math.max(leftMs, REPORT_CHECK_MS));

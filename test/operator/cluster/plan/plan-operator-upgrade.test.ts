@@ -98,10 +98,21 @@ describe('the upgrade of a cluster to the template of the operator', () => {
       TURN,
       'rolling',
     ],
+    ['has a member that waits for DNS', aged(waiting(healthy, 'OwnNameUnpublished')), OLD, 'unhealthy'],
+    ['has a member that waits for the API server', aged(waiting(healthy, 'IntentUnknown')), OLD, 'unhealthy'],
+    [
+      'has a turn and a Pod that outlives its member',
+      terminating
+        .listing(aRow(0), aRow(1))
+        .pod(2, { endsByMs: NOW_MS - 900_000 })
+        .written(),
+      TURN,
+      'failing',
+    ],
     ['has a member whose etcd fails', aged(healthy.gated(1, 'EtcdFails')), OLD, 'broken'],
     [
       'has lost a node, and restarts another etcd',
-      waiting(aged(lostNode), 'IntentUnknown', 200),
+      waiting(aged(lostNode), 'CertificatesUnusable', 200),
       OLD,
       'unhealthy',
     ],

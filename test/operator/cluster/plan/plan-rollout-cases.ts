@@ -206,14 +206,14 @@ export const CASES: readonly Case[] = [
     'keeps an ephemeral Pod that was slow to start and has not reported yet',
     joiningEphemeral(1_000)
       .starting(2)
-      .pod(2, { etcdRuns: false, createdAtMs: NOW_MS - 300_000 }),
+      .pod(2, { etcdRuns: false, podIP: undefined, createdAtMs: NOW_MS - 300_000 }),
     'waiting for demo-1 (NotListed), demo-2',
   ],
   [
     'replaces an ephemeral Pod whose containers never start',
     joiningEphemeral(1_000)
       .starting(2)
-      .pod(2, { etcdRuns: false, createdAtMs: NOW_MS - 600_000 }),
+      .pod(2, { etcdRuns: false, podIP: undefined, createdAtMs: NOW_MS - 600_000 }),
     'replace demo-2: unhealthy',
   ],
   [
@@ -231,6 +231,33 @@ export const CASES: readonly Case[] = [
       .joining(2, 3, 4)
       .listing(aRow(0), aRow(1)),
     'waiting for demo-2 (NotListed)',
+  ],
+  [
+    'keeps an old joining ephemeral Pod whose agent has just stopped responding',
+    joiningEphemeral(1_000)
+      .withUnreachableAgents(2)
+      .pod(2, { etcdRuns: false, createdAtMs: NOW_MS - 700_000 }),
+    'waiting for demo-1 (NotListed), demo-2',
+  ],
+  [
+    'keeps an old joining ephemeral Pod whose agent has not been polled yet',
+    joiningEphemeral(1_000)
+      .starting(2)
+      .pod(2, { etcdRuns: false, createdAtMs: NOW_MS - 700_000 }),
+    'waiting for demo-1 (NotListed), demo-2',
+  ],
+  [
+    'replaces an ephemeral Pod whose agent has not responded for ten minutes',
+    joiningEphemeral(1_000).pod(2, {
+      etcdRuns: false,
+      agent: { kind: 'never', polledSinceMs: NOW_MS - 600_000 },
+    }),
+    'replace demo-2: unhealthy',
+  ],
+  [
+    'replaces an ephemeral Pod that no scheduler has handled',
+    joiningEphemeral(1_000).starting(2).pod(2, { etcdRuns: false, podIP: undefined, nodeName: undefined }),
+    'replace demo-2: unhealthy',
   ],
   [
     'replaces an ephemeral Pod that cannot start to join',

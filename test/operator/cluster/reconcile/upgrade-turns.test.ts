@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { UpgradeTurns } from '../../../../src/operator/cluster/reconcile/upgrade-turns.ts';
+import { aResolvedSpec } from '../../../resources/resolved-spec-fixture.ts';
 import fc from '../../../support/fast-check.ts';
+import { anObservedCluster } from '../../../support/observed-cluster-fixture.ts';
 
 const CLUSTERS = ['a', 'b', 'c', 'd', 'e'];
 
@@ -48,6 +50,30 @@ function aFleet(limit: number) {
 }
 
 describe('the turns of an operator upgrade', () => {
+  it('fail after a stall of ten minutes, which is counted from the start of each turn', () => {
+    const turns = new UpgradeTurns(1, () => {});
+    const appliedBy = { inputs: 'spec', template: 'old', hasTurn: true };
+    const stalled = anObservedCluster().set({ updateRevision: 'r2', appliedBy }).withoutPod(2).written();
+    const details = {
+      key: 'ns/a',
+      namespace: 'ns',
+      name: 'a',
+      uid: 'uid-1',
+      claimTemplates: undefined,
+      olderClaims: [],
+      markOf: () => undefined,
+      hasPodLeft: () => false,
+    };
+    const failingAfter = (ms: number): number => {
+      const { observed, plan } = stalled.later(ms);
+      turns.decide({ ...observed, ...details }, plan, aResolvedSpec({ version: '3.6.16' }));
+      return turns.counts().failing;
+    };
+    assert.deepEqual([0, 590_000, 610_000].map(failingAfter), [0, 0, 1]);
+    turns.request('ns/a', 'none');
+    assert.deepEqual([620_000, 1_230_000].map(failingAfter), [0, 1]);
+  });
+
   it('stay within the limit, stop at a failure, and reach every cluster without a periodic reconcile', () => {
     const action = fc.constantFrom('reconcile', 'reconcile', 'fail', 'finish', 'break', 'heal', 'restart');
     const steps = fc.array(fc.tuple(action, fc.constantFrom(...CLUSTERS)), { maxLength: 60, size: 'max' });
