@@ -887,8 +887,8 @@ spec:
                     snapshotCount:
                       description: "The number of committed entries between two raft snapshots. If that many entries of the maximum
                         request size do not fit on the volume, the agent lowers the value, but not below 2000,
-                        and reports the value in `status.members[].loweredSettings`. When absent: 100000 in
-                        etcd 3.5, 10000 since 3.6."
+                        and reports the value in `status.members[].loweredSettings`. The default is also
+                        lowered to fit the memory limit. When absent: 100000 in etcd 3.5, 10000 since 3.6."
                       type: integer
                       format: int64
                       minimum: 1
@@ -1736,7 +1736,8 @@ spec:
                         type: integer
                         format: int64
                       loweredSettings:
-                        description: The etcd flags that the agent lowered so that the member fits on its volume.
+                        description: The etcd flags that the agent lowered so that the member fits on its volume and within its memory
+                          limit.
                         type: array
                         items:
                           description: An etcd flag that is lower than requested.
@@ -1760,6 +1761,10 @@ spec:
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                           - name
+                      lastOOMKillTime:
+                        description: When etcd was last killed because it exceeded its memory limit. Absent after the Pod is replaced.
+                        type: integer
+                        format: date-time
                       reason:
                         description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod
                           cannot run.
@@ -1829,7 +1834,7 @@ spec:
                     - cause
                   properties:
                     cause:
-                      description: Why the quorum is lost.
+                      description: Why the quorum is lost. `VolumesLost` includes volumes with damaged data.
                       type: string
                       enum:
                         - MembersUnreachable
@@ -1838,7 +1843,7 @@ spec:
                         - ScaledDown
                         - DataCopied
                     lostMembers:
-                      description: Voting members that do not respond or have no data.
+                      description: Voting members that do not respond or have no usable data.
                       type: array
                       items:
                         description: A voting member that cannot contribute to a quorum.

@@ -1272,8 +1272,9 @@ spec:
                         snapshotCount:
                           description: "The number of committed entries between two raft snapshots. If that many entries of the maximum
                             request size do not fit on the volume, the agent lowers the value, but not below
-                            2000, and reports the value in `status.members[].loweredSettings`. When absent:
-                            100000 in etcd 3.5, 10000 since 3.6."
+                            2000, and reports the value in `status.members[].loweredSettings`. The default is
+                            also lowered to fit the memory limit. When absent: 100000 in etcd 3.5, 10000 since
+                            3.6."
                           type: integer
                           format: int64
                           minimum: 1

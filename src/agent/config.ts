@@ -36,6 +36,8 @@ export type AgentConfig = Derived & {
   readonly volume: string;
   /** The requested size of the volume. If undefined, the size of its file system is used. */
   readonly volumeBytes: number | undefined;
+  /** The memory limit of the etcd container. If undefined, etcd's memory settings are not lowered. */
+  readonly memoryBytes?: number | undefined;
   readonly gate: string;
   readonly apiTokenFile: string | undefined;
   readonly apiCaFile: string | undefined;
@@ -110,6 +112,7 @@ const environmentSchema = v.object({
   QUORATE_SOURCE_CREDENTIALS: v.optional(required),
   QUORATE_VOLUME: v.optional(required, '/var/lib/etcd'),
   QUORATE_VOLUME_BYTES: v.optional(bytes),
+  QUORATE_ETCD_MEMORY_BYTES: v.optional(bytes),
   QUORATE_GATE: v.optional(required, '/run/quorate/etcd.yaml'),
   QUORATE_ETCD_VERSION: required,
   QUORATE_ETCD_OPTIONS: v.optional(v.string(), '{}'),
@@ -161,6 +164,7 @@ function assembleConfig(variables: Variables, derived: Derived): AgentConfig {
     sourceCredentials: variables.QUORATE_SOURCE_CREDENTIALS,
     volume: variables.QUORATE_VOLUME,
     volumeBytes: variables.QUORATE_VOLUME_BYTES,
+    memoryBytes: variables.QUORATE_ETCD_MEMORY_BYTES,
     gate: variables.QUORATE_GATE,
     apiTokenFile: variables.QUORATE_API_TOKEN_FILE,
     apiCaFile: variables.QUORATE_API_CA_FILE,

@@ -6,8 +6,8 @@ import type { Log } from '../runtime/logger.ts';
 import type { ActionResult } from './act/action-result.ts';
 import type { AgentMetrics } from './agent-metrics.ts';
 import type { Rules } from './decide/decision-functions.ts';
-import { shouldKeepComparing } from './decide/running/leader-maintenance-tasks.ts';
-import { emptyHistory, recordSuccess } from './decide/update-decision-history.ts';
+import { shouldKeepComparing, votersToWatch } from './decide/running/leader-maintenance-tasks.ts';
+import { emptyHistory, recordFailure, recordSuccess } from './decide/update-decision-history.ts';
 import type { Observer } from './observe/collect-observations.ts';
 import type { HashComparison } from './observe/hash-comparison.ts';
 import { pauseAfterRejection, pollIntervalOf } from './poll-interval.ts';
@@ -72,10 +72,11 @@ type CycleDeps = {
   readonly metrics: Pick<AgentMetrics, 'recordDecision'>;
   readonly observer: Observer;
   readonly waker: Waker;
-  readonly hashes: Pick<HashComparison, 'check' | 'abandon'>;
+  readonly hashes: Pick<HashComparison, 'check' | 'abandon' | 'watchRevisions'>;
   readonly perform: (view: MemberView, decision: Decision, signal: AbortSignal) => Promise<ActionResult>;
   readonly onDecision: (view: MemberView, decision: Decision, sinceMs: number) => void;
   readonly onGateAnswered: () => void;
+  readonly onDataQuarantined: () => void;
   /** True while the preStop hook runs. During that time the loop only observes, and lets etcd restart. */
   readonly isLeaving: () => boolean;
 };
@@ -151,6 +152,8 @@ export class Cycle {
     this.#publishDecision(view, withPersistentFailure(decision, this.#failing, view.nowMs));
     if (isLeaving() || !shouldKeepComparing(view)) {
       hashes.abandon();
+    } else {
+      hashes.watchRevisions(votersToWatch(view, decision), signal);
     }
     if (course.kind === 'confirm') {
       return 0;
@@ -158,7 +161,11 @@ export class Cycle {
     // A leaving member needs a running etcd, and may have to wait for it to start.
     const isPausedByHook = (wasLeaving || isLeaving()) && decision.kind !== 'resume';
     if (course.kind === 'rest' || isPausedByHook) {
-      return pollIntervalOf(decision, view.nowMs - (this.#current?.sinceMs ?? view.nowMs));
+      const intervalMs = pollIntervalOf(decision, view.nowMs - (this.#current?.sinceMs ?? view.nowMs));
+      // A slow etcd has already paced the loop, and must be measured again soon.
+      return decision.stage === 'serving' && view.nowMs - view.askedAtMs >= intervalMs / 2
+        ? intervalMs / 4
+        : intervalMs;
     }
     if (observer.hasReusedAnswers) {
       // This Pod may have been replaced since, and its successor may be joining under the same name (F16).
@@ -177,6 +184,9 @@ export class Cycle {
     switch (result.kind) {
       case 'done':
         this.#history = recordSuccess(this.#history, decision);
+        if (decision.kind === 'set-data-aside') {
+          this.#deps.onDataQuarantined();
+        }
         return 0;
       case 'answered-gate':
         this.#deps.onGateAnswered();
@@ -190,6 +200,11 @@ export class Cycle {
         );
         return 0;
       case 'failed':
+        this.#history = recordFailure(
+          { ...view, history: this.#history, nowMs: clock.nowMs() },
+          decision,
+          result.why,
+        );
         logger.warn(
           { decision: decision.kind, reason: decision.reason },
           `${decision.kind} failed: ${result.why}`,

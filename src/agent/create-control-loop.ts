@@ -64,6 +64,7 @@ export function selfOf({
   canStopEtcd,
   isEphemeral,
   sourceCredentials,
+  memoryBytes,
 }: AgentConfig): Self {
   const quotaBytes = etcdOptions.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const comparesHashes = etcdOptions.corruptionChecks !== 'AfterCompaction';
@@ -75,6 +76,7 @@ export function selfOf({
     etcdOptions,
     quotaBytes,
     comparesHashes,
+    ...(memoryBytes === undefined ? {} : { memoryBytes }),
     ...(isEphemeral ? { isEphemeral } : {}),
     ...(canStopEtcd ? { canStopEtcd } : {}),
     ...(sourceCredentials === undefined ? {} : { isMigrating: true }),
@@ -138,6 +140,7 @@ export function createLoop(
       onDecision(view, decision, sinceMs);
     },
     onGateAnswered: () => etcd.recordGateAnswered(),
+    onDataQuarantined: () => etcd.resetFailedStarts(),
     isLeaving: hook.isRunning,
   });
   const hasStarted = async (requestSignal: AbortSignal): Promise<boolean> =>

@@ -9,6 +9,7 @@ export const REASONS = [
   'VolumeUnwritable',
   'DataUnreadable',
   'DataUnusable',
+  'DataDamaged',
   'DataRolledBack',
   'DataTooOld',
   'RemovedData',

@@ -54,6 +54,9 @@ export type Decision = DecisionBase &
     /** Moves the data that a restore quarantined at `place` back into use. */
     | { readonly kind: 'take-back-data'; readonly memberId: EtcdId; readonly place: string }
     | { readonly kind: 'prune-quarantine'; readonly keep: number }
+    /** Replaces the database with a snapshot that etcd had received. See `Volume.pendingSnapshot`. */
+    | { readonly kind: 'install-snapshot'; readonly file: string }
+    | { readonly kind: 'delete-temporary-files' }
     /** Downloads the restored data to the empty volume of the seed. */
     | { readonly kind: 'take-restored-data'; readonly source: RestoreSource }
     /** Stops etcd without deleting the Pod, so that it waits at the gate again. */
@@ -62,7 +65,9 @@ export type Decision = DecisionBase &
     | { readonly kind: 'claim-seed'; readonly record: FormationRecord; readonly resourceVersion: string }
     | { readonly kind: 'block-formation'; readonly record: FormationRecord; readonly resourceVersion: string }
     | { readonly kind: 'seal'; readonly record: FormationRecord; readonly resourceVersion: string }
-    // Responses at the gate: the only three ways in which etcd starts
+    /** Runs etcd once on an empty directory, to show whether a failed start depends on the data. */
+    | { readonly kind: 'test-start' }
+    // Responses at the gate: the only three ways in which a member starts
     | {
         readonly kind: 'resume';
         readonly memberId: EtcdId;
@@ -105,6 +110,7 @@ export type Decision = DecisionBase &
         /** Identifies the voters that are compared. See `membershipKeyOf`. */
         readonly membershipKey: string;
         readonly clientUrls: readonly string[];
+        readonly raftIndex: bigint;
       }
     | {
         readonly kind: 'defragment';
@@ -112,7 +118,13 @@ export type Decision = DecisionBase &
         /** The revision of the last compaction, if the member is known to have finished that compaction. */
         readonly compactRevision?: number;
       }
-    | { readonly kind: 'hand-over'; readonly target: EtcdId; readonly leaderUrl: string }
+    | {
+        readonly kind: 'hand-over';
+        readonly target: EtcdId;
+        readonly leaderUrl: string;
+        /** Set if the leader is the local etcd, and its client port may be blocked. */
+        readonly slowLeader?: { readonly clusterId: EtcdId; readonly memberId: EtcdId };
+      }
     | { readonly kind: 'raise-space-alarm'; readonly memberId: EtcdId }
     /** Proposes no-op raft entries, which bring the next raft snapshot forward. */
     | { readonly kind: 'trigger-snapshot'; readonly entries: number }
@@ -132,6 +144,7 @@ export const CONFIRMED_KINDS: ReadonlySet<DecisionKind> = new Set<DecisionKind>(
   'set-data-aside',
   'take-in-data',
   'take-back-data',
+  'install-snapshot',
   'claim-seed',
   'block-formation',
   'remove-lost-identity',

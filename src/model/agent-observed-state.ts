@@ -44,6 +44,8 @@ export type Self = {
   readonly quotaBytes: number;
   /** The user's etcd options, before they are fitted to the volume. */
   readonly etcdOptions?: EtcdOptions;
+  /** The memory limit of the etcd container, if it is known. */
+  readonly memoryBytes?: number;
   /** Whether the voters' hashes are compared even if etcd has not raised an alarm. */
   readonly comparesHashes: boolean;
 };
@@ -84,6 +86,12 @@ export type HashCheck = {
    * clear outlier.
    */
   readonly odd?: string;
+  /** The client URLs of that majority. */
+  readonly agreeing?: readonly string[];
+  /** The leader's raft index when the comparison began. */
+  readonly raftIndex?: bigint;
+  /** Set if the voters' revisions have contradicted each other since, so that a new comparison is due. */
+  readonly isContradicted?: true;
   readonly checkedAtMs: number;
 };
 
@@ -124,6 +132,22 @@ export type History = {
    * revision of the last compaction before the defragmentation.
    */
   readonly defragmented: ReadonlyMap<string, number>;
+  /** The defragmentations that have failed during the current NOSPACE alarm. Null if there were none. */
+  readonly failedDefrag: {
+    readonly attempts: number;
+    readonly clientUrl: string;
+    readonly why: string;
+    readonly inUseBytes: number;
+    readonly atMs: number;
+  } | null;
+  /** The last test start, with the count of failed starts and etcd's termination message before it. */
+  readonly testStart: {
+    readonly failedStarts: number;
+    readonly words: string;
+    readonly hasPassed: boolean;
+  } | null;
+  /** etcd's error, once it is established that etcd cannot start on the data. */
+  readonly damage: string | null;
 };
 
 export type VoterStatus = EtcdStatus & {
@@ -154,6 +178,12 @@ export type MemberView = {
   readonly applied?: AppliedIndexRecord | undefined;
   /** The disk latency. Absent until it has been measured, and if there are few writes. */
   readonly diskPace?: DiskLatency;
+  /** Set while a write of etcd or of the agent has been blocked for seconds. */
+  readonly isDiskStalled?: true;
+  /** Why the agent's own write to the volume has failed. The agent tries one only while etcd has a problem. */
+  readonly writeError?: string;
+  /** The raft index at which this voter was last seen to have received the database of a leader. */
+  readonly copiedAtIndex?: bigint;
   /**
    * The number of heartbeats that etcd sent late within 10 s, counted per follower. This is the lower value of the last
    * two intervals.
@@ -188,6 +218,18 @@ export type MemberView = {
 /** Returns whether the local etcd is the leader. */
 export function isLocalEtcdLeader({ etcd }: MemberView): boolean {
   return etcd.kind === 'running' && etcd.status.leaderId === etcd.status.memberId;
+}
+
+/** Returns how the previous etcd process of a Pod has terminated, if the API has reported that. */
+export function terminationOf(
+  { self, intent, siblings }: MemberView,
+  ordinal: number | undefined,
+): ContainerTermination | undefined {
+  if (ordinal === self.ordinal) {
+    return intent.known ? intent.value.ownPod?.etcdEnd : undefined;
+  }
+  const pod = siblings.find((sibling) => sibling.ordinal === ordinal)?.pod;
+  return pod?.known && pod.value.kind === 'present' ? pod.value.etcdEnd : undefined;
 }
 
 /** Returns how long the agent has been in `stage`, or 0 if its last decision was in another stage. */

@@ -6,7 +6,7 @@
 
 import * as v from 'valibot';
 import { STAGES } from './agent-decision.ts';
-import { etcdIdSchema } from './etcd-id-schema.ts';
+import { etcdIdSchema, raftIndexSchema } from './etcd-id-schema.ts';
 import { sourceReportSchema } from './migration/source-report.ts';
 import { SIDES } from './mounted-certificate-state.ts';
 
@@ -111,15 +111,22 @@ const agentStatusSchema = v.object({
   loweredSettings: v.exactOptional(
     v.array(v.object({ name: v.string(), requested: v.number(), effective: v.number() })),
   ),
-  /** The recent WAL sync latency, in ms. Absent if there are few writes, and in older agents. */
+  /** The recent latency of writes to the disk, in ms. Absent if there are few writes, and in older agents. */
   diskPace: v.exactOptional(v.object({ quickerMs: v.number(), slowerMs: v.number() })),
   /**
-   * The last WAL entry, or why it cannot be read. Reported while there is no quorum, while the data awaits an
-   * adoption, and while a recovery fences the member. Absent at other times, and in older agents.
+   * The last WAL entry, or why it cannot be read. Reported while there is no quorum, and while etcd is stopped.
+   * Absent at other times, and in older agents.
    */
   lastEntry: v.exactOptional(
     v.union([v.object({ term: v.string(), index: v.string() }), v.object({ unreadable: v.string() })]),
   ),
+  /** Why etcd cannot start on the data. Absent unless that is established, and in older agents. */
+  damage: v.exactOptional(v.string()),
+  /** The index that the database has applied. Reported only if the WAL ends before it. */
+  rolledBackFrom: v.exactOptional(raftIndexSchema),
+  /** The raft indexes of `Marker.copied` and `Marker.verified`. Absent in older agents. */
+  copiedAtIndex: v.exactOptional(raftIndexSchema),
+  verifiedAtIndex: v.exactOptional(raftIndexSchema),
   /** Set if the key history is large and nothing compacts it. */
   isUncompacted: v.exactOptional(v.boolean()),
   /** Whether this agent supports restores. Absent in agents that do not. */

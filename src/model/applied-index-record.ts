@@ -4,7 +4,7 @@
  * such data.
  */
 import * as v from 'valibot';
-import { etcdIdSchema } from './etcd-id-schema.ts';
+import { etcdIdSchema, raftIndexSchema } from './etcd-id-schema.ts';
 import type { LogEnd } from './last-wal-entry.ts';
 import type { EtcdId } from './member.ts';
 import { parseConfigMapEntry } from './stored-format-versioning.ts';
@@ -25,7 +25,7 @@ export const APPLIED_KEY = 'applied';
 const appliedSchema = v.object({
   clusterId: etcdIdSchema,
   notedAt: v.string(),
-  indexes: v.record(v.string(), v.pipe(v.string(), v.regex(/^[0-9]{1,20}$/))),
+  indexes: v.record(v.string(), raftIndexSchema),
 });
 
 /**

@@ -34,6 +34,9 @@ const REQUEST_BYTES_DEFAULT = 1.5 * 1024 ** 2;
 export const QUOTA_BYTES_DEFAULT = 2 * 1024 ** 3;
 const RETAINED_FILES_DEFAULT = 5;
 
+/** The default of `--snapshot-catchup-entries`. */
+export const CATCH_UP_ENTRIES_DEFAULT = 5_000;
+
 /** The minimum space for the WAL: the segments above, plus 80 MB of entries between two snapshots. */
 export const LOG_BYTES_MIN = 400_000_000;
 
@@ -41,7 +44,7 @@ export const LOG_BYTES_MIN = 400_000_000;
  * The lowest `snapshot-count` that the budget sets, because more frequent snapshots reduce write throughput. If this
  * many entries do not fit on the volume, the agent triggers the snapshot early (`decideSnapshot`).
  */
-export const SNAPSHOT_ENTRIES_MIN = 2_000;
+const SNAPSHOT_ENTRIES_MIN = 2_000;
 
 /**
  * The additional space that the WAL can use if clients write at full speed (30 s at 140 MB/s). etcd purges old segments
@@ -91,7 +94,7 @@ export function fitOptionsToVolume(space: QuotaInputs, options: EtcdOptions, min
   return {
     ...options,
     ...(quotaBytes < desiredBytes ? { quotaBackendBytes: quotaBytes } : {}),
-    ...(entries < desiredEntriesOf(options, minor) ? { snapshotCount: entries } : {}),
+    ...(entries < snapshotCountOf(options, minor) ? { snapshotCount: entries } : {}),
     extraArgs: {
       ...options.extraArgs,
       ...limitRetainedFiles('max-wals', options, logSegmentsFitting(space.sizeBytes, quotaBytes)),
@@ -100,7 +103,8 @@ export function fitOptionsToVolume(space: QuotaInputs, options: EtcdOptions, min
   };
 }
 
-function desiredEntriesOf({ snapshotCount }: EtcdOptions, minor: number): number {
+/** Returns the number of entries between two snapshots of etcd 3.`minor`. */
+export function snapshotCountOf({ snapshotCount }: EtcdOptions, minor: number): number {
   return snapshotCount ?? (minor === 5 ? 100_000 : 10_000);
 }
 
@@ -116,22 +120,29 @@ export function logSegmentsFitting(sizeBytes: number, quotaBytes: number): numbe
   return 1 + Math.floor(logGrowthBytes(sizeBytes, quotaBytes) / LOG_SEGMENT_BYTES);
 }
 
-/** An etcd flag that `fitOptionsToVolume` lowered. A requested value of 0 means unlimited. */
+/** An etcd flag that the agent lowered. A requested value of 0 means unlimited. */
 export type LoweredSetting = {
   readonly name: string;
   readonly requested: number;
   readonly effective: number;
 };
 
-/** Returns the flags that `fitOptionsToVolume` lowers, whether they are set or default. */
-export function loweredSettings(space: QuotaInputs, options: EtcdOptions, minor: number): LoweredSetting[] {
+/** Returns the flags that are lower in `effective`, whether they are set or default. */
+export function loweredSettings(
+  options: EtcdOptions,
+  effective: EtcdOptions,
+  minor: number,
+): LoweredSetting[] {
   const flagsOf = (each: EtcdOptions): Readonly<Record<string, number>> => ({
     'quota-backend-bytes': each.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT,
-    'snapshot-count': desiredEntriesOf(each, minor),
+    'snapshot-count': snapshotCountOf(each, minor),
+    'snapshot-catchup-entries': Number(
+      each.extraArgs['snapshot-catchup-entries'] ?? CATCH_UP_ENTRIES_DEFAULT,
+    ),
     'max-wals': Number(each.extraArgs['max-wals'] ?? RETAINED_FILES_DEFAULT),
     'max-snapshots': Number(each.extraArgs['max-snapshots'] ?? RETAINED_FILES_DEFAULT),
   });
-  const fitted = flagsOf(fitOptionsToVolume(space, options, minor));
+  const fitted = flagsOf(effective);
   return Object.entries(flagsOf(options))
     .map(([name, requested]) => ({ name, requested, effective: fitted[name] ?? requested }))
     .filter(({ requested, effective }) => requested !== effective);

@@ -7,3 +7,6 @@ export const etcdIdSchema = v.pipe(
   v.check((text) => etcdIdOfHex(text) !== undefined, 'not a hexadecimal etcd ID'),
   v.transform((text) => etcdIdOfHex(text) as EtcdId),
 );
+
+/** A raft index in decimal. It has 64 bits, so JSON cannot hold it as a number. */
+export const raftIndexSchema = v.pipe(v.string(), v.regex(/^[0-9]{1,20}$/));

@@ -51,6 +51,8 @@ export type LocalEtcd =
       readonly sinceMs: number;
       readonly alive: boolean;
       readonly hasLeader: boolean;
+      /** The failed starts before this start. Absent if there were none. */
+      readonly failedStarts?: number;
       /** Why the status request failed, unless it timed out. Set only if `alive` is set. */
       readonly error?: string;
     }

@@ -25,6 +25,8 @@ export type LeaderReport = {
   readonly clientUrl: string;
   readonly raftIndex: bigint;
   readonly raftTerm: bigint;
+  readonly revision?: bigint | undefined;
+  readonly dbSizeBytes?: number;
 };
 
 /**

@@ -65,6 +65,17 @@ export type Volume =
       readonly wal: Wal;
       /** The peer URL of each member that the database lists. Absent if there is no readable database. */
       readonly peers?: ReadonlyMap<EtcdId, string>;
+      /** The raft index that the database has applied, and the minor of its cluster version. Absent if unknown. */
+      readonly databaseIndex?: bigint;
+      readonly databaseMinor?: number;
+      /** Why the agent cannot read the database. etcd may still be able to start. */
+      readonly databaseError?: string;
+      /** The file of a received snapshot that etcd would skip, although it may not have replaced the database (F88). */
+      readonly pendingSnapshot?: string;
+      /** The size of a snapshot that etcd is receiving, or was receiving when it stopped. */
+      readonly receivedBytes?: number;
+      /** Set if the directory of a test start exists. */
+      readonly hasTestData?: true;
       /** Set if the data has authentication enabled, and comes from an unmanaged etcd or from the etcd chart. */
       readonly hasUnmanagedAuth?: true;
       /**

@@ -3,7 +3,7 @@ import type { AgentStatus } from './agent-status.ts';
 import type { Known } from './known-or-unknown-value.ts';
 import type { EtcdId } from './member.ts';
 
-/** The recent average WAL sync latency, in ms, for the faster and the slower half of the measured period. */
+/** The time that writes to a disk take, in ms: the lowest of the latest samples, and the highest of the last minute. */
 export type DiskLatency = { readonly quickerMs: number; readonly slowerMs: number };
 
 /** How the previous process in a container terminated, as Kubernetes reports it (v1 `ContainerStateTerminated`). */
@@ -63,6 +63,11 @@ export type SiblingAgent =
       readonly room?: Required<AgentStatus>['room'];
       /** Its disk latency. Absent if there are few writes, and in older agents. */
       readonly diskPace?: DiskLatency;
+      /** The leader that its etcd follows. */
+      readonly leaderId?: EtcdId;
+      /** See `AgentStatus`. */
+      readonly copiedAtIndex?: string;
+      readonly verifiedAtIndex?: string;
     };
 
 /** Another ordinal of the StatefulSet. */

@@ -3,7 +3,7 @@
  * from a new, empty volume, and thus a resumed start from a lost disk.
  */
 import * as v from 'valibot';
-import { etcdIdSchema } from './etcd-id-schema.ts';
+import { etcdIdSchema, raftIndexSchema } from './etcd-id-schema.ts';
 import type { EtcdId } from './member.ts';
 import { newerFormat, withUnknownFields } from './stored-format-versioning.ts';
 
@@ -49,7 +49,18 @@ export type Marker = {
   readonly removedMember?: EtcdId;
   /** The quota that etcd was last started with, in bytes. Set if the desired quota does not fit on the volume. */
   readonly quotaBytes?: number;
+  /** The member whose damaged data was quarantined. Set until its replacement serves, which is not replaced again. */
+  readonly damagedMember?: EtcdId;
+  /** When the member last received the database of a leader, including any corruption in it. */
+  readonly copied?: MemberAtIndex;
+  /** When this agent last found that all voters have the same data. */
+  readonly verified?: MemberAtIndex;
 };
+
+/** A raft index, which applies only while the volume has the data of this member. */
+type MemberAtIndex = v.InferOutput<typeof memberAtIndexSchema>;
+
+const memberAtIndexSchema = v.object({ memberId: etcdIdSchema, index: raftIndexSchema });
 
 const markerSchema = v.object({
   volumeId: v.pipe(v.string(), v.minLength(1)),
@@ -66,6 +77,9 @@ const markerSchema = v.object({
   logCleanFor: v.exactOptional(v.pipe(v.number(), v.integer())),
   removedMember: v.exactOptional(etcdIdSchema),
   quotaBytes: v.exactOptional(v.number()),
+  damagedMember: v.exactOptional(etcdIdSchema),
+  copied: v.exactOptional(memberAtIndexSchema),
+  verified: v.exactOptional(memberAtIndexSchema),
 });
 
 /** `isNewer` means that the marker is not damaged, but has a format that is too new for this release. */

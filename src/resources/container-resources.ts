@@ -54,9 +54,8 @@ export type ConfiguredResources = {
  * Returns the resources of the etcd container: exactly the configured values, or the defaults if none are configured.
  * The two are not merged, because users could then not remove a default limit, and a throttled etcd misses heartbeats.
  *
- * Neither GOMAXPROCS nor GOMEMLIMIT is set. The current patch releases of 3.5, 3.6 and 3.7 are built with Go 1.26,
- * which respects CPU limits automatically. Much of etcd's memory is its memory-mapped database, which GOMEMLIMIT does
- * not count, so no fixed fraction of the container limit is correct. Users can set both in `podTemplate.env`.
+ * GOMAXPROCS is not set. The current patch releases of 3.5, 3.6 and 3.7 are built with Go 1.26, which respects CPU
+ * limits automatically.
  */
 export function etcdResourcesOf(configured: ResourceRequirements | undefined): Resources {
   return resourcesIn(configured) ?? ETCD_DEFAULT;

@@ -1,3 +1,4 @@
+import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 import { GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
 import { etcdResourcesOf } from './container-resources.ts';
 import { CONTAINER_SECURITY, type Container } from './container-spec-types.ts';
@@ -12,6 +13,22 @@ import { signingKeyPartsOf } from './token-signing-key.ts';
 /** The name of the etcd container, for `kubectl logs` and for programs that read a Pod's status. */
 export const ETCD_CONTAINER = 'etcd';
 
+/** The kubelet supplies the limit that applies after admission, or the node's allocatable memory if there is none. */
+export function fromEtcdMemoryLimit(name: string, divisor: '1' | '1Mi'): EnvironmentVariable {
+  return {
+    name,
+    valueFrom: { resourceFieldRef: { containerName: ETCD_CONTAINER, resource: 'limits.memory', divisor } },
+  };
+}
+
+const GO_ENVIRONMENT: readonly EnvironmentVariable[] = [
+  // Go lets its heap double between two collections. One MB for each MiB makes it collect at 95% of the limit instead.
+  fromEtcdMemoryLimit('MEMORY_LIMIT_MIB', '1Mi'),
+  { name: 'GOMEMLIMIT', value: '$(MEMORY_LIMIT_MIB)000000' },
+  // The stack trace of a panic would push the error out of the termination message. etcd logs its own stack traces.
+  { name: 'GOTRACEBACK', value: 'none' },
+];
+
 /**
  * Builds the etcd container from the official image, which has no shell. etcd blocks on its configuration file, a named
  * pipe, until the agent has decided how to start it. The preStop hook lets the agent remove the member from the cluster
@@ -19,7 +36,7 @@ export const ETCD_CONTAINER = 'etcd';
  */
 export function etcdContainer(resolved: ResolvedSpec): Container {
   const { image, spec, version } = resolved;
-  const env = spec.podTemplate?.env;
+  const env = spec.podTemplate?.env ?? [];
   return {
     name: ETCD_CONTAINER,
     image,
@@ -27,7 +44,7 @@ export function etcdContainer(resolved: ResolvedSpec): Container {
     command: ['etcd', `--config-file=${GATE_PATH}`],
     // If etcd started without a configuration, it would create its data here, so this must not be writable (ADR 0002).
     workingDir: '/',
-    ...(env === undefined ? {} : { env }),
+    env: [...GO_ENVIRONMENT.filter(({ name }) => env.every((each) => each.name !== name)), ...env],
     ports: [
       { name: 'client', containerPort: PORTS.client, protocol: 'TCP' },
       { name: 'peer', containerPort: PORTS.peer, protocol: 'TCP' },

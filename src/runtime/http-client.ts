@@ -22,7 +22,7 @@ type HttpRequest = {
   readonly method?: 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
   readonly url: string;
   readonly headers?: Readonly<Record<string, string | string[]>>;
-  readonly body?: string;
+  readonly body?: string | Uint8Array;
   /** The name to expect in the server's certificate instead of the URL's host. */
   readonly serverName?: string;
   /** The CAs to trust, in PEM, instead of the system's CAs or those of `identity`. */

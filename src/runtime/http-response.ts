@@ -7,7 +7,7 @@ import { errorText } from './error-text.ts';
 /** Sends `request` and resolves when the response starts. Rejects if there is no response or `signal` aborts. */
 export async function sendHttpRequest(
   request: ClientRequest,
-  body: string | undefined,
+  body: string | Uint8Array | undefined,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   // If the connection breaks after the response has started, reading the body fails instead.

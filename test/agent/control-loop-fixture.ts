@@ -31,7 +31,7 @@ type Options = {
   /** Changes the environment after the given iteration, counted from 1. */
   readonly after?: (runLoop: number) => void;
   readonly isLeaving?: () => boolean;
-  readonly hashes?: Pick<HashComparison, 'check' | 'abandon'>;
+  readonly hashes?: Pick<HashComparison, 'check' | 'abandon' | 'watchRevisions'>;
 };
 
 /** Runs `agent` for a number of iterations, and returns its decisions, actions and pauses. */
@@ -51,8 +51,13 @@ export async function runLoop(t: TestContext, agent: Agent, options: Options) {
     metrics,
     waker,
     observer: agent.observer,
-    hashes: options.hashes ?? { check: emptyHistory(0).hashCheck, abandon: () => undefined },
+    hashes: options.hashes ?? {
+      check: emptyHistory(0).hashCheck,
+      abandon: () => undefined,
+      watchRevisions: () => undefined,
+    },
     isLeaving: options.isLeaving ?? (() => false),
+    onDataQuarantined: () => undefined,
     onGateAnswered: () => {
       gateAnswers += 1;
     },
@@ -105,7 +110,7 @@ export function aComparingLeader(t: TestContext) {
   const comparison = new HashComparison({ maintenance, clock: agent.clock, onEnd: () => undefined });
   const perform = async (_view: MemberView, decision: Decision): Promise<ActionResult> => {
     assert.ok(decision.kind === 'compare-hashes');
-    comparison.start(decision.membershipKey, decision.clientUrls, t.signal);
+    comparison.start(decision, t.signal);
     return { kind: 'done' };
   };
   const answer = () => resolve({ kind: 'answered', value: { hash: 1, revision: 1n, compactRevision: 1n } });

@@ -39,7 +39,13 @@ async function untilItActs(t: TestContext, agent: Agent, volume: VolumeStore = a
     members: agent.etcd.members,
     maintenance: agent.etcd.maintenance,
     membershipCalls: createMembershipCalls(logger, metrics, agent.clock),
-    hashes: { start: () => undefined, check: emptyHistory(0).hashCheck, abandon: () => undefined },
+    hashes: {
+      start: () => undefined,
+      check: emptyHistory(0).hashCheck,
+      abandon: () => undefined,
+      watchRevisions: () => undefined,
+    },
+    peers: agent.etcd.peers,
     api: agent.cluster.api,
     certificates: noCertificates(),
   };
@@ -47,6 +53,7 @@ async function untilItActs(t: TestContext, agent: Agent, volume: VolumeStore = a
     ...deps,
     waker: new Waker(systemClock),
     isLeaving: () => false,
+    onDataQuarantined: () => undefined,
     onGateAnswered: () => agent.probe.recordGateAnswered(),
     onDecision: (_view, decision) => void decided.push(decision.kind),
     perform: (view, decision, signal) =>

@@ -181,6 +181,7 @@ async function renderSeedConfig(config: AgentConfig, signal: AbortSignal): Promi
       members,
       membershipCalls: createMembershipCalls(logger, createAgentMetrics(), systemClock),
       maintenance,
+      peers: { requestTransfer: async () => undefined },
       hashes: { start: () => {} },
       api: aFakeClusterApi().api,
       volume: createFileVolumeStore(config.volume, systemClock),

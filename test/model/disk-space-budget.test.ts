@@ -9,7 +9,6 @@ import {
   QUOTA_BYTES_DEFAULT,
   quotaFitting,
   quotaOn,
-  SNAPSHOT_ENTRIES_MIN,
   USABLE_SHARE,
   VOLUME_BYTES_MIN,
 } from '../../src/model/disk-space-budget.ts';
@@ -33,7 +32,7 @@ function mostOf(options: EtcdOptions, sizeBytes: number): number {
   const quota = options.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const count = options.snapshotCount ?? 10_000;
   const untilTriggered = logSegmentsFitting(sizeBytes, quota) * LOG_SEGMENT_BYTES;
-  const sinceSnapshot = count > SNAPSHOT_ENTRIES_MIN ? count * REQUEST_BYTES : untilTriggered;
+  const sinceSnapshot = count > 2_000 ? count * REQUEST_BYTES : untilTriggered;
   const kept = Number(options.extraArgs['max-wals'] ?? 5) * LOG_SEGMENT_BYTES;
   return 2 * quota + 3 * LOG_SEGMENT_BYTES + Math.max(sinceSnapshot, kept - LOG_SEGMENT_BYTES);
 }
@@ -118,8 +117,11 @@ describe('the number of retained old files', () => {
 });
 
 describe('the settings that are lowered', () => {
+  const lowered = (...[space, options, minor]: Parameters<typeof fitOptionsToVolume>) =>
+    loweredSettings(options, fitOptionsToVolume(space, options, minor), minor);
+
   it('include a snapshot count of 2000 on a small volume, also if the user set more', () => {
-    assert.deepEqual(loweredSettings(empty(GIBIBYTE), { snapshotCount: 5_000, extraArgs: {} }, 6), [
+    assert.deepEqual(lowered(empty(GIBIBYTE), { snapshotCount: 5_000, extraArgs: {} }, 6), [
       { name: 'quota-backend-bytes', requested: 2 * GIBIBYTE, effective: 269_762_048 },
       { name: 'snapshot-count', requested: 5_000, effective: 2_000 },
       { name: 'max-wals', requested: 5, effective: 2 },
@@ -128,7 +130,7 @@ describe('the settings that are lowered', () => {
 
   it('are none if everything fits', () => {
     const options = { quotaBackendBytes: MEBIBYTE, snapshotCount: 100, extraArgs: { 'max-wals': '2' } };
-    assert.deepEqual(loweredSettings(empty(GIBIBYTE), options, 6), []);
-    assert.deepEqual(loweredSettings(empty(50 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 6), []);
+    assert.deepEqual(lowered(empty(GIBIBYTE), options, 6), []);
+    assert.deepEqual(lowered(empty(50 * GIBIBYTE), DEFAULT_ETCD_OPTIONS, 6), []);
   });
 });

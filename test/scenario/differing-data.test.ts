@@ -1,18 +1,19 @@
 /** F20: a member's data differs from that of the others, as after silent disk corruption. */
 import assert from 'node:assert/strict';
-import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
-import { join } from 'node:path';
+import { closeSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { test } from 'node:test';
+import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
+import { overwriteBoltValue, readBoltBucket } from '../../src/adapters/etcd/read-bbolt-bucket.ts';
 import { readMetrics } from '../../src/adapters/etcd/startup-status-reader.ts';
-import { pathsOf } from '../../src/playground/local/cluster-paths-and-addresses.ts';
 import { PORTS } from '../../src/resources/ports.ts';
 import { until } from '../support/poll-until.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
-import { idOf, leaderUrl } from './support/move-leader.ts';
-import { whileDown } from './support/suspend-member.ts';
+import { idOf, leaderUrl, moveLeaderTo } from './support/move-leader.ts';
+import { suspendMember, waitForEtcdRestart, whileDown } from './support/suspend-member.ts';
+import { databaseOf, EARLY_SNAPSHOTS, quarantined } from './support/volumes.ts';
 import { confirmedList, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 for (const version of ['3.6.16', '3.7.3'] as const) {
@@ -105,6 +106,59 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
+for (const version of TRIED_ETCD_VERSIONS) {
+  test(`F20: a corrupt leader and its copy do not outvote the last correct member (${version})`, async (t) => {
+    const scenario = await startCluster(t, { size: 3, version, etcdOptions: EARLY_SNAPSHOTS });
+    const { journal } = scenario;
+    await waitUntilHealthy(scenario, 3);
+    await moveLeaderTo(scenario, 0);
+    await scenario.clients.of(scenario.clientUrl(0)).put('honest').value(ORIGINAL_VALUE);
+    const writer = startWriter(scenario);
+    await writer.waitForWrites(200);
+    await writer.stop();
+
+    corruptValue(scenario, 0);
+    await scenario.local().wipeVolume(1);
+    await journal.until('the leader reports that the evidence is divided', () =>
+      /demo-1 was copied/.test(journal.statuses.get(0)?.decision.message ?? ''),
+    );
+    await waitForValue(scenario, 2, ORIGINAL_VALUE);
+
+    // At a restart, it is etcd that finds the difference, and exits.
+    scenario.kill(2, 'etcd');
+    await journal.waitForLine(2, { decision: 'wait', reason: 'HashMismatch' });
+    assert.deepEqual(journal.findLines(undefined, { decision: 'remove-orphan' }), []);
+    assert.deepEqual(quarantined(scenario, 2), []);
+  });
+
+  test(`F88: a voter with a lower revision at the same applied index is replaced (${version})`, async (t) => {
+    const scenario = await startCluster(t, { size: 3, version });
+    await waitUntilHealthy(scenario, 3);
+    await moveLeaderTo(scenario, 0);
+    const database = databaseOf(scenario, 2);
+    const writer = startWriter(scenario);
+    await writer.waitForWrites(50);
+    scenario.kill(2, 'etcd', 'SIGSTOP');
+    const stale = readFileSync(database);
+    scenario.kill(2, 'etcd', 'SIGCONT');
+    await writer.waitForWrites(100);
+    await writer.stop();
+    await scenario.clients.of(scenario.clientUrl(0)).put('honest').value(ORIGINAL_VALUE);
+    await scenario.clients.of(scenario.clientUrl(2)).get('honest').string();
+    await createEtcd3MaintenanceApi(scenario.clients).flushCompaction(scenario.clientUrl(2), t.signal);
+
+    const down = suspendMember(scenario, 2);
+    await waitForEtcdRestart(scenario, 2, scenario.journal.events.length);
+    const index = (await readBoltBucket(database, 'meta')).get('consistent_index') ?? assert.fail();
+    writeFileSync(database, stale);
+    await overwriteBoltValue(database, 'meta', 'consistent_index', index);
+    down.resume();
+
+    await scenario.journal.waitForLine(0, { decision: 'remove-orphan', reason: 'HashMismatch' });
+    await assertInvariants(scenario, { voters: 3, writers: [writer], etcdExits: 1 });
+  });
+}
+
 async function waitForValue(scenario: Scenario, ordinal: number, value: string): Promise<void> {
   const read = () => scenario.clients.of(scenario.clientUrl(ordinal)).get('honest').string();
   await until(async () => (await read().catch(() => null)) === value);
@@ -128,10 +182,6 @@ async function raiseCorruption(scenario: Scenario, ordinal: number): Promise<voi
 }
 
 const ORIGINAL_VALUE = 'the-truth-and-nothing-but-the-truth';
-
-function databaseOf(scenario: Scenario, ordinal: number): string {
-  return join(pathsOf(scenario.folder).dataOf(ordinal), 'member', 'snap', 'db');
-}
 
 /** Modifies a value directly in the database file. This also works while etcd is running. */
 function corruptValue(scenario: Scenario, ordinal: number): void {

@@ -10,7 +10,9 @@ import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
-import { idOf, leaderUrl } from './support/move-leader.ts';
+import { NO_SLOW_SYNCS, delaySyncs } from './support/slow-syncs.ts';
+import { databaseOf } from './support/volumes.ts';
+import { idOf, leaderUrl, moveLeaderTo } from './support/move-leader.ts';
 import { suspendMember, waitForEtcdRestart } from './support/suspend-member.ts';
 import { confirmedList, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
@@ -65,7 +67,58 @@ for (const version of TRIED_ETCD_VERSIONS) {
     scenario.kill(0, 'etcd');
     await assertInvariants(scenario, { voters: 1, calls: { add: 1, promote: 1 }, etcdExits: 1 });
   });
+
+  for (const [moment, isApplied] of [
+    ['after it has applied', true],
+    ['before it has stored', false],
+  ] as const) {
+    test(`F41: the last voter resumes if it is killed ${moment} the removal of the other (${version})`, {
+      skip: !isApplied && NO_SLOW_SYNCS,
+    }, async (t) => {
+      const scenario = await startCluster(t, { size: 2, version, graceSeconds: 4 });
+      const members = await waitUntilHealthy(scenario, 2);
+      await moveLeaderTo(scenario, 0);
+      const writer = startWriter(scenario);
+      await writer.waitForWrites(20);
+      await writer.stop();
+      await scenario.journal.until('the agent of the leader has settled', () =>
+        /^settled/.test(scenario.journal.statuses.get(0)?.decision.kind ?? ''),
+      );
+
+      scenario.kill(0, 'agent', 'SIGSTOP');
+      scenario.kill(1, 'agent', 'SIGSTOP');
+      const from = scenario.journal.events.length;
+      const pid = scenario.local().killContainer(0, 'etcd', 'SIGCONT');
+      const heal = isApplied ? undefined : delaySyncs(t, pid, 600_000, databaseOf(scenario, 0));
+      void removeWithoutFlush(scenario, idOf(scenario, members, 1)).catch(() => {});
+      await waitForEtcdRestart(scenario, 1, from);
+      scenario.kill(0, 'etcd');
+      await heal?.();
+
+      scenario.local().scale(1);
+      await scenario.journal.until('Pod 1 is gone', () => !scenario.pods().includes(1));
+      scenario.kill(0, 'agent', 'SIGCONT');
+      await assertInvariants(scenario, { voters: 1, writers: [writer], etcdExits: 2 });
+    });
+  }
 }
+
+test('F41: a voter whose Pod terminated before it could leave returns, and then leaves', async (t) => {
+  const scenario = await startCluster(t, { size: 2, graceSeconds: 4 });
+  const { journal } = scenario;
+  await waitUntilHealthy(scenario, 2);
+  const writer = startWriter(scenario);
+  await writer.waitForWrites(20);
+
+  scenario.local().resize(1);
+  await journal.until('the preStop hook is called', () => journal.events.some(({ kind }) => kind === 'pre-stop-called'));
+  scenario.kill(0, 'etcd', 'SIGSTOP');
+  await journal.waitForLine(1, { verdict: 'stay', reason: 'DeadlineReached' });
+  await journal.until('Pod 1 is gone', () => journal.events.some(({ kind }) => kind === 'pod-gone'));
+  scenario.kill(0, 'etcd');
+
+  await assertInvariants(scenario, { voters: 1, writers: [writer], etcdExits: 2 });
+});
 
 /** Longer than half of the grace period. */
 const DOWN_MS = 16_000;

@@ -2,11 +2,9 @@ import { assertNever } from '../../src/model/assert-never.ts';
 import { recordAppliedIndexes } from './applied-indexes.ts';
 import { schedule, writeTrace } from './base-world.ts';
 import { applyClusterFault } from './cluster-faults.ts';
-import { OUT_OF_MEMORY } from './etcd-boot.ts';
 import { describeFault, type Fault, type FaultOf } from './fault.ts';
 import { fenceAndRelease } from './fence-and-release.ts';
 import type { Pod } from './kube-state.ts';
-import { killEtcd } from './kubelet.ts';
 import { applyNetworkFault } from './network-faults.ts';
 import { recreate } from './old-data.ts';
 import { applyProcessFault } from './process-faults.ts';
@@ -82,11 +80,9 @@ function applyToPod(
     case 'pause-etcd':
     case 'pause-agent':
     case 'inactive-peer':
-      applyProcessFault(world, pod, fault);
-      return;
     case 'starve-etcd':
-      world.kube.starvedUntilMs.set(pod.ordinal, world.nowMs + fault.forMs);
-      killEtcd(world, pod, OUT_OF_MEMORY);
+    case 'break-setup':
+      applyProcessFault(world, pod, fault);
       return;
     case 'delete-pod':
       deletePod(world, pod.ordinal);

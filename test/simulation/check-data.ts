@@ -156,10 +156,15 @@ export function checkQuarantine(
   }
   if (data.damage === 'none' && !world.isLossAllowed) {
     reportViolation(
-      'noLastCopyLost',
+      hadOutsideCause(world) ? 'outsideCauseCostsNothing' : 'noLastCopyLost',
       `m${pod.ordinal} quarantined intact data of member ${data.memberId} (${evidence.reason})`,
     );
   }
+}
+
+/** A cause in another Pod counts too, because the loss must not spread. */
+function hadOutsideCause({ kube }: World): boolean {
+  return kube.brokenSetups.length > 0 || kube.starvedUntilMs.size > 0;
 }
 
 /** Returns whether formation has begun or the user discards the data. Until then, unexpected data must stay (F18). */

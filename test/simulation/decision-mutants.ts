@@ -182,6 +182,11 @@ export function blamesData(view: MemberView): Decision {
   return isBlamed && hasData && view.voters.kind === 'linearizable' ? quarantineDecision() : decide(view);
 }
 
+/** Concludes from etcd's error alone that the data is damaged. */
+export function skipsTestStart(view: MemberView): Decision {
+  return decide({ ...view, history: { ...view.history, damage: 'assumed' } });
+}
+
 /** Removes a member that does not respond. */
 export function removesUnreachable(view: MemberView): Decision {
   const decision = decide(view);

@@ -8,6 +8,14 @@ export type PlanKind = FaultKind | 'edit-and-back';
 const PAUSES_MS = [4_500, 9_000, 15_000] as const;
 const DURATIONS_MS = [300, 1_500, 4_000, 9_000, 20_000] as const;
 
+/** A broken image can print anything, including the messages of damaged data. */
+const SETUP_ERRORS = [
+  'invalid auth options',
+  'tls: bad certificate',
+  'no space left on device',
+  'walpb: crc mismatch',
+];
+
 /** Returns a fault of `kind` at `atMs` with random details. Returns two faults for `edit-and-back`. */
 export function faultsOf(
   random: Prng,
@@ -45,6 +53,8 @@ export function faultsOf(
       return [{ atMs, ordinal, kind, how: random.pick(['new-volume', 'wiped', 'data-only']) }];
     case 'damage-data':
       return [{ atMs, ordinal, kind, damage: random.pick(['etcd-fails', 'unreadable', 'too-old']) }];
+    case 'break-setup':
+      return [{ atMs, ordinal, forMs, kind, error: random.pick(SETUP_ERRORS), isShared: random.chance(0.5) }];
     case 'dns-astray':
       return [{ atMs, ordinal, forMs, kind, to: random.pick(ordinals) }];
     case 'split':

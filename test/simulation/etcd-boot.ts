@@ -1,4 +1,6 @@
 /** The startup of an etcd process: with a WAL, as the first member of a new cluster, or by joining a cluster. */
+
+import { TEST_START_PORT } from '../../src/model/etcd-termination.ts';
 import type { EtcdId } from '../../src/model/member.ts';
 import { schedule, writeTrace } from './base-world.ts';
 import { startSoon } from './etcd-election.ts';
@@ -18,6 +20,8 @@ import {
 /** The start mode in etcd's configuration. etcd ignores it if the disk has a WAL. */
 export type EtcdStart =
   | { readonly kind: 'resume' }
+  /** A start on another, empty directory, which ends at its invalid metrics port. */
+  | { readonly kind: 'test' }
   | { readonly kind: 'seed'; readonly token: string }
   | { readonly kind: 'join'; readonly peerUrls: readonly string[] };
 
@@ -45,7 +49,10 @@ export function bootEtcd(world: EtcdWorld, place: EtcdPlace, start: EtcdStart): 
   world.etcd.boots.push(boot);
   later(world, boot, world.random.between(START_MS_MIN, START_MS_MAX), () => {
     const { data } = place.disk;
-    if (data !== null) {
+    const error = place.setupError?.();
+    if (error !== undefined || start.kind === 'test') {
+      fail(world, place, boot, error ?? `listen tcp: address ${TEST_START_PORT}: invalid port`);
+    } else if (data !== null) {
       restart(world, place, boot, data);
     } else if (start.kind === 'seed') {
       bootstrap(world, place, boot, start.token);

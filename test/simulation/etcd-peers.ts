@@ -14,6 +14,8 @@ export type EtcdPlace = {
   readonly ordinalOf: (peerUrl: string) => number | undefined;
   /** Returns whether there is too little memory to replay the WAL. */
   readonly isStarved: () => boolean;
+  /** Returns the error that ends every start at the moment, whatever the data. */
+  readonly setupError?: () => string | undefined;
   readonly onServing: (proc: EtcdProc) => void;
   readonly onExit: (code: number, why: string) => void;
 };

@@ -19,6 +19,8 @@ export type Fault =
   | (Of & For & { readonly kind: 'crash-node' | 'pause-etcd' | 'pause-agent' })
   /** etcd is OOM-killed whenever it starts with existing data. */
   | (Of & For & { readonly kind: 'starve-etcd' })
+  /** A flag, an image, a certificate or a proxy makes each start fail. With `isShared`, every Pod has it when it restarts. */
+  | (Of & For & { readonly kind: 'break-setup'; readonly error: string; readonly isShared: boolean })
   /** The leader marks a connected peer as inactive, or all peers if the leader is the target (etcd-io/etcd#14523). */
   | (Of & { readonly kind: 'inactive-peer' })
   | (Of & { readonly kind: 'delete-pod' })

@@ -87,9 +87,15 @@ export const HISTORIC_BUGS: readonly HistoricBug[] = [
   ),
   decisionBug(
     'quarantines intact data after etcd was OOM-killed at startup',
-    ['noLastCopyLost'],
+    ['outsideCauseCostsNothing'],
     { kinds: ['starve-etcd'], replicas: [3], lastReplicas: [3] },
     decides.blamesData,
+  ),
+  decisionBug(
+    'quarantines intact data although etcd also fails on an empty directory',
+    ['outsideCauseCostsNothing'],
+    { kinds: ['break-setup'], replicas: [3], lastReplicas: [3] },
+    decides.skipsTestStart,
   ),
   decisionBug(
     'deletes copies of its data before it is a voter again (F19)',

@@ -14,6 +14,7 @@ export const INVARIANTS = {
   writesSurvive: '10 acknowledged writes survive',
   statusObserved: '11 the status reports only what was observed',
   converges: '12 the cluster converges, and agents then make no writes and no API calls',
+  outsideCauseCostsNothing: '13 a failure whose cause is outside the data costs no member its data',
 } as const;
 
 export type InvariantName = keyof typeof INVARIANTS;

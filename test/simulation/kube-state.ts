@@ -111,6 +111,8 @@ export type KubeModel = {
   isApiDown: boolean;
   /** For each ordinal, the time until which etcd has too little memory to start with its data, in ms. */
   readonly starvedUntilMs: Map<number, number>;
+  /** Errors that end every start of etcd until `untilMs`, in one Pod or in all. */
+  readonly brokenSetups: { readonly ordinal?: number; readonly untilMs: number; readonly error: string }[];
   /** Nodes that cannot reach the API. */
   readonly apiCutFrom: Set<number>;
   /** The probability that the response to a successful write is lost. */
@@ -155,6 +157,7 @@ export function createKubeModel(replicas: number, record: FormationRecord): Kube
     stranded: new Set(),
     isApiDown: false,
     starvedUntilMs: new Map(),
+    brokenSetups: [],
     apiCutFrom: new Set(),
     lostAnswers: 0,
     staleMs: 0,

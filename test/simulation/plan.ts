@@ -71,6 +71,7 @@ const WEIGHTS: Readonly<Record<PlanKind, number>> = {
   'pause-etcd': 4,
   'pause-agent': 4,
   'starve-etcd': 2,
+  'break-setup': 2,
   'inactive-peer': 3,
   'delete-pod': 5,
   'delete-all-pods': 3,

@@ -104,6 +104,7 @@ export function createPeerHttp(world: World, agent: Agent): PeerHttp {
       };
       return sendRequest<PeerContact>(world, agent, signal, answer, { kind: 'silent' }, PEER_MS_MAX);
     },
+    requestTransfer: async () => undefined,
     clusterVersion: async () => world.version,
     wasRemoved: (peerUrl, { memberId }, signal) => {
       const answer = (): { readonly value?: boolean } => {

@@ -1,5 +1,6 @@
 /** Returns the gate of one Pod. The modeled etcd starts with the actual configuration that the agent renders. */
 import type { EtcdGate } from '../../src/adapters/etcd/startup-gate-interface.ts';
+import { TEST_START_PORT } from '../../src/model/etcd-termination.ts';
 import { recordAction } from './agent-decisions.ts';
 import type { Agent, Grounds } from './agent-state.ts';
 import { bootEtcd, type EtcdStart } from './etcd-boot.ts';
@@ -28,12 +29,13 @@ type EtcdConfig = {
   readonly 'initial-cluster-state': 'new' | 'existing';
   readonly 'initial-cluster-token'?: string;
   readonly 'initial-cluster': string;
+  readonly 'listen-metrics-urls': string;
   readonly 'max-learners'?: number;
 };
 
 function openGate(world: World, { pod, view }: Agent, config: EtcdConfig, evidence: Grounds): void {
   const start = startOf(config);
-  if (view !== undefined) {
+  if (view !== undefined && start.kind !== 'test') {
     const token = start.kind === 'seed' ? start.token : '';
     world.checkFact({ kind: 'started', pod, how: start.kind, token, evidence, view });
   }
@@ -52,6 +54,10 @@ function openGate(world: World, { pod, view }: Agent, config: EtcdConfig, eviden
         world.checkFact({ kind: 'joined', pod, dir: proc.dir });
       },
       isStarved: () => (world.kube.starvedUntilMs.get(pod.ordinal) ?? 0) > world.nowMs,
+      setupError: () =>
+        world.kube.brokenSetups.find(
+          ({ ordinal = pod.ordinal, untilMs }) => ordinal === pod.ordinal && untilMs > world.nowMs,
+        )?.error,
       onExit: (code, why) => onEtcdExit(world, pod, code, why),
     },
     start,
@@ -62,6 +68,9 @@ function openGate(world: World, { pod, view }: Agent, config: EtcdConfig, eviden
 /** Returns the start mode. Without a token, a member never joins: it resumes, or fails if its data is gone. */
 function startOf(config: EtcdConfig): EtcdStart {
   const token = config['initial-cluster-token'];
+  if (config['listen-metrics-urls'].endsWith(`:${TEST_START_PORT}`)) {
+    return { kind: 'test' };
+  }
   if (config['initial-cluster-state'] === 'new') {
     return { kind: 'seed', token: token ?? 'etcd-cluster' };
   }

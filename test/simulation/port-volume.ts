@@ -19,6 +19,14 @@ import type { World } from './world.ts';
 /** Writes reach the disk immediately, and complete for the agent up to this much later. */
 const WRITING_MS_MAX = 4;
 
+/** Volumes are never full or slow here, and etcd installs a snapshot in one step. */
+const HEALTHY_DISK = {
+  measure: async () => undefined,
+  probeWrite: async () => undefined,
+  installSnapshot: async () => undefined,
+  deleteTemporaryFiles: async () => undefined,
+};
+
 /**
  * Returns the store. Data moves have no effect unless etcd waits at the gate. The real store cannot check this, so the
  * agent must.
@@ -37,8 +45,7 @@ export function createVolumeStore(world: World, agent: Agent): VolumeStore {
   };
   return {
     read: async () => readVolume(volume),
-    // Volumes are never full here.
-    measure: async () => undefined,
+    ...HEALTHY_DISK,
     readLog: async () => logOf(volume),
     readLastEntry: async () => lastEntryOf(volume),
     writeMarker: async (fields) => {

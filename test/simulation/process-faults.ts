@@ -1,5 +1,6 @@
 import { stopAgent } from './agent-time.ts';
 import { schedule } from './base-world.ts';
+import { OUT_OF_MEMORY } from './etcd-boot.ts';
 import { continueEtcd, pauseEtcd } from './etcd-exit.ts';
 import type { FaultOf } from './fault.ts';
 import type { Pod } from './kube-state.ts';
@@ -8,7 +9,15 @@ import type { World } from './world.ts';
 
 /** Faults of the processes of a Pod. */
 type ProcessFault = FaultOf<
-  'kill-etcd' | 'kill-agent' | 'kill-leader' | 'crash-node' | 'pause-etcd' | 'pause-agent' | 'inactive-peer'
+  | 'kill-etcd'
+  | 'kill-agent'
+  | 'kill-leader'
+  | 'crash-node'
+  | 'pause-etcd'
+  | 'pause-agent'
+  | 'inactive-peer'
+  | 'starve-etcd'
+  | 'break-setup'
 >;
 
 /** Kills or pauses a process, crashes a node, or marks a peer as inactive. */
@@ -27,6 +36,16 @@ export function applyProcessFault(world: World, pod: Pod, fault: ProcessFault): 
       if (leading !== undefined) {
         killEtcd(world, leading, 'SIGKILL');
       }
+      return;
+    }
+    case 'starve-etcd':
+      world.kube.starvedUntilMs.set(pod.ordinal, world.nowMs + fault.forMs);
+      killEtcd(world, pod, OUT_OF_MEMORY);
+      return;
+    case 'break-setup': {
+      const { error, isShared, ordinal, forMs } = fault;
+      world.kube.brokenSetups.push({ error, untilMs: world.nowMs + forMs, ...(!isShared && { ordinal }) });
+      killEtcd(world, pod, 'SIGKILL');
       return;
     }
     case 'crash-node':

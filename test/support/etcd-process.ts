@@ -67,8 +67,8 @@ function spawnEtcd(file: string, options: EtcdOptions): EtcdProcess {
     metricsUrl: `http://${options.address}:${METRICS_PORT}`,
   };
   const child = spawn(file, flagsOf(options, urls), {
-    // etcd reads ETCD_* variables as flags.
-    env: { PATH: process.env['PATH'] },
+    // etcd reads ETCD_* variables as flags. GOTRACEBACK is set as in the etcd container.
+    env: { PATH: process.env['PATH'], GOTRACEBACK: 'none' },
     stdio: ['ignore', 'pipe', 'pipe'],
     signal: options.signal,
     killSignal: 'SIGKILL',

@@ -236,6 +236,7 @@ export function aFakeEtcd(voters = 1, names: Partial<Names> = {}): FakeEtcd {
       calls.push(`cluster-version ${url}`);
       return processAtPeerUrl(url)?.state === 'runs' ? { major: 3, minor: 6, patch: 0 } : undefined;
     },
+    requestTransfer: async () => undefined,
     wasRemoved: async () => undefined,
     localMembers: async (url) => {
       calls.push(`local-list ${url}`);

@@ -81,6 +81,9 @@ export function aFakeVolume(): FakeVolume {
       operations.push('read');
       return state === 'gone' ? { kind: 'unreadable', why: 'EIO: i/o error' } : found();
     },
+    probeWrite: async () => undefined,
+    installSnapshot: async () => undefined,
+    deleteTemporaryFiles: async () => undefined,
     measure: async () => undefined,
     readLog: async (minor) => {
       operations.push(`read log for 3.${minor}`);

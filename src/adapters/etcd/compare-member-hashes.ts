@@ -1,4 +1,3 @@
-import { quorumOf } from '../../model/member.ts';
 import type { HashKv } from './member-api.ts';
 
 /**
@@ -12,11 +11,4 @@ export function hashVerdictOf(
     return 'unknown';
   }
   return new Set(hashes.map((each) => each.hash)).size === 1 ? 'equal' : 'unequal';
-}
-
-/** Returns one hash that differs from the majority, or undefined if there is none or no majority agrees. */
-export function findHashOutlier<T extends Pick<HashKv, 'hash'>>(hashes: readonly T[]): T | undefined {
-  const groups = Map.groupBy(hashes, ({ hash }) => hash);
-  const majority = [...groups.values()].find((group) => group.length >= quorumOf(hashes.length));
-  return majority && hashes.find((each) => !majority.includes(each));
 }

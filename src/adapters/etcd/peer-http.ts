@@ -9,6 +9,7 @@ import type { PeerContact } from '../../model/member-list-query-result.ts';
 import type { HttpClient, HttpClientResult } from '../../runtime/http-client.ts';
 import { parseJson } from '../../runtime/parse-json.ts';
 import type { Answer, MemberList } from './member-api.ts';
+import { encodeMessage } from './protobuf-writer.ts';
 
 export type PeerHttp = {
   /** Probes the peer port at `peerUrl`. */
@@ -24,12 +25,19 @@ export type PeerHttp = {
    * keeps removed IDs permanently, but a restore from a snapshot drops them. Undefined in any other case.
    */
   wasRemoved(peerUrl: string, ids: MemberIds, signal: AbortSignal): Promise<boolean | undefined>;
+  /**
+   * Sends `leader` the raft message with which a follower forwards a leadership transfer. With authentication, the call
+   * `MoveLeader` first reads the database, and so blocks while a commit is stalled. There is no result to wait for.
+   */
+  requestTransfer(peerUrl: string, leader: MemberIds, target: EtcdId, signal: AbortSignal): Promise<void>;
 };
 
 type MemberIds = { readonly clusterId: EtcdId; readonly memberId: EtcdId };
 
 /** A running etcd responds in a few milliseconds. A starting etcd accepts the connection but does not respond. */
 const PEER_TIMEOUT_MS = 400;
+
+const MSG_TRANSFER_LEADER = 13n;
 
 const versionSchema = v.object({ etcdserver: v.string(), etcdcluster: v.optional(v.string(), '') });
 
@@ -54,15 +62,32 @@ export function createPeerHttp(http: HttpClient): PeerHttp {
     contact: async (peerUrl, signal) => contactOf(await get(`${peerUrl}/version`, signal)),
     clusterVersion: async (peerUrl, signal) => clusterVersionOf(await get(`${peerUrl}/version`, signal)),
     localMembers: async (peerUrl, signal) => membersOf(await get(`${peerUrl}/members`, signal)),
+    requestTransfer: async (peerUrl, { clusterId, memberId }, target, signal) => {
+      // raftpb.Message: type, to and from.
+      const body = encodeMessage([
+        [1, MSG_TRANSFER_LEADER],
+        [2, BigInt(`0x${memberId}`)],
+        [3, BigInt(`0x${target}`)],
+      ]);
+      const headers = raftHeadersOf(clusterId);
+      await http.send(
+        { method: 'POST', url: `${peerUrl}/raft`, headers, body, timeoutMs: PEER_TIMEOUT_MS },
+        signal,
+      );
+    },
     wasRemoved: async (peerUrl, { clusterId, memberId }, signal) => {
       // A restarting member makes this request too. Without the header X-Raft-To, etcd never opens the stream.
       const url = `${peerUrl}/raft/stream/message/${memberId}`;
-      const headers = { 'x-etcd-cluster-id': clusterId, 'x-server-version': '3.4.0' };
+      const headers = raftHeadersOf(clusterId);
       const answer = await http.send({ url, headers, timeoutMs: PEER_TIMEOUT_MS }, signal);
       const isEtcd = answer.kind === 'answered' && answer.header('x-etcd-cluster-id') === clusterId;
       return isEtcd && [404, 410].includes(answer.status) ? answer.status === 410 : undefined;
     },
   };
+}
+
+function raftHeadersOf(clusterId: EtcdId): Readonly<Record<string, string>> {
+  return { 'x-etcd-cluster-id': clusterId, 'x-server-version': '3.4.0' };
 }
 
 function contactOf(answer: HttpClientResult): PeerContact {

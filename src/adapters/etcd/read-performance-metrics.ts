@@ -12,6 +12,18 @@ export type EtcdPerformanceCounters = {
   readonly syncSeconds: number;
   /** Heartbeats that a leader sent more than one interval late, counted per follower. */
   readonly lateHeartbeats: number;
+  /** The state of the database. */
+  readonly backend?: {
+    readonly commits: number;
+    readonly commitSeconds: number;
+    readonly committedIndex: number;
+    readonly appliedIndex: number;
+    /** Whether a defragmentation or a received snapshot blocks the database. */
+    readonly isInMaintenance: boolean;
+    readonly cpuSeconds: number;
+  };
+  /** The number of databases that this process has received from a leader. */
+  readonly receivedSnapshots?: number;
   /** The bytes of the raft messages from each member, by ID. A member that has sent nothing is missing. */
   readonly receivedBytes?: ReadonlyMap<string, number>;
   /** The revision of the last compaction, which is 0 if there was none, and the number of keys. */
@@ -45,6 +57,8 @@ export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): 
             syncs: Number(syncs),
             syncSeconds: Number(syncSeconds),
             lateHeartbeats: Number(lateHeartbeats),
+            backend: backendOf(text, metrics),
+            receivedSnapshots: sumOf(text, /^etcd_network_snapshot_receive_success\{.*\} (\S+)$/gm),
             receivedBytes: new Map(
               [...text.matchAll(RECEIVED)].map(([, id = '', bytes]) => [id, Number(bytes)]),
             ),
@@ -55,4 +69,24 @@ export function createEtcdPerformanceApi(http: HttpClient, metricsUrl: string): 
           };
     },
   };
+}
+
+function backendOf(
+  text: string,
+  metrics: ReadonlyMap<string, string>,
+): Required<EtcdPerformanceCounters>['backend'] {
+  const number = (name: string): number => Number(metrics.get(name) ?? 0);
+  return {
+    commits: number('etcd_disk_backend_commit_duration_seconds_count'),
+    commitSeconds: number('etcd_disk_backend_commit_duration_seconds_sum'),
+    committedIndex: number('etcd_server_proposals_committed_total'),
+    appliedIndex: number('etcd_server_proposals_applied_total'),
+    isInMaintenance:
+      number('etcd_disk_defrag_inflight') + number('etcd_server_snapshot_apply_in_progress_total') > 0,
+    cpuSeconds: sumOf(text, /^process_cpu_seconds_total (\S+)$/gm),
+  };
+}
+
+function sumOf(text: string, samples: RegExp): number {
+  return [...text.matchAll(samples)].reduce((total, [, value]) => total + Number(value), 0);
 }

@@ -1,6 +1,7 @@
 import { assertNever } from '../../model/assert-never.ts';
 import { type ConfigValue, extraEntryOf } from '../../model/etcd-extra-args.ts';
 import { type EtcdOptions, OPTION_ROWS } from '../../model/etcd-options.ts';
+import { TEST_START_PORT } from '../../model/etcd-termination.ts';
 import type { EtcdVersion } from '../../model/etcd-version.ts';
 import {
   type ClusterNames,
@@ -91,8 +92,30 @@ type ConfigFile = Readonly<Record<string, ConfigValue | Readonly<Record<string, 
  * @throws TypeError if the options were not parsed for this version, or if https is used without TLS files
  */
 export function renderConfig(input: RenderInput): string {
+  return JSON.stringify(configOf(input));
+}
+
+/**
+ * Renders the configuration of a test start: the member's own settings, but an empty `dataDirectory` and ports that no
+ * client or peer knows. The agent cannot stop etcd, so the last step of the startup fails on purpose (ADR 0023).
+ */
+export function renderTestConfig(input: Omit<RenderInput, 'start'>): string {
+  const config = configOf({ ...input, start: { kind: 'seed', token: 'test-start', maxLearners: 1 } });
+  const host = urlHostOf(input.listenAddress);
+  // etcd loads the client side's TLS files only when it serves, so a metrics listener loads them instead.
+  const scheme = input.tls.client === undefined ? 'http' : 'https';
+
+  return JSON.stringify({
+    ...config,
+    'listen-peer-urls': `${input.names.peerScheme}://${host}:0`,
+    'listen-client-urls': `${scheme}://${host}:0`,
+    'listen-metrics-urls': `${scheme}://${host}:0,${scheme}://${host}:${TEST_START_PORT}`,
+  });
+}
+
+function configOf(input: RenderInput): ConfigFile {
   const { start } = input;
-  const config: ConfigFile = {
+  return {
     name: memberNameOf(input.names, input.ordinal),
     'data-dir': input.dataDirectory,
     ...urls(input),
@@ -105,7 +128,6 @@ export function renderConfig(input: RenderInput): string {
     ...tuning(input),
     ...renderExtraArgs({ ...defragOf(start), ...input.options.extraArgs }, input.etcdVersion),
   };
-  return JSON.stringify(config);
 }
 
 function urls({ names, ordinal, listenAddress, metricsPort, tls }: RenderInput): ConfigFile {

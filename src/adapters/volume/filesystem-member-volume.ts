@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
-import { access, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { access, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { parseEtcdVersion } from '../../model/etcd-version.ts';
 import type { EtcdId } from '../../model/member.ts';
 import { isUnderOtherService } from '../../model/member-names-and-urls.ts';
 import type {
@@ -17,12 +18,22 @@ import { formatMarker, MARKER_FILE, type Marker } from '../../model/volume-ident
 import type { Clock } from '../../runtime/clock.ts';
 import { errorCode, errorText } from '../../runtime/error-text.ts';
 import { readLastEntry } from '../etcd/read-last-wal-entry.ts';
-import { isAuthEnabledIn, readStoredPeers } from '../etcd/read-offline-cluster-metadata.ts';
+import {
+  databaseOf,
+  readDatabaseFacts,
+  readDatabaseProgress,
+  readStoredPeers,
+} from '../etcd/read-offline-cluster-metadata.ts';
 import { readWal } from '../etcd/read-wal-member-identity.ts';
 import { readLogTail } from '../etcd/read-wal-since-snapshot.ts';
 import { findUnmanagedData, readUnmanagedLogEnd, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
+import {
+  deletePartialSnapshots,
+  findInterruptedSnapshots,
+  installSnapshot,
+} from './interrupted-snapshots.ts';
 import { type CopyReader, createCopyReader, type QuarantinedCopy } from './list-quarantined-data.ts';
-import { measureSpace } from './measure-disk-usage.ts';
+import { measureSpace, orIfMissing } from './measure-disk-usage.ts';
 import { type VolumeStore, VolumeUnwritableError } from './member-volume-interface.ts';
 import {
   dataDirectoryOf,
@@ -32,6 +43,7 @@ import {
   QUARANTINE,
   quarantineData,
   restoreQuarantinedData,
+  testDirectoryOf,
 } from './move-data-directory.ts';
 import { readMarker } from './read-volume-identity-marker.ts';
 import { writeFileDurably } from './write-file-durably.ts';
@@ -69,9 +81,26 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
     adoptData: (place) => wrapWriteErrors(root, () => moveToDataDirectory(root, place)),
     restoreDiscardedData: (place) =>
       wrapWriteErrors(root, () => restoreQuarantinedData(root, clock, place)).finally(copies.clearCache),
+    installSnapshot: (file) => wrapWriteErrors(root, () => installSnapshot(dataDirectoryOf(root), file)),
+    deleteTemporaryFiles: () =>
+      wrapWriteErrors(root, async () => {
+        await deletePartialSnapshots(dataDirectoryOf(root));
+        await rm(testDirectoryOf(root), { recursive: true, force: true });
+      }),
+    probeWrite: () => probeWrite(root),
     pruneQuarantine: (keep) =>
       wrapWriteErrors(root, () => prune(root, markerPath, copies, keep)).finally(copies.clearCache),
   };
+}
+
+async function probeWrite(root: string): Promise<string | undefined> {
+  const path = join(root, 'quorate-probe');
+  try {
+    await writeFile(path, '\n', { flush: true }).finally(() => rm(path, { force: true }));
+    return undefined;
+  } catch (error) {
+    return errorCode(error) === 'ENOSPC' ? undefined : errorText(error);
+  }
 }
 
 async function readVolume(
@@ -94,13 +123,18 @@ async function readVolume(
     const prunable = findPrunableCopies(quarantined, clusterIn(marker)).length;
     const discarded = findDiscardedCopies(quarantined);
     const discardedField = discarded.length === 0 ? {} : { discarded };
+    const database = await readDatabase(root, wal, marker);
+    const isInPlace = wal.kind === 'present' && wal.place === undefined;
+
     return {
       kind: 'readable',
       marker,
       wal,
       prunable,
       ...discardedField,
-      ...(await readDatabase(root, wal, marker)),
+      ...database,
+      ...(isInPlace && (await findInterruptedSnapshots(dataDirectoryOf(root), database.databaseIndex))),
+      ...((await orIfMissing(stat(testDirectoryOf(root)), undefined)) && { hasTestData: true }),
       space: await measure(),
     };
   } catch (error) {
@@ -109,12 +143,17 @@ async function readVolume(
   }
 }
 
-/** Reads metadata from the database. Ignores errors, because etcd detects a corrupt database and reports it better. */
+/** Reads metadata from the database. An error alone is no evidence of damage, because etcd can rebuild a database. */
 async function readDatabase(
   root: string,
   wal: Wal,
   marker: MarkerFinding,
-): Promise<Pick<Extract<Volume, { kind: 'readable' }>, 'peers' | 'hasUnmanagedAuth'>> {
+): Promise<
+  Pick<
+    Extract<Volume, { kind: 'readable' }>,
+    'peers' | 'hasUnmanagedAuth' | `database${'Index' | 'Minor' | 'Error'}`
+  >
+> {
   if (wal.kind !== 'present') {
     return {};
   }
@@ -122,10 +161,19 @@ async function readDatabase(
   try {
     const peers = await readStoredPeers(directory);
     const isUnmanaged = marker.kind === 'none' || isUnderOtherService(peers.get(wal.memberId) ?? '');
-    const hasUnmanagedAuth = isUnmanaged && (await isAuthEnabledIn(directory));
-    return { peers, ...(hasUnmanagedAuth ? { hasUnmanagedAuth } : {}) };
-  } catch {
-    return {};
+    const { clusterVersion, isAuthEnabled } = await readDatabaseFacts(databaseOf(directory));
+    const { index } = await readDatabaseProgress(databaseOf(directory));
+    // A new cluster has the version 3.0 until its members have agreed on one.
+    const minor = parseEtcdVersion(clusterVersion)?.minor ?? 0;
+
+    return {
+      peers,
+      databaseIndex: index,
+      ...(minor > 0 && { databaseMinor: minor }),
+      ...(isUnmanaged && isAuthEnabled && { hasUnmanagedAuth: true }),
+    };
+  } catch (error) {
+    return { databaseError: errorText(error) };
   }
 }
 

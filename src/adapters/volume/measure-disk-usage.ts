@@ -39,7 +39,7 @@ async function bytesBelow(directory: string): Promise<number> {
 }
 
 /** Returns a file's allocated size on disk. etcd's database is sparse, and its WAL is preallocated. */
-async function bytesOf(path: string): Promise<number> {
+export async function bytesOf(path: string): Promise<number> {
   return orIfMissing(
     stat(path).then(({ blocks }) => blocks * STAT_BLOCK_BYTES),
     0,
@@ -50,7 +50,7 @@ async function bytesOf(path: string): Promise<number> {
 const STAT_BLOCK_BYTES = 512;
 
 /** Returns `fallback` for a missing file. etcd renames and deletes files while they are being counted. */
-async function orIfMissing<T>(operation: Promise<T>, fallback: T): Promise<T> {
+export async function orIfMissing<T>(operation: Promise<T>, fallback: T): Promise<T> {
   try {
     return await operation;
   } catch (error) {

@@ -40,6 +40,18 @@ export type VolumeStore = {
    */
   restoreDiscardedData(place: string): Promise<void>;
   /**
+   * Replaces the database with the received snapshot `file`. Call it only while etcd waits at the gate.
+   * @throws {VolumeUnwritableError}
+   */
+  installSnapshot(file: string): Promise<void>;
+  /**
+   * Deletes partly received snapshots and the directory of a test start. Call it only while etcd waits at the gate.
+   * @throws {VolumeUnwritableError}
+   */
+  deleteTemporaryFiles(): Promise<void>;
+  /** Writes and syncs a small file, and returns the error unless the volume is only full. Hangs if the disk does. */
+  probeWrite(): Promise<string | undefined>;
+  /**
    * Deletes the quarantined copies of this cluster's data, except the newest `keep`. Data of other clusters is kept.
    * @returns the number of deleted copies
    * @throws {VolumeUnwritableError}

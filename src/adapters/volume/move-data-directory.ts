@@ -22,6 +22,11 @@ export function dataDirectoryOf(root: string): string {
   return join(root, DATA_PLACE);
 }
 
+/** Returns the path of the data directory of a test start. */
+export function testDirectoryOf(root: string): string {
+  return join(root, 'quorate-test-start');
+}
+
 /** `generation` is the restored generation that replaces the data. If it is set, the marker is saved with the data. */
 type QuarantineCause = { readonly reason: Reason; readonly message: string; readonly generation?: number };
 

@@ -1,20 +1,19 @@
 import type { Answer, ChangeOutcome, MaintenanceApi, MemberApi } from '../../adapters/etcd/member-api.ts';
-import { type EtcdStart, renderConfig } from '../../adapters/etcd/render-config.ts';
+import type { PeerHttp } from '../../adapters/etcd/peer-http.ts';
+import { type EtcdStart, renderConfig, renderTestConfig } from '../../adapters/etcd/render-config.ts';
 import type { EtcdGate } from '../../adapters/etcd/startup-gate-interface.ts';
 import { VolumeUnwritableError } from '../../adapters/volume/member-volume-interface.ts';
-import { dataDirectoryOf } from '../../adapters/volume/move-data-directory.ts';
+import { dataDirectoryOf, testDirectoryOf } from '../../adapters/volume/move-data-directory.ts';
 import type { Decision, DecisionOf } from '../../model/agent-decision.ts';
 import type { MemberView } from '../../model/agent-observed-state.ts';
 import { assertNever } from '../../model/assert-never.ts';
-import { fitOptionsToVolume } from '../../model/disk-space-budget.ts';
-import type { EtcdOptions } from '../../model/etcd-options.ts';
-import { clientUrlOf } from '../../model/member-names-and-urls.ts';
+import { clientUrlOf, peerUrlOf } from '../../model/member-names-and-urls.ts';
 import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { errorText } from '../../runtime/error-text.ts';
 import type { AgentConfig } from '../config.ts';
 import type { Rules } from '../decide/decision-functions.ts';
-import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
+import { effectiveOptionsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { markerOf } from '../decide/startup/volume-data-ownership.ts';
 import type { ClusterApi, SwapOutcome } from '../kubernetes/kubernetes-client-interface.ts';
 import type { HashComparison } from '../observe/hash-comparison.ts';
@@ -31,6 +30,7 @@ export type PerformDeps = ChangeVolumeDeps & {
   readonly gate: EtcdGate;
   readonly stopEtcd: () => Promise<void>;
   readonly members: MemberApi;
+  readonly peers: Pick<PeerHttp, 'requestTransfer'>;
   readonly membershipCalls: MembershipCalls;
   readonly maintenance: MaintenanceApi;
   readonly hashes: Pick<HashComparison, 'start'>;
@@ -81,6 +81,8 @@ async function applyDecision(
     case 'take-back-data':
     case 'take-restored-data':
     case 'prune-quarantine':
+    case 'install-snapshot':
+    case 'delete-temporary-files':
       return changeVolume(deps, decision, signal);
     case 'stop-etcd':
       await deps.stopEtcd();
@@ -91,6 +93,7 @@ async function applyDecision(
       return resultOfSwap(await deps.api.swapRecord(decision.record, decision.resourceVersion, signal));
     case 'resume':
     case 'seed':
+    case 'test-start':
     case 'start-joined':
       return answerGate(deps, view, decision);
     case 'join-as-learner':
@@ -103,7 +106,7 @@ async function applyDecision(
     case 'compare-hashes':
       // The voters changed. The agent that changed them may have received no response, or crashed right afterwards.
       await deps.members.flushChanges(clientUrlOf(config.names, config.ordinal), signal);
-      deps.hashes.start(decision.membershipKey, decision.clientUrls, signal);
+      deps.hashes.start(decision, signal);
       return { kind: 'done' };
     case 'defragment':
       return resultOfAnswer(
@@ -159,11 +162,11 @@ type StartDecision = DecisionOf<'resume'> | DecisionOf<'seed'> | DecisionOf<'sta
 async function answerGate(
   deps: PerformDeps,
   view: MemberView,
-  decision: StartDecision,
+  decision: StartDecision | DecisionOf<'test-start'>,
 ): Promise<ActionResult> {
   const { config } = deps;
   const marker = markerOf(view);
-  const options = optionsFor(view, config);
+  const options = effectiveOptionsOf(view, config.etcdOptions);
   const quotaBytes =
     options.quotaBackendBytes === config.etcdOptions.quotaBackendBytes
       ? undefined
@@ -176,17 +179,20 @@ async function answerGate(
     const quota = quotaBytes === undefined ? {} : { quotaBytes };
     await deps.volume.writeMarker({ ...fields, ...logClean, ...quota, released: true });
   }
-  const document = renderConfig({
+  const input = {
     names: config.names,
     ordinal: config.ordinal,
     etcdVersion: config.etcdVersion,
-    dataDirectory: dataDirectoryOf(config.volume),
     listenAddress: config.listenAddress,
     metricsPort: config.metricsPort,
-    start: startOf(decision),
     options,
     tls: etcdTlsOf(config.tls),
-  });
+  };
+  const document =
+    decision.kind === 'test-start'
+      ? renderTestConfig({ ...input, dataDirectory: testDirectoryOf(config.volume) })
+      : renderConfig({ ...input, dataDirectory: dataDirectoryOf(config.volume), start: startOf(decision) });
+
   await deps.certificates.recordLoadedCas();
   // A full or slow disk may have delayed the writes above for a long time.
   const tooLate = checkOutdated(deps, view);
@@ -195,12 +201,6 @@ async function answerGate(
   }
   const answer = await deps.gate.answer(document);
   return answer.kind === 'answered' ? { kind: 'answered-gate' } : { kind: 'done' };
-}
-
-/** Returns the user's etcd options, limited to what the volume can hold. */
-function optionsFor(view: MemberView, { etcdOptions, etcdVersion }: AgentConfig): EtcdOptions {
-  const space = quotaInputsOf(view);
-  return space === undefined ? etcdOptions : fitOptionsToVolume(space, etcdOptions, etcdVersion.minor);
 }
 
 function startOf(decision: StartDecision): EtcdStart {
@@ -239,6 +239,11 @@ async function changeMembership(
   signal: AbortSignal,
 ): Promise<ActionResult> {
   const outcome = await sendMembershipCall(deps, decision, signal);
+  if (outcome.kind === 'unknown' && decision.kind === 'hand-over' && decision.slowLeader !== undefined) {
+    const { names, ordinal } = deps.config;
+    await deps.peers.requestTransfer(peerUrlOf(names, ordinal), decision.slowLeader, decision.target, signal);
+  }
+
   switch (outcome.kind) {
     case 'done':
       return { kind: 'done' };

@@ -22,6 +22,8 @@ type VolumeDecision = DecisionOf<
   | 'take-back-data'
   | 'take-restored-data'
   | 'prune-quarantine'
+  | 'install-snapshot'
+  | 'delete-temporary-files'
 >;
 
 /**
@@ -56,6 +58,12 @@ export async function changeVolume(
       return { kind: 'done' };
     case 'take-restored-data':
       return installRestoredData(deps, decision.source, signal);
+    case 'install-snapshot':
+      await volume.installSnapshot(decision.file);
+      return { kind: 'done' };
+    case 'delete-temporary-files':
+      await volume.deleteTemporaryFiles();
+      return { kind: 'done' };
     case 'prune-quarantine':
       logger.info(
         { pruned: await volume.pruneQuarantine(decision.keep) },

@@ -4,6 +4,7 @@ import type { Decision, DecisionOf, Stage } from '../../model/agent-decision.ts'
 import type { Reason } from '../../model/agent-decision-reasons.ts';
 import type { EtcdId } from '../../model/member.ts';
 import type { Quorum } from '../../model/member-list-query-result.ts';
+import type { Marker } from '../../model/volume-identity-marker.ts';
 
 /** Returns a decision to take no action yet. */
 export function wait(stage: Stage, reason: Reason, message: string): DecisionOf<'wait'> {
@@ -40,4 +41,14 @@ export function decideLeadershipTransfer(
   message: string,
 ): Decision {
   return { kind: 'hand-over', stage: 'serving', reason, message, target, leaderUrl: leader.clientUrl };
+}
+
+/** Returns the decision to write `marker`, which keeps its volume ID. */
+export function writeMarker(
+  { volumeId: _volumeId, ...marker }: Marker,
+  stage: Stage,
+  reason: Reason,
+  message: string,
+): Decision {
+  return { kind: 'write-marker', stage, reason, message, marker };
 }

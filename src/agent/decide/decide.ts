@@ -34,6 +34,7 @@ import { decideAbort } from './migration/leave-source.ts';
 import { decideRestoreRollback } from './restore/restore-rollback.ts';
 import { stopForRestore } from './restore/switch-to-restored-data.ts';
 import { decideRunning } from './running/decide-while-etcd-runs.ts';
+import { decideSickDisk } from './running/move-slow-leader.ts';
 import { decideForming, decideUnformed } from './startup/form-new-cluster.ts';
 import { decideJoining } from './startup/join-existing-cluster.ts';
 import { decideUnreadableData, decideWithData } from './startup/start-with-existing-data.ts';
@@ -43,7 +44,7 @@ import { decideStarting, describeQueryError } from './startup/wait-while-etcd-st
 /** Returns the agent's next decision for `view`. */
 export function decide(view: MemberView): Decision {
   const { volume, etcd } = view;
-  const stop = stopForRestore(view) ?? guardAgainstLostData(view);
+  const stop = stopForRestore(view) ?? guardAgainstLostData(view) ?? decideSickDisk(view);
   if (stop !== undefined) {
     return stop;
   }
@@ -77,6 +78,7 @@ export function decide(view: MemberView): Decision {
     waitIfSuperseded(view) ??
     waitIfPortTaken(etcd) ??
     waitIfCertificatesUnusable(view) ??
+    deleteTemporaryFiles(volume) ??
     guardVersion(view, decideAtGate(view, volume))
   );
 }
@@ -158,6 +160,16 @@ function waitIfCertificatesUnusable({ certificates }: MemberView): Decision | un
         'CertificatesUnusable',
         `The TLS certificates of this member are unusable (${certificates.why}). etcd starts when they are fixed. It never falls back to plain text.`,
       )
+    : undefined;
+}
+
+function deleteTemporaryFiles({
+  hasTestData,
+  receivedBytes,
+}: Extract<Volume, { kind: 'readable' }>): Decision | undefined {
+  const what = hasTestData ? 'the directory of the test start' : 'a partly received snapshot';
+  return hasTestData || receivedBytes !== undefined
+    ? { kind: 'delete-temporary-files', stage: 'gated', reason: 'EtcdStarting', message: `Deleting ${what}.` }
     : undefined;
 }
 

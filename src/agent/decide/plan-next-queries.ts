@@ -11,8 +11,9 @@ import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { isListedElsewhere } from './membership/correct-peer-url.ts';
 import { awaitsClientPort } from './membership/promotion.ts';
 import { mayBeMigrating } from './migration/join-source.ts';
-import { needsFasterLeaderDisk, needsHealthierLeader } from './running/move-slow-leader.ts';
+import { isSlowLeader } from './running/move-slow-leader.ts';
 import { isOwnWithoutRecord, markerOf } from './startup/volume-data-ownership.ts';
+import { isReceivingDatabase } from './startup/wait-while-etcd-starts.ts';
 
 /**
  * What the agent must query for the next view. Every query causes load, so a settled member queries only its local
@@ -61,10 +62,14 @@ const NOTHING: ObservationPlan = {
 export function planObservation(view: MemberView, confirming: boolean): ObservationPlan {
   switch (view.etcd.kind) {
     case 'absent':
-    case 'unresponsive':
     case 'gate-unusable':
       return NOTHING;
+    case 'unresponsive':
+      return isSlowLeader(view) ? { ...NOTHING, voters: 'own', siblings: true } : NOTHING;
     case 'starting':
+      if (isReceivingDatabase(view)) {
+        return { ...NOTHING, voters: 'peers' };
+      }
       return view.etcd.alive && !view.etcd.hasLeader && mayBeMigrating(view) ? ASK_SOURCE : NOTHING;
     case 'at-gate':
       return planAtGate(view, confirming);
@@ -121,14 +126,18 @@ function planForVoter(view: MemberView, confirming: boolean): ObservationPlan {
     marker.clusterUid === expectedMarkerUid(view, marker);
   const leads = isLocalEtcdLeader(view);
   const hasSpaceAlarm = leads && view.etcd.kind === 'running' && isSpaceExhausted(view.etcd.status);
-  const api = !isMarkerCurrent || confirming || (leads && isUnsettled(view));
+  const api =
+    !isMarkerCurrent || confirming || (leads && (isUnsettled(view) || view.history.failedDefrag !== null));
   return {
     ...NOTHING,
     api,
     voters: 'own',
     contacts: leads,
     siblings:
-      hasSpaceAlarm || lacksFreeSpace(view) || needsFasterLeaderDisk(view) || needsHealthierLeader(view),
+      hasSpaceAlarm ||
+      lacksFreeSpace(view) ||
+      isSlowLeader(view) ||
+      (leads && view.history.hashCheck.odd !== undefined),
     siblingPods: leads && api,
     voterStatuses: hasSpaceAlarm,
     ownName: isListedElsewhere(view),

@@ -15,6 +15,12 @@ export const TIMEOUTS_MS = {
    * manually.
    */
   failedStart: 60_000,
+  /** The retry interval for damaged data, which a user may have repaired. The kubelet resets its backoff by then. */
+  damagedStart: 600_000,
+  /** The kubelet reports the termination of a container within this time. */
+  terminationReport: 10_000,
+  /** The others need the vote of a member that they rejected if they have had no quorum for this long. */
+  lostQuorum: 10_000,
   /** A new member finds a leader within seconds of its first start. After this time, the agent reports `QuorumLost`. */
   firstLeader: 30_000,
   /**

@@ -3,8 +3,9 @@ import { type History, isLocalEtcdLeader, type MemberView } from '../../model/ag
 import { type EtcdId, isStarted } from '../../model/member.ts';
 import type { ContactedMember } from '../../model/member-list-query-result.ts';
 import { isCorrupt, membershipKeyOf } from './data/inconsistent-data.ts';
-import { isSpaceExhausted } from './disk-space/nospace-alarm.ts';
+import { failedDefragAfter, isSpaceExhausted } from './disk-space/nospace-alarm.ts';
 import { startDefragAfter, startsWithoutHashes } from './startup/defrag-at-start.ts';
+import { damageOf, testStartAfter } from './startup/handle-failed-etcd-starts.ts';
 import { isFirstStartAfter } from './startup/wait-while-etcd-starts.ts';
 
 /** Returns the history of an agent that has just started. */
@@ -22,6 +23,9 @@ export function emptyHistory(nowMs: number): History {
     leadingSinceMs: null,
     corruptSinceMs: null,
     defragmented: new Map(),
+    failedDefrag: null,
+    testStart: null,
+    damage: null,
   };
 }
 
@@ -48,6 +52,9 @@ export function updateHistory(view: MemberView, decision: Decision): History {
         : trueSince(view, hasCorruptAlarm(view), history.corruptSinceMs),
     defragmented:
       view.etcd.kind === 'running' && !isSpaceExhausted(view.etcd.status) ? new Map() : history.defragmented,
+    failedDefrag: failedDefragAfter(view),
+    testStart: testStartAfter(view, decision),
+    damage: damageOf(view) ?? null,
   };
 }
 
@@ -59,6 +66,24 @@ export function recordSuccess(history: History, decision: Decision): History {
         defragmented: new Map(history.defragmented).set(decision.clientUrl, decision.compactRevision),
       }
     : history;
+}
+
+/** Returns the history after the action of `decision` has failed. */
+export function recordFailure(
+  { history, etcd, nowMs }: MemberView,
+  decision: Decision,
+  why: string,
+): History {
+  if (decision.kind !== 'defragment' || etcd.kind !== 'running') {
+    return history;
+  }
+
+  const attempts = (history.failedDefrag?.attempts ?? 0) + 1;
+  const inUseBytes = etcd.status.dbSizeInUseBytes;
+  return {
+    ...history,
+    failedDefrag: { attempts, clientUrl: decision.clientUrl, why, inUseBytes, atMs: nowMs },
+  };
 }
 
 function unhashedStart(view: MemberView, decision: Decision): History['unhashedStart'] {

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Decision } from '../../model/agent-decision.ts';
+import type { Decision, DecisionKind } from '../../model/agent-decision.ts';
 import type { MemberView, Self } from '../../model/agent-observed-state.ts';
 import type { AgentStatus, AgentStatusMember } from '../../model/agent-status.ts';
 import { loweredSettings } from '../../model/disk-space-budget.ts';
@@ -14,20 +14,31 @@ import { withAbortScope } from '../../runtime/abort-signals.ts';
 import type { Clock } from '../../runtime/clock.ts';
 import { isFormerMember } from '../decide/data/adopted-data.ts';
 import { foreignPeerUrlOf, needsRebuild } from '../decide/data/detect-copied-volume.ts';
+import { databaseAheadOf } from '../decide/data/detect-rolled-back-volume.ts';
+import { provenanceOf } from '../decide/data/independent-witnesses.ts';
 import { isMarkedAsRemoved } from '../decide/data/removed-member-data.ts';
 import { isLogMarkedClean } from '../decide/data/wal-with-v2-entries.ts';
-import { quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
+import { effectiveOptionsOf, quotaInputsOf } from '../decide/disk-space/check-quota-fits-volume.ts';
 import { reportedFreeSpace } from '../decide/disk-space/low-disk-space-protection.ts';
 import { mayBeMigrating, migrationOf } from '../decide/migration/join-source.ts';
+import { damageOf, isDamageUndecided } from '../decide/startup/handle-failed-etcd-starts.ts';
 import { awaitsAdoption, markerOf, recordOf } from '../decide/startup/volume-data-ownership.ts';
 
 /** The maximum number of concurrent long polls. Only the operator and a few users are expected. */
 const WAITERS_MAX = 32;
 
+/** An iteration of the loop takes a few seconds at most, unless a call to the volume hangs. */
+const REPORT_AGE_MS_MAX = 20_000;
+
+/** These actions take minutes and have their own timeouts. The report says that they are running. */
+const LONG_ACTIONS: ReadonlySet<string> = new Set<DecisionKind>(['defragment', 'take-restored-data']);
+const LONG_ACTION_MS_MAX = 3_600_000;
+
 /** Holds the agent's latest status, and the long polls that wait for the next one. */
 export class StatusPublisher {
   readonly #clock: Clock;
   #content: StatusContent;
+  #publishedAtMs: number;
   /** Built on demand, and cached until the next update. */
   #status: AgentStatus | undefined;
   readonly #certificates: () => AgentStatus['certificates'];
@@ -36,6 +47,7 @@ export class StatusPublisher {
   /** `certificates` is called for each new status, and returns the certificates mounted in the Pod. */
   constructor(self: Self, clock: Clock, certificates: () => AgentStatus['certificates'] = () => []) {
     this.#clock = clock;
+    this.#publishedAtMs = clock.nowMs();
     this.#certificates = certificates;
     this.#content = initialStatus(self, clock);
     this.#status = { ...this.#content, etag: '0' };
@@ -44,6 +56,14 @@ export class StatusPublisher {
   get status(): AgentStatus {
     this.#status ??= { ...this.#content, etag: etagOf(this.#content) };
     return this.#status;
+  }
+
+  /** Why the status must not be served, if the loop has stopped publishing. */
+  get staleness(): string | undefined {
+    const ageMs = this.#clock.nowMs() - this.#publishedAtMs;
+    return ageMs > (LONG_ACTIONS.has(this.#content.decision.kind) ? LONG_ACTION_MS_MAX : REPORT_AGE_MS_MAX)
+      ? `the agent has not completed an observation for ${Math.round(ageMs / 1_000)} s; check whether its volume hangs`
+      : undefined;
   }
 
   /** Whether `waitForChange` returns immediately, because too many requests are waiting. */
@@ -57,6 +77,7 @@ export class StatusPublisher {
     const before = { ...this.#content, certificates: this.#certificates() };
     this.#content = statusOf(view, decision, sinceMs, before, this.#clock);
     this.#status = undefined;
+    this.#publishedAtMs = this.#clock.nowMs();
     if (etag !== undefined && this.status.etag !== etag) {
       for (const notify of this.#waiters) {
         notify();
@@ -83,15 +104,31 @@ export class StatusPublisher {
 /** A status without its ETag. */
 type StatusContent = Omit<AgentStatus, 'etag'>;
 
+function identityOf({
+  names,
+  ordinal,
+  podUid,
+  canStopEtcd,
+}: Self): Pick<
+  AgentStatus,
+  'name' | 'ordinal' | 'podUid' | 'peerUrl' | 'clientUrl' | 'canRestore' | 'canStopEtcd'
+> {
+  return {
+    name: memberNameOf(names, ordinal),
+    ordinal,
+    podUid,
+    peerUrl: peerUrlOf(names, ordinal),
+    clientUrl: clientUrlOf(names, ordinal),
+    canRestore: true,
+    ...(canStopEtcd && { canStopEtcd }),
+  };
+}
+
 function initialStatus(self: Self, clock: Clock): StatusContent {
   const now = clock.timestamp();
   return {
     observedAt: now,
-    name: memberNameOf(self.names, self.ordinal),
-    ordinal: self.ordinal,
-    podUid: self.podUid,
-    peerUrl: peerUrlOf(self.names, self.ordinal),
-    clientUrl: clientUrlOf(self.names, self.ordinal),
+    ...identityOf(self),
     decision: {
       kind: 'wait',
       reason: 'EtcdNotAsking',
@@ -106,8 +143,6 @@ function initialStatus(self: Self, clock: Clock): StatusContent {
     hasData: false,
     data: null,
     generation: null,
-    canRestore: true,
-    ...(self.canStopEtcd ? { canStopEtcd: true } : {}),
     certificates: [],
     members: [],
     ...(self.isMigrating ? { areMembersConfirmed: false } : {}),
@@ -127,24 +162,12 @@ function statusOf(
     before.decision.kind === kind && before.decision.reason === reason && before.decision.message === message;
   const since = same ? before.decision.since : toTimestamp(sinceMs, clock);
   const record = recordOf(view);
-  const {
-    log: _log,
-    room: _room,
-    loweredSettings: _loweredSettings,
-    diskPace: _diskPace,
-    lastEntry: _lastEntry,
-    isCopy: _isCopy,
-    isRemoved: _isRemoved,
-    isUncompacted: _isUncompacted,
-    source: _source,
-    areMembersConfirmed: _areMembersConfirmed,
-    ...earlier
-  } = before;
   const room = reportedFreeSpace(view);
   const etcd = etcdStatusOf(view, view.self);
   const data = dataOf(view);
   return {
-    ...earlier,
+    ...identityOf(view.self),
+    certificates: before.certificates,
     observedAt: clock.timestamp(),
     decision: { kind, reason, message, stage, since },
     etcd,
@@ -158,7 +181,9 @@ function statusOf(
     ...(isRemoved(view, data) ? { isRemoved: true } : {}),
     generation: record?.generation ?? marker?.generation ?? before.generation,
     ...logOf(view),
-    ...lastEntryOf(view),
+    ...(isDamageUndecided(view, decision) ? {} : lastEntryOf(view)),
+    ...dataFaultsOf(view, decision),
+    ...provenanceOf(view),
     ...(needsRebuild(view) ? { isCopy: true } : {}),
     ...migrationFactsOf(view),
     ...(room === undefined ? {} : { room }),
@@ -231,8 +256,22 @@ function loweredSettingsOf(view: MemberView, before: StatusContent): Pick<AgentS
   const lowered =
     isFixed || space === undefined
       ? (before.loweredSettings ?? [])
-      : loweredSettings(space, etcdOptions, etcdVersion.minor);
+      : loweredSettings(etcdOptions, effectiveOptionsOf(view), etcdVersion.minor);
   return lowered.length === 0 ? {} : { loweredSettings: lowered };
+}
+
+function dataFaultsOf(
+  view: MemberView,
+  { reason }: Decision,
+): Pick<AgentStatus, 'damage' | 'rolledBackFrom'> {
+  const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+  const walError = wal?.kind === 'unreadable' ? wal.why : 'the WAL is blank';
+  const damage = reason === 'DataUnreadable' ? walError : damageOf(view);
+  const ahead = databaseAheadOf(view);
+  return {
+    ...(damage !== undefined && { damage }),
+    ...(ahead !== undefined && { rolledBackFrom: String(ahead) }),
+  };
 }
 
 function lastEntryOf({ logEnd }: MemberView): Pick<AgentStatus, 'lastEntry'> {
@@ -247,7 +286,8 @@ function lastEntryOf({ logEnd }: MemberView): Pick<AgentStatus, 'lastEntry'> {
 function etcdStatusOf(view: MemberView | undefined, self: Self): AgentStatus['etcd'] {
   const running = view?.etcd.kind === 'running' ? view.etcd.status : undefined;
   return {
-    state: view?.etcd.kind ?? 'absent',
+    // etcd serves its status from memory, even if its disk hangs.
+    state: running && view?.isDiskStalled ? 'unresponsive' : (view?.etcd.kind ?? 'absent'),
     memberId: running?.memberId ?? null,
     clusterId: running?.clusterId ?? null,
     leaderId: running?.leaderId ?? null,

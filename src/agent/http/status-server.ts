@@ -63,7 +63,7 @@ type Route = (url: URL, signal: AbortSignal) => Promise<Reply>;
  * - `/started`: whether clients may be sent to etcd. This is the startup probe of the etcd container. `?wait=20s`
  *   waits for the start.
  * - `/status`: the full status as JSON. `?since=ETAG&wait=30s` waits for a change. With `&follow`, the response
- *   stays open, and has one line for each change and for each wait that has passed.
+ *   stays open, and has one line for each change and for each wait that has passed. It fails with 503 while the loop hangs.
  * - `/reach?ordinal=N`: whether this member can connect to member N.
  * - `/recheck`: makes the agent read the formation record in its next cycle. It changes nothing else.
  * - `/leave`: the preStop hook of the etcd container.
@@ -242,6 +242,11 @@ async function status(deps: StatusServerDeps, url: URL, signal: AbortSignal): Pr
     return invalidWait(url);
   }
   const first = since === null ? deps.board.status : await deps.board.waitForChange(since, waitMs, signal);
+  const { staleness } = deps.board;
+  if (staleness !== undefined) {
+    return text(503, `${staleness}\n`);
+  }
+
   const reply = json(200, first);
   return url.searchParams.has('follow') && waitMs > 0
     ? { ...reply, rest: followStatus(deps.board, first.etag, waitMs, signal) }
@@ -256,7 +261,7 @@ async function* followStatus(
 ): AsyncIterable<string> {
   for (let etag = since; !board.isFull; ) {
     const next = await board.waitForChange(etag, waitMs, signal);
-    if (signal.aborted) {
+    if (signal.aborted || board.staleness !== undefined) {
       return;
     }
     etag = next.etag;

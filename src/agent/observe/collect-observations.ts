@@ -144,7 +144,7 @@ export class Observer {
     const certificates = await this.#deps.certificates.refresh(signal);
     const bare = this.#localView(history, certificates, volume, etcd);
     const log = await this.#logs.observe(bare, confirming, signal);
-    const pace = await this.#pace.observe(bare, signal);
+    const pace = await this.#pace.observe(bare, this.#last, signal);
     return { ...bare, ...log, ...pace, askedAtMs: this.#deps.clock.nowMs() };
   }
 

@@ -1,6 +1,9 @@
-import { findHashOutlier, hashVerdictOf } from '../../adapters/etcd/compare-member-hashes.ts';
+import { hashVerdictOf } from '../../adapters/etcd/compare-member-hashes.ts';
 import type { HashKv, MaintenanceApi } from '../../adapters/etcd/member-api.ts';
+import type { DecisionOf } from '../../model/agent-decision.ts';
 import type { HashCheck } from '../../model/agent-observed-state.ts';
+import type { EtcdStatus } from '../../model/local-etcd-state.ts';
+import { quorumOf } from '../../model/member.ts';
 import type { Clock } from '../../runtime/clock.ts';
 
 type HashComparisonDeps = {
@@ -10,6 +13,9 @@ type HashComparisonDeps = {
   readonly onEnd: () => void;
 };
 
+/** Comparing revisions costs one status request for each voter, or three during writes. */
+const REVISIONS_EVERY_MS = 10_000;
+
 /**
  * Compares the voters' data hashes in the background, one comparison at a time. Hashing, or waiting for a partitioned
  * voter, can take minutes, and the loop must keep observing and reporting during that time.
@@ -18,6 +24,7 @@ export class HashComparison {
   readonly #deps: HashComparisonDeps;
   #check: HashCheck;
   #running: AbortController | undefined;
+  #nextWatchMs: number | undefined;
 
   constructor(deps: HashComparisonDeps) {
     this.#deps = deps;
@@ -30,7 +37,14 @@ export class HashComparison {
   }
 
   /** Starts comparing the voters at `clientUrls`, identified by `membershipKey`. Aborts any running comparison. */
-  start(membershipKey: string, clientUrls: readonly string[], signal: AbortSignal): void {
+  start(
+    {
+      membershipKey,
+      clientUrls,
+      raftIndex,
+    }: Pick<DecisionOf<'compare-hashes'>, 'membershipKey' | 'clientUrls' | 'raftIndex'>,
+    signal: AbortSignal,
+  ): void {
     this.#running?.abort();
     const comparing = new AbortController();
     this.#running = comparing;
@@ -40,9 +54,30 @@ export class HashComparison {
       .catch((): HashResult => ({ verdict: 'unknown' }))
       .then((result) => {
         if (this.#running === comparing) {
-          this.#end(membershipKey, result);
+          this.#end(membershipKey, { ...result, raftIndex });
         }
       });
+  }
+
+  /** Periodically compares the revisions of these voters, and makes a comparison due if they conflict (F88). */
+  watchRevisions(clientUrls: readonly string[], signal: AbortSignal): void {
+    const { maintenance, clock, onEnd } = this.#deps;
+    const before = this.#check;
+    this.#nextWatchMs ??= clock.nowMs() + REVISIONS_EVERY_MS;
+    if (clientUrls.length < 2 || this.#running !== undefined || clock.nowMs() < this.#nextWatchMs) {
+      return;
+    }
+
+    this.#nextWatchMs = undefined;
+    void findRevisionConflicts(maintenance, clientUrls, signal).then(
+      (conflicts) => {
+        if (conflicts.length > 0 && this.#check === before) {
+          this.#check = { ...before, isContradicted: true };
+          onEnd();
+        }
+      },
+      () => undefined,
+    );
   }
 
   /** Aborts a comparison that is no longer needed, as if it had never started. */
@@ -53,10 +88,9 @@ export class HashComparison {
     }
   }
 
-  #end(membershipKey: string, { verdict, odd }: HashResult): void {
+  #end(membershipKey: string, result: HashResult): void {
     this.#running = undefined;
-    const check = this.#checkOf(membershipKey, verdict);
-    this.#check = odd === undefined ? check : { ...check, odd };
+    this.#check = { ...this.#checkOf(membershipKey, result.verdict), ...result };
     this.#deps.onEnd();
   }
 
@@ -65,7 +99,9 @@ export class HashComparison {
   }
 }
 
-type HashResult = Pick<HashCheck, 'odd'> & { readonly verdict: 'equal' | 'unequal' | 'unknown' };
+type HashResult = Pick<HashCheck, 'odd' | 'agreeing' | 'raftIndex'> & {
+  readonly verdict: 'equal' | 'unequal' | 'unknown';
+};
 
 /** Repeats the comparison if a member differs. That member may lose its data as a result, so it must differ twice. */
 async function compareTwice(
@@ -82,14 +118,26 @@ async function compareTwice(
 }
 
 /**
- * Compares the hashes of the voters at `clientUrls` at a revision that all of them have: the lowest of their latest
- * revisions (F20). Returns `unknown` if the voters were compacted at different revisions.
+ * Compares the voters at `clientUrls`: first their revisions, and then their hashes at the lowest of these revisions,
+ * which all of them have (F20). Returns `unknown` if the voters were compacted at different revisions.
  */
 export async function compareHashes(
   maintenance: MaintenanceApi,
   clientUrls: readonly string[],
   signal: AbortSignal,
 ): Promise<HashResult> {
+  // A hash would only block the member.
+  if (clientUrls.length === 1) {
+    return { verdict: 'equal' };
+  }
+
+  const conflicts = await findRevisionConflicts(maintenance, clientUrls, signal);
+  if (conflicts.length > 0) {
+    return findOutlier(clientUrls, (a, b) =>
+      conflicts.some((pair) => a !== b && pair.includes(a) && pair.includes(b)),
+    );
+  }
+
   const latest = await Promise.all(clientUrls.map((url) => maintenance.revision(url, signal)));
   const revisions = latest.flatMap((answer) => (answer.kind === 'answered' ? [answer.value] : []));
   const lowest = revisions.toSorted((a, b) => Number(a - b))[0];
@@ -106,6 +154,58 @@ export async function compareHashes(
     known.push({ url, ...answer.value });
   }
   const verdict = hashVerdictOf(known);
-  const odd = verdict === 'unequal' ? findHashOutlier(known) : undefined;
-  return odd === undefined ? { verdict } : { verdict, odd: odd.url };
+  const hashOf = (url: string): number | undefined => known.find((each) => each.url === url)?.hash;
+  return verdict === 'unequal' ? findOutlier(clientUrls, (a, b) => hashOf(a) !== hashOf(b)) : { verdict };
+}
+
+/** Finds a voter that differs from a majority whose members agree with each other. */
+function findOutlier(clientUrls: readonly string[], differ: (a: string, b: string) => boolean): HashResult {
+  for (const odd of clientUrls) {
+    const others = clientUrls.filter((url) => differ(odd, url));
+    const agreeing = others
+      .map((url) => others.filter((each) => !differ(url, each)))
+      .find((group) => group.length >= quorumOf(clientUrls.length));
+    if (agreeing !== undefined) {
+      return { verdict: 'unequal', odd, agreeing };
+    }
+  }
+  return { verdict: 'unequal' };
+}
+
+/**
+ * Returns the pairs of voters of which one has applied all entries of the other, but has a lower revision. etcd reads the
+ * revision of a status before its indexes, and may apply entries in between. Three rounds therefore bound the facts: the
+ * revision of one voter, then the applied index of the other, and then the revision of that other voter.
+ */
+async function findRevisionConflicts(
+  maintenance: MaintenanceApi,
+  clientUrls: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly (readonly string[])[]> {
+  const query = async (): Promise<readonly (EtcdStatus | undefined)[]> => {
+    const answers = await Promise.all(clientUrls.map((url) => maintenance.status(url, signal)));
+    return answers.map((answer) => (answer.kind === 'answered' ? answer.value : undefined));
+  };
+
+  const first = await query();
+  if (new Set(first.flatMap((status) => status?.revision ?? [])).size < 2) {
+    return [];
+  }
+
+  const [second, third] = [await query(), await query()];
+  return clientUrls.flatMap((ahead, a) =>
+    clientUrls.filter((_, b) => lacksWrites(first[a], second[b], third[b])).map((behind) => [ahead, behind]),
+  );
+}
+
+function lacksWrites(other?: EtcdStatus, applied?: EtcdStatus, later?: EtcdStatus): boolean {
+  return (
+    other?.revision !== undefined &&
+    later?.revision !== undefined &&
+    applied?.memberId === later.memberId &&
+    later.clusterId === other.clusterId &&
+    applied.raftAppliedIndex >= other.raftIndex &&
+    later.raftAppliedIndex >= other.raftIndex &&
+    later.revision < other.revision
+  );
 }

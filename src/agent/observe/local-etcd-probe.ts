@@ -61,6 +61,11 @@ export class LocalEtcdProbe {
     this.#served = false;
   }
 
+  /** Must be called after the data is quarantined, because earlier failures say nothing about the next data. */
+  resetFailedStarts(): void {
+    this.#failedStarts = 0;
+  }
+
   /** Returns the current state of the process. */
   async observe(signal: AbortSignal): Promise<LocalEtcd> {
     const before = this.#atGate();
@@ -75,6 +80,8 @@ export class LocalEtcdProbe {
     }
     if (status !== undefined) {
       this.#served = true;
+      this.#answeredAtMs = undefined;
+      this.#failedStarts = 0;
       return this.#running(status);
     }
     if (isDenied) {
@@ -122,8 +129,6 @@ export class LocalEtcdProbe {
 
   #running(status: EtcdStatus): LocalEtcd {
     this.#runningSinceMs ??= this.#deps.clock.nowMs();
-    this.#answeredAtMs = undefined;
-    this.#failedStarts = 0;
     return { kind: 'running', sinceMs: this.#runningSinceMs, status };
   }
 
@@ -145,6 +150,7 @@ export class LocalEtcdProbe {
           sinceMs: this.#answeredAtMs,
           alive,
           hasLeader: boot?.kind === 'alive' && boot.hasLeader,
+          ...(this.#failedStarts > 0 && { failedStarts: this.#failedStarts }),
           ...(alive ? failure : {}),
         }
       : this.#notDetected();

@@ -9,13 +9,22 @@ export type AgentAddress = { readonly origin: string; readonly serverName?: stri
 /** The fields of an agent's status that other agents use. */
 export type AgentReportStatus = Pick<
   AgentStatus,
-  'ordinal' | 'podUid' | 'volumeId' | 'hasData' | 'isEmpty' | 'room' | 'diskPace'
+  | 'ordinal'
+  | 'podUid'
+  | 'volumeId'
+  | 'hasData'
+  | 'isEmpty'
+  | 'room'
+  | 'diskPace'
+  | 'copiedAtIndex'
+  | 'verifiedAtIndex'
 > & {
   readonly data?: Pick<NonNullable<AgentStatus['data']>, 'clusterId'> | null;
   readonly decision: Pick<AgentStatus['decision'], 'kind' | 'stage'> & {
     readonly reason?: string | undefined;
   };
-  readonly etcd: Pick<AgentStatus['etcd'], 'version'> & Partial<Pick<AgentStatus['etcd'], 'clusterId'>>;
+  readonly etcd: Pick<AgentStatus['etcd'], 'version'> &
+    Partial<Pick<AgentStatus['etcd'], 'clusterId' | 'leaderId'>>;
 };
 
 /** An agent's response. `late` means that the request timed out, which does not prove that the agent is absent. */

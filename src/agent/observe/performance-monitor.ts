@@ -1,58 +1,123 @@
 import type { MemberApi } from '../../adapters/etcd/member-api.ts';
-import type {
-  EtcdPerformanceApi,
-  EtcdPerformanceCounters,
-} from '../../adapters/etcd/read-performance-metrics.ts';
+import type { EtcdPerformanceApi } from '../../adapters/etcd/read-performance-metrics.ts';
+import type { VolumeStore } from '../../adapters/volume/member-volume-interface.ts';
 import type { Decision } from '../../model/agent-decision.ts';
 import { isLocalEtcdLeader, type MemberView } from '../../model/agent-observed-state.ts';
+import type { LocalEtcd } from '../../model/local-etcd-state.ts';
 import type { Clock } from '../../runtime/clock.ts';
+import { type DiskSample, type Reading, STALLED_MS, summarizeSamples, withSample } from './disk-samples.ts';
 
-type PerformanceMonitorDeps = { readonly etcdPace: EtcdPerformanceApi; readonly clock: Clock };
+type PerformanceMonitorDeps = {
+  readonly etcdPace: EtcdPerformanceApi;
+  readonly volume: Pick<VolumeStore, 'probeWrite'>;
+  readonly clock: Clock;
+};
 
-type Sample = { readonly syncMs: number | undefined; readonly lateHeartbeats: number };
+type Performance = Pick<
+  MemberView,
+  'diskPace' | 'isDiskStalled' | 'writeError' | 'lateHeartbeats' | 'keyHistory' | 'copiedAtIndex'
+>;
 
-/** The length of one sample. A measurement needs two consecutive samples, so that a single spike does not count. */
+/** The length of one sample, normally and while etcd responds late. */
 const SAMPLE_MS = 10_000;
-/** With fewer syncs, the average is not meaningful and a slow disk does no harm. */
-const SYNCS_MIN = 5;
+const SHORT_SAMPLE_MS = 1_200;
 
-/** Measures etcd's performance from its WAL fsync latency and its late heartbeats, and tracks its compactions. */
+/** A healthy member answers the queries of one observation in a few milliseconds. */
+const LATE_MS = 400;
+
+/**
+ * Measures the disk from etcd's metrics, which respond even if its status does not. While etcd has a problem, the agent
+ * also writes to the volume itself. Tracks late heartbeats, compactions and received snapshots from the same metrics.
+ */
 export class EtcdPerformanceMonitor {
   readonly #deps: PerformanceMonitorDeps;
-  #before: (EtcdPerformanceCounters & { readonly readAtMs: number }) | undefined;
-  #samples: readonly Sample[] = [];
+  #before: Reading | undefined;
+  #samples: readonly DiskSample[] = [];
   #compaction: { readonly revision: number; readonly sinceMs: number } | undefined;
+  #lateAtMs = Number.NEGATIVE_INFINITY;
+  #probe:
+    | { readonly atMs: number; readonly isPending: boolean; readonly error: string | undefined }
+    | undefined;
+  /** Undefined if the next reading may include the snapshot of a join, which the marker already records. */
+  #receivedSnapshots: number | undefined;
+  #copiedAtIndex: bigint | undefined;
 
   constructor(deps: PerformanceMonitorDeps) {
     this.#deps = deps;
   }
 
-  async observe(
-    { etcd }: MemberView,
-    signal: AbortSignal,
-  ): Promise<Pick<MemberView, 'diskPace' | 'lateHeartbeats' | 'keyHistory'>> {
-    const { etcdPace, clock } = this.#deps;
-    // On an unhealthy node, etcd misses responses. That is when the measurement matters, so keep the earlier readings.
-    if (etcd.kind === 'unresponsive') {
-      return {};
+  /** `last` is the previous view, which shows how etcd has answered the queries. */
+  async observe(view: MemberView, last: MemberView | undefined, signal: AbortSignal): Promise<Performance> {
+    const { etcd, volume } = view;
+    const nowMs = this.#deps.clock.nowMs();
+    const hasProblem = isLateOrFailing(view, last);
+    this.#lateAtMs = hasProblem ? nowMs : this.#lateAtMs;
+    const probed = this.#probeVolume(hasProblem, nowMs);
+
+    if (etcd.kind === 'at-gate') {
+      this.#receivedSnapshots = volume.kind === 'readable' && volume.wal.kind === 'present' ? 0 : undefined;
+      this.#copiedAtIndex = undefined;
     }
     // A learner does not affect leader election, and measuring must not delay its join.
-    if (etcd.kind !== 'running' || etcd.status.isLearner) {
+    if (etcd.kind !== 'unresponsive' && (etcd.kind !== 'running' || etcd.status.isLearner)) {
       this.#before = undefined;
       this.#samples = [];
+      return probed;
+    }
+
+    const sampleMs = nowMs - this.#lateAtMs < SAMPLE_MS ? SHORT_SAMPLE_MS : SAMPLE_MS;
+    if (this.#before === undefined || nowMs - this.#before.readAtMs >= sampleMs) {
+      await this.#sample(etcd, nowMs, signal);
+    }
+    return {
+      ...summarizeSamples(this.#samples, nowMs),
+      ...probed,
+      ...this.#keyHistory(nowMs),
+      ...(this.#copiedAtIndex !== undefined && { copiedAtIndex: this.#copiedAtIndex }),
+    };
+  }
+
+  async #sample(etcd: LocalEtcd, nowMs: number, signal: AbortSignal): Promise<void> {
+    const counters = await this.#deps.etcdPace.read(signal);
+    if (counters === undefined) {
+      return;
+    }
+
+    const reading = { ...counters, readAtMs: nowMs, isStatusLate: isStatusLate(etcd) };
+    this.#samples = withSample(this.#samples, this.#before, reading);
+    this.#before = reading;
+
+    const { receivedSnapshots = 0 } = counters;
+    if (etcd.kind === 'running') {
+      const isNew = receivedSnapshots > (this.#receivedSnapshots ?? receivedSnapshots);
+      this.#copiedAtIndex = isNew ? etcd.status.raftIndex : this.#copiedAtIndex;
+      this.#receivedSnapshots = receivedSnapshots;
+    }
+  }
+
+  /** Writes to the volume in the background, one write at a time, because a hung disk never returns. */
+  #probeVolume(isNeeded: boolean, nowMs: number): Performance {
+    const { atMs = Number.NEGATIVE_INFINITY, isPending = false, error } = this.#probe ?? {};
+    if (!isNeeded) {
+      this.#probe = isPending ? this.#probe : undefined;
       return {};
     }
-    const nowMs = clock.nowMs();
-    if (this.#before === undefined || nowMs - this.#before.readAtMs >= SAMPLE_MS) {
-      const pace = await etcdPace.read(signal);
-      if (pace === undefined) {
-        return {};
-      }
-      const sample = sampleBetween(this.#before, pace);
-      this.#samples = sample === undefined ? [] : [...this.#samples.slice(-1), sample];
-      this.#before = { ...pace, readAtMs: nowMs };
+
+    if (!isPending && nowMs - atMs >= STALLED_MS) {
+      this.#probe = { atMs: nowMs, isPending: true, error };
+      void this.#deps.volume.probeWrite().then((result) => {
+        this.#probe = { atMs: nowMs, isPending: false, error: result };
+      });
     }
-    return { ...(this.#samples.length < 2 ? {} : summaryOf(this.#samples)), ...this.#keyHistory(nowMs) };
+
+    const blockedMs = isPending ? nowMs - atMs : 0;
+    return {
+      ...(error !== undefined && { writeError: error }),
+      ...(blockedMs >= STALLED_MS && {
+        isDiskStalled: true,
+        diskPace: { quickerMs: blockedMs, slowerMs: blockedMs },
+      }),
+    };
   }
 
   #keyHistory(nowMs: number): Pick<MemberView, 'keyHistory'> {
@@ -67,29 +132,27 @@ export class EtcdPerformanceMonitor {
   }
 }
 
-function summaryOf(samples: readonly Sample[]): Pick<MemberView, 'diskPace' | 'lateHeartbeats'> {
-  const syncMs = samples.flatMap((sample) => sample.syncMs ?? []);
-  return {
-    lateHeartbeats: Math.min(...samples.map((sample) => sample.lateHeartbeats)),
-    ...(syncMs.length === samples.length
-      ? { diskPace: { quickerMs: Math.min(...syncMs), slowerMs: Math.max(...syncMs) } }
-      : {}),
-  };
+function isStatusLate(etcd: LocalEtcd): boolean {
+  return etcd.kind === 'unresponsive' && etcd.error === undefined && etcd.isDenied !== true;
 }
 
-/** Returns the sample between two readings, or undefined for the first reading and after an etcd restart. */
-function sampleBetween(
-  before: EtcdPerformanceCounters | undefined,
-  after: EtcdPerformanceCounters,
-): Sample | undefined {
-  if (before === undefined || after.syncs < before.syncs) {
-    return undefined;
+/** Returns whether etcd shows a symptom that its disk could cause. */
+function isLateOrFailing({ etcd, nowMs }: MemberView, last: MemberView | undefined): boolean {
+  switch (etcd.kind) {
+    case 'at-gate':
+      return etcd.failedStarts > 0;
+    case 'starting':
+      return !etcd.alive && nowMs - etcd.sinceMs >= STALLED_MS;
+    case 'running':
+      return (
+        etcd.status.leaderId !== null &&
+        !etcd.status.isLearner &&
+        last?.history.stage === 'serving' &&
+        last.nowMs - last.askedAtMs >= LATE_MS
+      );
+    default:
+      return isStatusLate(etcd);
   }
-  const syncs = after.syncs - before.syncs;
-  return {
-    syncMs: syncs < SYNCS_MIN ? undefined : ((after.syncSeconds - before.syncSeconds) / syncs) * 1_000,
-    lateHeartbeats: after.lateHeartbeats - before.lateHeartbeats,
-  };
 }
 
 type WriteProbeDeps = {

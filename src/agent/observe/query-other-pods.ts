@@ -91,7 +91,8 @@ async function queryAgent(
   if (report.kind === 'silent') {
     return report;
   }
-  const { decision, hasData, data, etcd, room, diskPace } = report.status;
+  const { decision, hasData, data, etcd, room, diskPace, copiedAtIndex, verifiedAtIndex } = report.status;
+  const leaderId = etcdIdOfHex(etcd.leaderId ?? '');
   const runsCluster = etcdIdOfHex(etcd.clusterId ?? '');
   const checksReach = reach && decision.stage === 'serving';
   return {
@@ -105,6 +106,9 @@ async function queryAgent(
     ...(decision.reason === 'PeersUnreachable' ? { findsNoVoter: true } : {}),
     ...(room === undefined ? {} : { room }),
     ...(diskPace === undefined ? {} : { diskPace }),
+    ...(leaderId && { leaderId }),
+    ...(copiedAtIndex && { copiedAtIndex }),
+    ...(verifiedAtIndex && { verifiedAtIndex }),
     ...(runsCluster === undefined ? {} : { runsCluster }),
     ...(data == null ? {} : { hasDataOf: data.clusterId }),
   };

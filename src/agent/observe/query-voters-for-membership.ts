@@ -223,7 +223,8 @@ function leaderAmong(members: readonly Member[], statuses: readonly EtcdStatus[]
     return null;
   }
   const raftIndex = statuses.map((status) => status.raftIndex).toSorted((a, b) => Number(b - a))[0] ?? 0n;
-  return { id: leader.id, clientUrl, raftIndex, raftTerm: latest.raftTerm };
+  const { raftTerm, revision, dbSizeBytes } = latest;
+  return { id: leader.id, clientUrl, raftIndex, raftTerm, revision, dbSizeBytes };
 }
 
 /**

@@ -33,10 +33,11 @@ export class WalEndMonitor {
       return {};
     }
     const { clock, volume } = this.#deps;
-    const wal = view.volume.kind === 'readable' ? view.volume.wal : undefined;
+    const { wal, databaseIndex } = view.volume.kind === 'readable' ? view.volume : {};
     const place = wal?.kind === 'present' ? wal.place : undefined;
-    // The rollback of a restore replaces the data while etcd stays stopped.
-    const key = `${phaseOf(view.etcd)} ${wal?.kind === 'present' ? wal.memberId : ''}`;
+    // The rollback of a restore replaces the data while etcd stays stopped. The etcd of a Pod that was force-deleted
+    // may still write (F16), and its database must not be compared with an older end of its WAL.
+    const key = `${phaseOf(view.etcd)} ${wal?.kind === 'present' ? wal.memberId : ''} ${view.etcd.kind === 'at-gate' ? databaseIndex : ''}`;
     if (this.#cached?.key !== key || clock.nowMs() - this.#cached.readAtMs >= LAST_ENTRY_REFRESH_MS) {
       this.#cached = { end: await volume.readLastEntry(signal, place), key, readAtMs: clock.nowMs() };
     }

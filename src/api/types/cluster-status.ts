@@ -143,10 +143,15 @@ export interface MemberStatus {
    */
   readonly lagEntries?: number;
   /**
-   * The etcd flags that the agent lowered so that the member fits on its volume.
+   * The etcd flags that the agent lowered so that the member fits on its volume and within its memory limit.
    * @listMapKey name
    */
   readonly loweredSettings?: readonly LoweredSetting[];
+  /**
+   * When etcd was last killed because it exceeded its memory limit. Absent after the Pod is replaced.
+   * @format date-time
+   */
+  readonly lastOOMKillTime?: string;
   /** A CamelCase code that states what the member's agent is currently doing, or why the member's Pod cannot run. */
   readonly reason?: string;
   /** A human-readable explanation of `reason`. */
@@ -176,10 +181,10 @@ export interface LoweredSetting {
 
 /** Details of a lost quorum. */
 export interface QuorumLossStatus {
-  /** Why the quorum is lost. */
+  /** Why the quorum is lost. `VolumesLost` includes volumes with damaged data. */
   readonly cause: 'MembersUnreachable' | 'VolumesLost' | 'VolumesRolledBack' | 'ScaledDown' | 'DataCopied';
   /**
-   * Voting members that do not respond or have no data.
+   * Voting members that do not respond or have no usable data.
    * @listMapKey name
    */
   readonly lostMembers?: readonly LostMember[];

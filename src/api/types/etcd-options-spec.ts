@@ -32,7 +32,7 @@ export interface EtcdOptionsSpec {
   /**
    * The number of committed entries between two raft snapshots. If that many entries of the maximum request size do
    * not fit on the volume, the agent lowers the value, but not below 2000, and reports the value in
-   * `status.members[].loweredSettings`.
+   * `status.members[].loweredSettings`. The default is also lowered to fit the memory limit.
    * @assumed 100000 in etcd 3.5, 10000 since 3.6
    * @format int64
    * @minimum 1

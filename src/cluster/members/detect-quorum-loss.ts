@@ -34,7 +34,9 @@ export function findQuorumLossReport(observed: ObservedCluster): AgentStatus | u
   return (
     reports.find(({ decision }) =>
       ['DataCopied', 'PeerUrlsForeign', 'RebuildAwaited', 'SourceDataLost'].includes(decision.reason),
-    ) ?? reports.find((each) => isNoQuorumReason(each.decision.reason) && !isStarting(observed, each))
+    ) ??
+    reports.find(({ damage }) => damage !== undefined && !canFormQuorum(observed)) ??
+    reports.find((each) => isNoQuorumReason(each.decision.reason) && !isStarting(observed, each))
   );
 }
 
@@ -80,7 +82,7 @@ function canFormQuorum(observed: ObservedCluster): boolean {
   return voters.filter((name) => coming.includes(name)).length >= quorumOf(voters.length);
 }
 
-/** Returns whether the voter in this Pod may serve soon: it has data, or has not yet reported whether it has data. */
+/** Returns whether the voter in this Pod may serve soon: it has usable data, or has not reported yet. */
 function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
   if (pod.deleting) {
     return false;
@@ -89,7 +91,7 @@ function mayServeSoon(observed: ObservedCluster, pod: ObservedPod): boolean {
   return status === undefined
     ? !needsIntervention(observed, pod) &&
         (!isAgentUnresponsive(observed, pod) || mayAgentBeStarting(observed, pod))
-    : !waitsWithoutData(observed, status) || status.data !== null;
+    : status.damage === undefined && (!waitsWithoutData(observed, status) || status.data !== null);
 }
 
 /** On a busy node, a new agent can miss the first-response timeout, which is meant for running agents. */
@@ -106,8 +108,8 @@ function needsIntervention({ nowMs }: ObservedCluster, { problem, createdAtMs }:
 }
 
 /**
- * Returns the members whose agents respond and whose volumes hold data of this cluster. A removed member does not
- * count: it cannot vote, and its retained data may be of any age.
+ * Returns the members whose agents respond and whose volumes hold usable data of this cluster. A removed member does
+ * not count: it cannot vote, and its retained data may be of any age.
  */
 export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
   const { record } = observed;
@@ -115,11 +117,16 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
   const applied = record.kind === 'present' ? record.applied : undefined;
   return observed.pods.flatMap((pod) => {
     const status = pod.deleting ? undefined : freshStatus(observed, pod);
-    if (formed === undefined || status?.data?.clusterId !== formed.clusterId || status.isRemoved === true) {
+    if (
+      formed === undefined ||
+      status?.data?.clusterId !== formed.clusterId ||
+      status.isRemoved === true ||
+      status.damage !== undefined
+    ) {
       return [];
     }
     const last = logEndOf(status.lastEntry);
-    const from = rolledBackFrom(applied, status.data, last);
+    const from = rolledBackFrom(applied, status.data, last) ?? raftNumber(status.rolledBackFrom ?? '');
     return {
       name: pod.name,
       ordinal: pod.ordinal,

@@ -65,7 +65,8 @@ export function reportsServing(observed: ObservedCluster, status: AgentStatus): 
     !etcd.isLearner &&
     etcd.leaderId !== null &&
     !isInOtherCluster(observed, status) &&
-    !isNoQuorumReason(decision.reason)
+    !isNoQuorumReason(decision.reason) &&
+    decision.reason !== 'EtcdUnresponsive'
   );
 }
 

@@ -46,7 +46,7 @@ export function memberStatuses(observed: ObservedCluster): readonly MemberStatus
   }
   for (const pod of observed.pods) {
     const listed = rows.get(pod.name);
-    rows.set(pod.name, { ...listed, ...fromPod(context, pod, listed) });
+    rows.set(pod.name, { ...listed, ...fromPod(context, pod, listed), ...oomKillOf(context, pod) });
   }
   return [...rows.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -125,8 +125,14 @@ function fromPod(context: Context, pod: ObservedPod, listed: MemberStatus | unde
   };
 }
 
-/** Removes the role, because the member list has the current role. */
-function withoutRole({ role: _, ...row }: MemberStatus): MemberStatus {
+/** Kubernetes keeps only the last termination of a container, so an earlier OOM kill of this Pod is carried over. */
+function oomKillOf({ before }: Context, pod: ObservedPod): Pick<MemberStatus, 'lastOOMKillTime'> {
+  const time = pod.oomKillTime ?? before.get(pod.name)?.lastOOMKillTime;
+  return time === undefined || Date.parse(time) < pod.createdAtMs ? {} : { lastOOMKillTime: time };
+}
+
+/** Removes the fields whose current values come from the member list and the Pod. */
+function withoutRole({ role: _, lastOOMKillTime: _time, ...row }: MemberStatus): MemberStatus {
   return row;
 }
 

@@ -7,6 +7,8 @@
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { restoreSnapshot, revisionIn, type SnapshotRestore } from '../../adapters/etcd/etcdutl.ts';
+import { readLastEntry } from '../../adapters/etcd/read-last-wal-entry.ts';
+import { databaseOf, readDatabaseProgress } from '../../adapters/etcd/read-offline-cluster-metadata.ts';
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
 import { waitUntilEtcdServes } from '../../adapters/etcd/wait-until-serving.ts';
 import { openWalAppender } from '../../adapters/etcd/wal-appender.ts';
@@ -42,15 +44,11 @@ export function buildFromSurvivor(
   return inWorkFolder(workFolder, async (folder) => {
     const copy = join(folder, 'survivor');
     await copyData(copy);
-    const wal = await readWal(copy, signal);
-    const appender = await openWalAppender(copy);
-    // etcd panics if `--force-new-cluster` leaves only a learner.
-    if (wal.kind === 'present') {
-      await appender.promote(wal.memberId);
+    const file = databaseOf(copy);
+    if (!(await isDatabaseAhead(copy, signal))) {
+      await applyWal(etcd, copy, signal);
     }
-    await appender.finish();
-    await applyWal(etcd, copy, signal);
-    const file = join(copy, 'member', 'snap', 'db');
+
     const restored = join(folder, 'data');
     const revision = await revisionIn(etcdutl, file, signal);
     await restoreSnapshot(
@@ -63,8 +61,23 @@ export function buildFromSurvivor(
   });
 }
 
+/** If the WAL has lost its end, the database has all of its entries, and etcd would never finish starting. */
+async function isDatabaseAhead(dataDirectory: string, signal: AbortSignal): Promise<boolean> {
+  const last = await readLastEntry(dataDirectory, signal);
+  const progress = await readDatabaseProgress(databaseOf(dataDirectory)).catch(() => undefined);
+  return 'index' in last && progress !== undefined && last.index < progress.index;
+}
+
 /** Runs etcd until it has applied its entire WAL to its database. */
 async function applyWal(etcd: PrivateEtcd, dataDirectory: string, signal: AbortSignal): Promise<void> {
+  const wal = await readWal(dataDirectory, signal);
+  const appender = await openWalAppender(dataDirectory);
+  // etcd panics if `--force-new-cluster` leaves only a learner.
+  if (wal.kind === 'present') {
+    await appender.promote(wal.memberId);
+  }
+  await appender.finish();
+
   const why = await withPrivateEtcd(
     etcd,
     dataDirectory,

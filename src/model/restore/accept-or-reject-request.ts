@@ -85,7 +85,7 @@ function objectionTo(
     checkTarget(request, record, facts) ??
     checkQuorumLoss(request, cluster) ??
     request.obstacle ??
-    (request.kind === 'Survivor' ? checkSurvivors(cluster) : undefined) ??
+    (request.kind === 'Survivor' ? checkSurvivors(request, cluster) : undefined) ??
     checkAgents(request, cluster)
   );
 }

@@ -28,12 +28,17 @@ export function checkQuorumLoss(request: RestoreRequest, cluster: ClusterFacts):
   return undefined;
 }
 
-export function checkSurvivors({ name, survivors }: ClusterFacts): Objection | undefined {
+export function checkSurvivors(
+  { survivor = NEWEST }: Pick<RestoreRequest, 'survivor'>,
+  { name, survivors }: ClusterFacts,
+): Objection | undefined {
   if (survivors.length === 0) {
-    const message = `No member of ${name} that has data responds. Start the Pod of such a member, or restore a backup.`;
+    const message = `No member of ${name} that has usable data responds. Start the Pod of such a member, or restore a backup.`;
     return { reason: 'NobodyHeard', message };
   }
-  return checkLogEnds(survivors.filter(({ last }) => last === undefined).map((survivor) => survivor.name));
+
+  const unreported = survivors.filter(({ last }) => last === undefined).map((each) => each.name);
+  return checkLogEnds(unreported.filter((each) => survivor === NEWEST || each === survivor));
 }
 
 export function checkLogEnds(unreported: readonly string[]): Objection | undefined {
@@ -41,7 +46,7 @@ export function checkLogEnds(unreported: readonly string[]): Objection | undefin
     ? undefined
     : {
         reason: 'AgentsNotReady',
-        message: `Waiting for ${unreported.join(', ')} to report the last entry of the raft log, which shows how recent the data is. This takes seconds, unless the agent is from an older release.`,
+        message: `Waiting for ${unreported.join(', ')} to report the last entry of the raft log, which shows how recent the data is. This takes seconds, or minutes if etcd fails to start. An agent of an older release may never report it.`,
       };
 }
 

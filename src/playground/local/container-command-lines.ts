@@ -90,7 +90,11 @@ export function etcdCommand(template: PodTemplate, ordinal: number): ContainerCo
     file: template.etcdPath,
     args: [`--config-file=${template.paths.gateOf(ordinal)}`],
     cwd: READ_ONLY_FOLDER,
-    env: { ...without('ETCD_', template.environment), [SUPERVISOR_MARK]: template.supervisorMark },
+    env: {
+      GOTRACEBACK: 'none',
+      ...without('ETCD_', template.environment),
+      [SUPERVISOR_MARK]: template.supervisorMark,
+    },
   };
 }
 

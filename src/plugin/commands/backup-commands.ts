@@ -170,7 +170,7 @@ export function recoverCommand(): Command {
     .addOption(
       new Option(
         '--from-backup [backup]',
-        "recover from this EtcdBackup (default: the cluster's backup schedule)",
+        "recover from this EtcdBackup (default: the cluster's backup schedule, or else its newest backup)",
       ).conflicts('survivor'),
     )
     .addOption(

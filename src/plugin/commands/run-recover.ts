@@ -7,11 +7,11 @@ import { recoveryNameOf } from '../../resources/read/active-restore.ts';
 import { EXIT } from '../../runtime/cli/exit-code.ts';
 import type { CommandContext } from '../checked-api.ts';
 import { checkedApi, requirePermission } from '../checked-api.ts';
-import { findClusterByName } from '../inspect/find-clusters.ts';
+import { findBackups, findClusterByName } from '../inspect/find-clusters.ts';
 import type { InspectedCluster } from '../inspect/observed-cluster-state.ts';
 import { resolveMemberName } from '../inspect/resolve-names.ts';
 import { followRestore } from '../operations/follow-progress.ts';
-import { planRecovery, type RecoverySourceOptions } from '../operations/recovery-plan.ts';
+import { defaultBackupOf, planRecovery, type RecoverySourceOptions } from '../operations/recovery-plan.ts';
 import { confirm, withContext } from './run-with-kubernetes-connection.ts';
 
 export type RecoverArguments = {
@@ -25,7 +25,7 @@ export type RecoverArguments = {
 export function runRecover(name: string, options: RecoverArguments, command: Command): Promise<number> {
   return withContext(command, async (context) => {
     const inspected = await findClusterByName(context, name);
-    const plan = planRecovery(inspected.cluster, recoverySourceOf(inspected, options));
+    const plan = planRecovery(inspected.cluster, await recoverySourceOf(context, inspected, options));
     if (plan.kind === 'needless') {
       process.stderr.write(`${plan.why}\n`);
       return EXIT.failure;
@@ -48,14 +48,19 @@ export function runRecover(name: string, options: RecoverArguments, command: Com
   });
 }
 
-function recoverySourceOf(
+async function recoverySourceOf(
+  context: CommandContext,
   inspected: InspectedCluster,
   { survivor, fromBackup, history }: RecoverArguments,
-): RecoverySourceOptions {
+): Promise<RecoverySourceOptions> {
   if (fromBackup !== undefined) {
+    const { quorumLoss, lastBackupTime } = inspected.cluster.status ?? {};
+    const named = fromBackup === true ? undefined : fromBackup;
+    const needsName = named === undefined && quorumLoss !== undefined && lastBackupTime === undefined;
+    const backupName = needsName ? defaultBackupOf(inspected.cluster, await findBackups(context)) : named;
     return {
       from: 'Backup',
-      ...(fromBackup === true ? {} : { backupName: fromBackup }),
+      ...(backupName === undefined ? {} : { backupName }),
       ...(history === undefined ? {} : { history }),
     };
   }

@@ -287,6 +287,16 @@ function checkCompaction({ cluster, programs }: Facts): Verdict {
 /** Compares the memory limit with the actual database size, because the default limit is below the default quota. */
 function checkMemory(facts: Facts): Verdict {
   const { spec, metadata } = facts.cluster;
+  const [kill] = [
+    ...(facts.pods ?? []).map(({ name, oomKillTime }) => ({ name, lastOOMKillTime: oomKillTime })),
+    ...(facts.cluster.status?.members ?? []),
+  ].filter(({ lastOOMKillTime }) => lastOOMKillTime !== undefined);
+  if (kill !== undefined) {
+    const message = `etcd on ${kill.name} was OOMKilled at ${kill.lastOOMKillTime}`;
+    const remedy = suggestCommand({ reason: 'OutOfMemory', member: kill.name, message }, facts);
+    return { verdict: 'bad', message, remedy };
+  }
+
   const limit = memoryLimitOf(spec);
   if (limit === undefined) {
     return good('the spec sets no memory limit for etcd');

@@ -2,6 +2,8 @@
 
 import { describeQuorumLoss } from '../../api/quorum-loss-text.ts';
 import type { EtcdCluster, RecoverySpec } from '../../api/types/etcd-cluster.ts';
+import type { CachedBackup } from '../../resources/read/parse-backup-resource.ts';
+import { CtlError } from '../plugin-error.ts';
 
 type RecoveryPlan =
   | {
@@ -23,6 +25,11 @@ export function planRecovery(
   const { name } = metadata;
   const { quorumLoss } = status;
   const lost = status.conditions?.find(({ type }) => type === 'QuorumLost');
+  if (quorumLoss === undefined && lost?.reason === 'MembersStarting') {
+    return needless(
+      `It is not known yet whether ${name} needs a recovery. ${lost.message} If etcd cannot start on its data, its agent reports that after three starts.`,
+    );
+  }
   if (quorumLoss === undefined && lost?.status !== 'True') {
     return needless(
       `${name} does not need a recovery. ${lost?.message ?? 'The operator has not reported on its quorum yet.'}`,
@@ -50,6 +57,26 @@ export function planRecovery(
   return { kind: 'possible', seen, loss, recovery: { ...next, ...options } };
 }
 
+/**
+ * Returns the newest one-time backup of the cluster, or undefined if it has only a schedule.
+ * @throws CtlError if there is neither
+ */
+export function defaultBackupOf({ metadata }: EtcdCluster, all: readonly CachedBackup[]): string | undefined {
+  const own = all.filter(({ cluster, isDeleted }) => cluster === metadata.name && !isDeleted);
+  // An older backup belongs to an earlier cluster of the same name.
+  const [newest] = own
+    .filter((each) => !each.isSchedule && each.status.phase === 'Completed')
+    .filter(({ createdAtMs }) => createdAtMs >= Date.parse(metadata.creationTimestamp ?? ''))
+    .toSorted((a, b) => b.createdAtMs - a.createdAtMs);
+  if (newest === undefined && !own.some(({ isSchedule }) => isSchedule)) {
+    throw new CtlError(
+      'BACKUP_PLACE_UNKNOWN',
+      `${metadata.name} has no backup schedule and no completed backup; name an EtcdBackup after --from-backup`,
+    );
+  }
+  return newest?.name;
+}
+
 function needless(why: string): RecoveryPlan {
   return { kind: 'needless', why };
 }
@@ -65,5 +92,5 @@ function describeLoss(
   // A backup or history that the user names can be older than the last backup.
   const isLatest = backupName === undefined && history === undefined;
   const since = !isLatest || lastBackupTime === undefined ? 'the time of that backup' : lastBackupTime;
-  return `The new cluster starts from a backup. All writes since ${since} will be lost.`;
+  return `The new cluster starts from ${backupName === undefined ? 'a backup' : `EtcdBackup ${backupName}`}. All writes since ${since} will be lost.`;
 }

@@ -6,10 +6,12 @@ import { asExternalReason } from '../../api/condition-reasons.ts';
 import type { ClusterPhase, MemberStatus } from '../../api/types/cluster-status.ts';
 import type { EtcdClusterSpec } from '../../api/types/etcd-cluster.ts';
 import { formationOf } from '../../cluster/members/cluster-formation-state.ts';
+import { findQuorumLossReport, survivorsOf } from '../../cluster/members/detect-quorum-loss.ts';
 import { membershipOf } from '../../cluster/members/last-known-member-list.ts';
 import { lastStatus, servesClients } from '../../cluster/members/member-health.ts';
 import { leaderOf, memberStatuses } from '../../cluster/members/member-statuses.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
+import { NEWEST } from '../../model/surviving-member.ts';
 import { portsOf, readChartAnnotation } from '../../resources/chart-annotation.ts';
 import {
   isAgentWarningReason,
@@ -164,7 +166,7 @@ function findProblems(
     ...expiring.filter(({ reason }) => reason === 'CertificateExpired'),
     // The members of a new cluster wait for the setup Job. Later, the setup Job waits for the members.
     ...(isFormed ? [] : jobProblems),
-    ...findQuorumLoss(observed, members),
+    ...findQuorumLoss(facts, observed, members),
     ...facts.pods.flatMap((pod) =>
       findMemberProblem(
         pod,
@@ -191,16 +193,31 @@ function findExpiringCertificates({ pods, nowMs }: ObservedCluster): readonly Cl
 }
 
 function findQuorumLoss(
+  facts: ReleaseFacts,
   observed: ObservedCluster,
   members: readonly MemberStatus[],
 ): readonly ClusterProblem[] {
-  const message =
-    'If you can bring back the missing Pods and volumes, no data is lost. Otherwise, recover with the chart values restore.name and restore.survivor.';
-  return restoreInEffect(observed) === undefined &&
-    !members.some(({ ready }) => ready) &&
-    members.some(({ reason = '' }) => isNoQuorumReason(reason))
-    ? [{ reason: 'NoQuorum', message: `No quorum of the members is available. ${message}` }]
-    : [];
+  const isLost =
+    members.some(({ reason = '' }) => isNoQuorumReason(reason)) ||
+    findQuorumLossReport(observed)?.damage !== undefined;
+  if (!isLost || restoreInEffect(observed) !== undefined || members.some(({ ready }) => ready)) {
+    return [];
+  }
+
+  const message = `No quorum of the members is available. If you can bring back the missing Pods and volumes, no data is lost. ${recoveryAdvice(facts, observed)}`;
+  return [{ reason: 'NoQuorum', message }];
+}
+
+/** Helm does not record where a chart came from, so the command defaults to the path that the manual installs from. */
+function recoveryAdvice({ name, namespace, nowMs, set }: ReleaseFacts, observed: ObservedCluster): string {
+  const release = set?.metadata.annotations?.['meta.helm.sh/release-name'] ?? name;
+  const hasSurvivor = survivorsOf(observed).length > 0;
+  // The empty values replace those of an earlier restore.
+  const values = `restore.name=recover-${Math.floor(nowMs / 1_000)},restore.survivor=${hasSurvivor ? NEWEST : ''},restore.path=,restore.time=,restore.history=`;
+  const command = `helm --namespace ${namespace} upgrade ${release} "\${CHART:-manifests/charts/etcd}" --reuse-values --set ${values}`;
+  return hasSurvivor
+    ? `Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`${command}\`.`
+    : `Otherwise, restore the newest backup; all later writes will be lost: \`${command}\`.`;
 }
 
 function findMemberProblem(

@@ -9,6 +9,7 @@ import {
   expandVolumesForRestore,
   grantSecretsAccess,
   patchSpec,
+  recover,
   renewCertificate,
   restartHangingPods,
   restorePredecessor,
@@ -29,7 +30,15 @@ export const QUORATE_ROWS = [
     cause: 'QuorumLost',
     reasons: ['QuorumLost', 'DataLost'],
     summary: () => 'The cluster cannot accept writes: quorum is lost.',
-    command: runPlugin('recover'),
+    command: recover,
+  },
+  {
+    cause: 'DataDamaged',
+    reasons: ['DataDamaged', 'DataUnreadable'],
+    summary: ({ subject }) => `${subject} cannot start: the data is damaged.`,
+    command: (context, symptom) =>
+      (context.cluster.status?.quorumLoss?.nextRecovery && recover(context, symptom)) ??
+      showPreviousLog(context, symptom),
   },
   {
     cause: 'RecoveryRequired',
@@ -75,6 +84,7 @@ export const QUORATE_ROWS = [
     cause: 'DiskSlow',
     reasons: ['DiskSlow'],
     summary: ({ subject }) => `${subject} may respond slowly: disk write latency is high.`,
+    command: describeNode,
   },
   {
     cause: 'HeartbeatsLate',

@@ -10,6 +10,7 @@ const INTERVENTION_REASONS: ReadonlySet<string> = new Set<Reason>([
   'RestoreLacksRoom',
   'VolumeUnwritable',
   'DataUnreadable',
+  'DataDamaged',
   'DataTooOld',
   'DataCopied',
   'GateUnusable',

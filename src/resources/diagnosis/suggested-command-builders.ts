@@ -46,6 +46,12 @@ export function patchSpec(
   };
 }
 
+/** Recovers from a surviving member, or from a backup if there is none. */
+export const recover: CommandBuilder = (context, symptom) => {
+  const hasNoSurvivor = context.cluster.status?.quorumLoss?.survivors?.length === 0;
+  return runPlugin('recover', hasNoSurvivor ? '--from-backup' : '')(context, symptom);
+};
+
 export const describeNode: CommandBuilder = ({ pods }, { member }) => {
   const node = pods?.find(({ name }) => name === member)?.nodeName;
   return node === undefined ? 'kubectl get nodes' : `kubectl describe node ${node}`;

@@ -82,6 +82,8 @@ export type ObservedPod = {
   readonly ready: boolean;
   /** Whether the etcd container is running, even if etcd is still waiting for its configuration. */
   readonly etcdRuns: boolean;
+  /** Set if the last termination of etcd was an OOM kill. */
+  readonly oomKillTime?: string;
   /** The revision of the template that the Pod was created from. */
   readonly revision: string | undefined;
   /** The etcd version that the Pod was created for, from its label. */

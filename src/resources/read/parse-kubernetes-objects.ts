@@ -101,6 +101,9 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     return undefined;
   }
   const etcd = status?.containerStatuses?.find(({ name }) => name === parts.etcdContainer);
+  const oomKill = [etcd?.state?.terminated, etcd?.lastState?.terminated].find(
+    (end) => end?.reason === 'OOMKilled',
+  );
   const { deletionTimestamp } = metadata;
   return {
     name: metadata.name,
@@ -112,6 +115,7 @@ export function readPod(object: unknown, parts: ClusterParts): PodFacts | undefi
     ...(deletionTimestamp == null ? {} : { endsByMs: Date.parse(deletionTimestamp) }),
     ready: etcd?.ready === true && !isNodeLost(status?.conditions ?? []),
     etcdRuns: etcd?.state?.running != null,
+    ...(oomKill?.finishedAt && { oomKillTime: oomKill.finishedAt }),
     revision: metadata.labels?.[REVISION_LABEL],
     version: versionIn(metadata.labels),
     tls: tlsModeIn(metadata.annotations?.[TLS_ANNOTATION]),

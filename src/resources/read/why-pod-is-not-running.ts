@@ -23,6 +23,8 @@ export function maybe<S extends v.GenericSchema>(schema: S) {
 }
 
 const text = maybe(v.string());
+const terminated = maybe(v.object({ reason: text, finishedAt: text }));
+
 const containerStatusSchema = v.object({
   name: v.string(),
   ready: maybe(v.boolean()),
@@ -30,8 +32,10 @@ const containerStatusSchema = v.object({
     v.object({
       waiting: maybe(v.object({ reason: text, message: text })),
       running: maybe(v.object({})),
+      terminated,
     }),
   ),
+  lastState: maybe(v.object({ terminated })),
 });
 const conditionSchema = v.object({
   type: v.string(),

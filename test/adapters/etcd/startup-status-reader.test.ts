@@ -28,6 +28,7 @@ function read(
   const peers: PeerHttp = {
     contact: async () => ({ kind: 'silent' }),
     clusterVersion: async () => undefined,
+    requestTransfer: async () => undefined,
     wasRemoved: async () => undefined,
     localMembers: async () =>
       list === 'answers'

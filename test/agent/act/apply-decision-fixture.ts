@@ -43,7 +43,8 @@ export function anAgent() {
     members: etcd.members,
     membershipCalls: createMembershipCalls(log.logger, createAgentMetrics(), clock),
     maintenance: etcd.maintenance,
-    hashes: { start: (membershipKey, clientUrls) => compared.push([membershipKey, ...clientUrls]) },
+    peers: etcd.peers,
+    hashes: { start: ({ membershipKey, clientUrls }) => compared.push([membershipKey, ...clientUrls]) },
     api: cluster.api,
     volume: volume.store,
     fetchRestored: async (source) => {

@@ -157,7 +157,13 @@ describe('housekeeping', () => {
   it('flushes a change of voters to disk, and starts a hash comparison without waiting for it', async (t) => {
     const { etcd, act, compared } = anAgent();
     const clientUrls = [etcd.clientUrl(0), etcd.clientUrl(1)];
-    const decision: Decision = { ...BECAUSE, kind: 'compare-hashes', membershipKey: 'a0,a1', clientUrls };
+    const decision: Decision = {
+      ...BECAUSE,
+      kind: 'compare-hashes',
+      membershipKey: 'a0,a1',
+      clientUrls,
+      raftIndex: 9n,
+    };
     assert.deepEqual(await act(t, decision), { kind: 'done' });
     assert.deepEqual(compared, [['a0,a1', ...clientUrls]]);
     const { names, ordinal } = anAgentConfig();
@@ -187,6 +193,9 @@ const MUTATING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 
   'write-marker': { marker: MARKER },
   'set-data-aside': {},
   'stop-etcd': {},
+  'test-start': {},
+  'install-snapshot': { file: '1.snap.db' },
+  'delete-temporary-files': {},
   'take-in-data': { memberId: memberId(1), place: 'default.etcd' },
   'take-back-data': { memberId: memberId(1), place: 'quarantine/1-DataDiscarded' },
   'take-restored-data': { source: RESTORE },

@@ -20,6 +20,17 @@ const HANDLINGS: Readonly<Record<DecisionKind, { decision: Decision; first: stri
     again: 'perform',
   },
   'stop-etcd': { decision: { ...BASE, kind: 'stop-etcd' }, first: 'perform', again: 'perform' },
+  'test-start': { decision: { ...BASE, kind: 'test-start' }, first: 'perform', again: 'perform' },
+  'delete-temporary-files': {
+    decision: { ...BASE, kind: 'delete-temporary-files' },
+    first: 'perform',
+    again: 'perform',
+  },
+  'install-snapshot': {
+    decision: { ...BASE, kind: 'install-snapshot', file: '1.snap.db' },
+    first: 'confirm',
+    again: 'perform',
+  },
   'set-data-aside': {
     decision: { ...BASE, kind: 'set-data-aside' },
     first: 'confirm',
@@ -99,7 +110,7 @@ const HANDLINGS: Readonly<Record<DecisionKind, { decision: Decision; first: stri
     again: 'perform',
   },
   'compare-hashes': {
-    decision: { ...BASE, kind: 'compare-hashes', membershipKey: 'a0', clientUrls: [] },
+    decision: { ...BASE, kind: 'compare-hashes', membershipKey: 'a0', clientUrls: [], raftIndex: 9n },
     first: 'perform',
     again: 'perform',
   },

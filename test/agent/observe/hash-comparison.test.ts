@@ -4,12 +4,15 @@ import type { Answer, HashKv, MaintenanceApi } from '../../../src/adapters/etcd/
 import { compareHashes, HashComparison } from '../../../src/agent/observe/hash-comparison.ts';
 import { aFakeEtcd } from '../../support/fake-etcd.ts';
 import { aManualClock } from '../../support/manual-clock.ts';
+import { running } from '../../support/member-view-fixture.ts';
 
 /** The data of one voter: its latest revision, and the hash at each revision. */
 type Holding = {
   readonly latest: bigint;
   readonly hashes: (revision: bigint) => number;
   readonly compacted?: bigint;
+  /** The applied raft index. The default is the latest revision. */
+  readonly applied?: bigint;
 };
 
 const SAME = (revision: bigint): number => Number(revision) * 31;
@@ -17,6 +20,15 @@ const SAME = (revision: bigint): number => Number(revision) * 31;
 function voters(holdings: Readonly<Record<string, Holding | 'silent'>>): MaintenanceApi {
   return {
     ...aFakeEtcd().maintenance,
+    status: async (url) => {
+      const holding = holdings[url];
+      if (typeof holding !== 'object') {
+        return { kind: 'unknown', why: 'no answer in time' };
+      }
+      const { latest: revision, applied = revision } = holding;
+      const etcd = running({ revision, raftIndex: applied, raftAppliedIndex: applied });
+      return { kind: 'answered', value: etcd.kind === 'running' ? etcd.status : assert.fail() };
+    },
     revision: async (url) => {
       const holding = holdings[url];
       return typeof holding === 'object'
@@ -66,6 +78,20 @@ describe('a comparison of hashes', () => {
       c: { latest: 8n, hashes: SAME },
     };
     assert.equal(await verdictOf(t, holdings), 'equal');
+  });
+
+  it('names a voter that has applied the same entries but lacks their revisions (F88)', async (t) => {
+    const complete = { latest: 9n, hashes: SAME };
+    const found = await findingOf(t, {
+      a: complete,
+      b: { latest: 1n, applied: 9n, hashes: SAME },
+      c: complete,
+    });
+    assert.deepEqual(found, { verdict: 'unequal', odd: 'b', agreeing: ['a', 'c'] });
+  });
+
+  it('does not hash a single voter', async (t) => {
+    assert.equal(await verdictOf(t, { a: { latest: 9n, hashes: () => assert.fail() } }), 'equal');
   });
 
   it('is unequal if one voter differs at that revision', async (t) => {
@@ -140,26 +166,47 @@ describe('a background comparison', () => {
     return { clock, comparison, ends, ended: ended.promise };
   }
 
+  const ofVoters = (...clientUrls: string[]) => ({
+    membershipKey: clientUrls.join(),
+    clientUrls,
+    raftIndex: 20n,
+  });
   const SAME_HELD = { a: { latest: 9n, hashes: SAME }, b: { latest: 7n, hashes: SAME } };
   const NEVER: MaintenanceApi = { ...voters(SAME_HELD), hashKv: () => new Promise(() => undefined) };
 
   it('is reported as running immediately, and later reports its result and time', async (t) => {
     const { clock, comparison, ends, ended } = aComparison(voters(SAME_HELD));
     assert.deepEqual(comparison.check, { membershipKey: '', verdict: 'unknown', checkedAtMs: clock.nowMs() });
-    comparison.start('a,b', ['a', 'b'], t.signal);
+    comparison.start(ofVoters('a', 'b'), t.signal);
     assert.deepEqual([comparison.check.membershipKey, comparison.check.verdict], ['a,b', 'under-way']);
     clock.advance(5);
     await ended;
     const checkedAtMs = clock.nowMs();
-    assert.deepEqual(comparison.check, { membershipKey: 'a,b', verdict: 'equal', checkedAtMs });
+    assert.deepEqual(comparison.check, {
+      membershipKey: 'a,b',
+      verdict: 'equal',
+      checkedAtMs,
+      raftIndex: 20n,
+    });
     assert.deepEqual(ends, ['equal']);
+  });
+
+  it('is due again if revisions conflict while the voters stay the same', async (t) => {
+    const { clock, comparison, ended } = aComparison(
+      voters({ ...SAME_HELD, b: { ...SAME_HELD.b, applied: 9n } }),
+    );
+    comparison.watchRevisions(['a', 'b'], t.signal);
+    clock.advance(10_000);
+    comparison.watchRevisions(['a', 'b'], t.signal);
+    await ended;
+    assert.equal(comparison.check.isContradicted, true);
   });
 
   it('leaves no result if it is abandoned', async (t) => {
     const { comparison, ends } = aComparison(NEVER);
     comparison.abandon();
     assert.deepEqual(ends, [], 'no comparison was running');
-    comparison.start('a,b', ['a', 'b'], t.signal);
+    comparison.start(ofVoters('a', 'b'), t.signal);
     comparison.abandon();
     assert.deepEqual([comparison.check.membershipKey, comparison.check.verdict], ['', 'unknown']);
     assert.deepEqual(ends, ['unknown']);
@@ -173,8 +220,8 @@ describe('a background comparison', () => {
       hashKv: (url, revision, signal) =>
         url === 'slow' ? first.promise : later.hashKv(url, revision, signal),
     });
-    comparison.start('slow', ['slow'], t.signal);
-    comparison.start('a,b', ['a', 'b'], t.signal);
+    comparison.start(ofVoters('slow', 'a'), t.signal);
+    comparison.start(ofVoters('a', 'b'), t.signal);
     await ended;
     first.resolve({ kind: 'unknown', why: 'given up' });
     await first.promise;
@@ -184,8 +231,8 @@ describe('a background comparison', () => {
   it('is unknown if a request throws', async (t) => {
     const broken: MaintenanceApi = { ...voters(SAME_HELD), hashKv: () => Promise.reject(new Error('a bug')) };
     const { comparison, ended } = aComparison(broken);
-    comparison.start('a', ['a'], t.signal);
+    comparison.start(ofVoters('a', 'b'), t.signal);
     await ended;
-    assert.deepEqual([comparison.check.membershipKey, comparison.check.verdict], ['a', 'unknown']);
+    assert.deepEqual([comparison.check.membershipKey, comparison.check.verdict], ['a,b', 'unknown']);
   });
 });

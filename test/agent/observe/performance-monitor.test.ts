@@ -5,13 +5,19 @@ import { EtcdPerformanceMonitor } from '../../../src/agent/observe/performance-m
 import { aManualClock } from '../../support/manual-clock.ts';
 import { aMemberView, running } from '../../support/member-view-fixture.ts';
 
+const UNRESPONSIVE = aMemberView({ etcd: { kind: 'unresponsive' } });
 const RUNNING = aMemberView({ etcd: running() });
 
 /** The counters of a recently started etcd. */
-type Counters = { readonly count: number; readonly seconds: number; readonly late?: number };
+type Counters = {
+  readonly count: number;
+  readonly seconds: number;
+  readonly late?: number;
+  readonly others?: Partial<EtcdPerformanceCounters>;
+};
 
 /** Creates a monitor and a fake etcd. Each observation sets etcd's counters, and then advances the clock by 10 s. */
-function anEtcd() {
+function anEtcd(probeWrite = async (): Promise<string | undefined> => undefined) {
   const clock = aManualClock();
   let counters: EtcdPerformanceCounters | undefined;
   let reads = 0;
@@ -19,13 +25,13 @@ function anEtcd() {
     reads += 1;
     return counters;
   };
-  const monitor = new EtcdPerformanceMonitor({ clock, etcdPace: { read } });
+  const monitor = new EtcdPerformanceMonitor({ clock, etcdPace: { read }, volume: { probeWrite } });
   const observe = async (next: Counters | undefined, view = RUNNING, thenMs = 10_000) => {
     counters =
       next === undefined
         ? undefined
-        : { syncs: next.count, syncSeconds: next.seconds, lateHeartbeats: next.late ?? 0 };
-    const seen = await monitor.observe(view, new AbortController().signal);
+        : { syncs: next.count, syncSeconds: next.seconds, lateHeartbeats: next.late ?? 0, ...next.others };
+    const seen = await monitor.observe(view, undefined, new AbortController().signal);
     clock.advance(thenMs);
     return seen;
   };
@@ -35,12 +41,26 @@ function anEtcd() {
 }
 
 describe('the disk latency', () => {
-  it('is known after two samples, and covers the last two', async () => {
-    const { look: observeLatency } = anEtcd();
-    assert.equal(await observeLatency({ count: 100, seconds: 1 }), undefined);
-    assert.equal(await observeLatency({ count: 110, seconds: 3 }), undefined);
-    assert.deepEqual(await observeLatency({ count: 120, seconds: 4 }), { quickerMs: 100, slowerMs: 200 });
-    assert.deepEqual(await observeLatency({ count: 130, seconds: 4.5 }), { quickerMs: 50, slowerMs: 100 });
+  it('is slow after two slow samples, and keeps the slowest sample for a minute', async () => {
+    const { look } = anEtcd();
+    assert.equal(await look({ count: 100, seconds: 1 }), undefined);
+    assert.deepEqual(await look({ count: 110, seconds: 3 }), { quickerMs: 0, slowerMs: 200 });
+    assert.deepEqual(await look({ count: 120, seconds: 4 }), { quickerMs: 100, slowerMs: 200 });
+    assert.deepEqual(await look({ count: 130, seconds: 4.5 }, RUNNING, 60_000), {
+      quickerMs: 50,
+      slowerMs: 200,
+    });
+    assert.equal(await look({ count: 140, seconds: 5 }), undefined);
+  });
+
+  it('is known within seconds if it is severe and etcd does not respond', async () => {
+    const { look } = anEtcd();
+    await look({ count: 100, seconds: 1 }, UNRESPONSIVE, 1_200);
+    await look({ count: 101, seconds: 2 }, UNRESPONSIVE, 1_200);
+    assert.deepEqual(await look({ count: 102, seconds: 3 }, UNRESPONSIVE), {
+      quickerMs: 1_000,
+      slowerMs: 1_000,
+    });
   });
 
   it('is read once per sample interval, however often the agent observes', async () => {
@@ -52,19 +72,63 @@ describe('the disk latency', () => {
     assert.equal(reads(), 2);
   });
 
-  it('is unknown with few writes, without a response from etcd, and after a restart', async () => {
-    const { look: observeLatency } = anEtcd();
-    await observeLatency({ count: 100, seconds: 1 });
-    await observeLatency({ count: 110, seconds: 2 });
-    assert.equal(await observeLatency({ count: 114, seconds: 9 }), undefined);
-    await observeLatency({ count: 130, seconds: 9 });
-    assert.equal(await observeLatency(undefined), undefined);
-    await observeLatency({ count: 150, seconds: 9 });
-    await observeLatency({ count: 160, seconds: 9 });
-    assert.equal(await observeLatency({ count: 9, seconds: 1 }), undefined);
-    await observeLatency({ count: 20, seconds: 2 });
-    assert.equal(await observeLatency({ count: 30, seconds: 3 }, aMemberView()), undefined);
+  it('is unknown with few writes, and after a restart', async () => {
+    const { look } = anEtcd();
+    await look({ count: 100, seconds: 1 });
+    await look({ count: 102, seconds: 1.1 });
+    assert.equal(await look({ count: 104, seconds: 1.2 }), undefined);
+    await look({ count: 130, seconds: 9 });
+    assert.equal(await look({ count: 9, seconds: 1 }), undefined);
+    await look({ count: 20, seconds: 2 });
+    assert.equal(await look({ count: 30, seconds: 3 }, aMemberView()), undefined);
   });
+});
+
+for (const [what, change, isStalled] of [
+  ['no commit finishes', () => ({}), true],
+  ['commits finish', (step: number) => ({ commits: step }), undefined],
+  ['etcd is computing', (step: number) => ({ cpuSeconds: step }), undefined],
+  ['etcd is defragmenting', () => ({ isInMaintenance: true }), undefined],
+] as const) {
+  it(`a blocked database is ${isStalled ? '' : 'not '}a stalled disk if ${what}`, async () => {
+    const { see } = anEtcd();
+    const idle = {
+      commits: 0,
+      commitSeconds: 0,
+      committedIndex: 9,
+      appliedIndex: 5,
+      isInMaintenance: false,
+      cpuSeconds: 0,
+    };
+    const seen = [];
+    for (const step of [0, 1, 2]) {
+      const others = { backend: { ...idle, ...change(step) } };
+      seen.push((await see({ count: 1, seconds: 0, others }, UNRESPONSIVE, 1_200)).isDiskStalled);
+    }
+    assert.deepEqual(seen, [undefined, undefined, isStalled]);
+  });
+}
+
+it("the agent's own write shows a hung or read-only volume, and is not repeated while it hangs", async (t) => {
+  const write = Promise.withResolvers<string>();
+  const probeWrite = t.mock.fn(() => write.promise);
+  const { see } = anEtcd(probeWrite);
+  await see(undefined, UNRESPONSIVE);
+  assert.equal((await see(undefined, UNRESPONSIVE)).isDiskStalled, true);
+  assert.equal(probeWrite.mock.callCount(), 1);
+
+  write.resolve('EROFS');
+  await write.promise;
+  assert.deepEqual(await see(undefined, UNRESPONSIVE), { writeError: 'EROFS' });
+});
+
+it('a voter that has received a snapshot counts as copied', async () => {
+  const { see } = anEtcd();
+  assert.equal(
+    (await see({ count: 1, seconds: 0, others: { receivedSnapshots: 1 } })).copiedAtIndex,
+    undefined,
+  );
+  assert.ok((await see({ count: 1, seconds: 0, others: { receivedSnapshots: 2 } })).copiedAtIndex);
 });
 
 it('late heartbeats count only if both of the last two samples have them', async () => {
@@ -79,7 +143,7 @@ it('an etcd that responds only intermittently is measured from the responses tha
   const { see: observe } = anEtcd();
   await observe({ count: 100, seconds: 1, late: 0 });
   assert.deepEqual(await observe(undefined, RUNNING, 1_000), {});
-  await observe({ count: 100, seconds: 1, late: 30 });
+  await observe({ count: 100, seconds: 1, late: 33 });
   assert.deepEqual(await observe(undefined, aMemberView({ etcd: { kind: 'unresponsive' } }), 1_000), {});
   assert.equal((await observe({ count: 100, seconds: 1, late: 70 })).lateHeartbeats, 30);
 });

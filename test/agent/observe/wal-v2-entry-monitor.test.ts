@@ -32,6 +32,7 @@ function createMonitor() {
     volume: volume.store,
     peers: {
       contact: async () => ({ kind: 'silent' }),
+      requestTransfer: async () => undefined,
       wasRemoved: async () => undefined,
       localMembers: async () => ({ kind: 'unknown', why: 'not used in this test' }),
       clusterVersion: async (peerUrl) => {

@@ -13,11 +13,11 @@ export type Steps = {
 /**
  * Kills the `victims` of a Pod the first time that its agent logs each decision, membership call or verdict. The agent
  * logs a step after the previous action and before the next, so a kill hits every gap between two actions, at a varying
- * point.
+ * point. A function injects another fault instead, such as a power cut.
  */
 export function killAtEachStep(
   scenario: Scenario,
-  victims: Victims,
+  victims: Victims | ((ordinal: number) => void),
   filter: (logged: LoggedLine) => boolean = () => true,
 ): Steps {
   const killedAt = new Set<string>();
@@ -27,6 +27,10 @@ export function killAtEachStep(
       return;
     }
     killedAt.add(step);
+    if (typeof victims === 'function') {
+      victims(logged.ordinal);
+      return;
+    }
     for (const victim of victims) {
       killIfRunning(scenario, logged.ordinal, victim);
     }
@@ -44,7 +48,7 @@ function stepOf({ ordinal, line }: LoggedLine): string | undefined {
 /** No action follows these decisions, so there is nothing to interrupt. */
 const IDLE: ReadonlySet<string> = new Set(['wait', 'settled', 'stay-out']);
 
-function killIfRunning(scenario: Scenario, ordinal: number, victim: 'agent' | 'etcd'): void {
+export function killIfRunning(scenario: Scenario, ordinal: number, victim: 'agent' | 'etcd'): void {
   try {
     scenario.kill(ordinal, victim);
   } catch {

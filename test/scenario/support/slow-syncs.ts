@@ -1,5 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { realpathSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 
 /** The reason to skip tests that need slow disks, or false if they can run. */
@@ -14,13 +15,25 @@ function hasStrace(): boolean {
   }
 }
 
-/** Delays each fdatasync of the process `pid` by `delayMs` until the test ends. */
-export function delaySyncs(t: TestContext, pid: number, delayMs: number): void {
-  const inject = `inject=fdatasync:delay_exit=${delayMs * 1_000}`;
-  const tracer = spawn('strace', ['-f', '-qq', '-o', '/dev/null', '-e', inject, '-p', String(pid)]);
+/**
+ * Delays each fdatasync of the process `pid` by `delayMs`, or only the calls for `file`. The delay ends with the test,
+ * or with a call of the returned function.
+ */
+export function delaySyncs(
+  t: Pick<TestContext, 'after'>,
+  pid: number,
+  delayMs: number,
+  file?: string,
+): () => Promise<void> {
+  const inject = ['-e', 'trace=fdatasync', '-e', `inject=fdatasync:delay_enter=${delayMs}ms`];
+  const only = file === undefined ? [] : ['-P', realpathSync(file)];
+  const tracer = spawn('strace', ['-f', '-qq', '-o', '/dev/null', ...inject, ...only, '-p', String(pid)]);
   const ended = once(tracer, 'exit');
-  t.after(async () => {
-    tracer.kill();
+
+  const stop = async (): Promise<void> => {
+    tracer.kill('SIGKILL');
     await ended;
-  });
+  };
+  t.after(stop);
+  return stop;
 }

@@ -18,19 +18,26 @@ export function quarantined(scenario: Scenario, ordinal: number): readonly strin
   return existsSync(folder) ? readdirSync(folder).toSorted() : [];
 }
 
-/** Zeroes the WAL of `ordinal` from its first entry on. etcd must not be running on the volume. */
-export function blankLog(scenario: Scenario, ordinal: number): void {
+/** Zeroes the WAL of `ordinal` after its first `kept` entries. etcd must not be running on the volume. */
+export function blankLog(scenario: Scenario, ordinal: number, kept = 0): void {
   const folder = join(pathsOf(scenario.folder).dataOf(ordinal), 'member', 'wal');
   const [name = '', ...others] = readdirSync(folder).filter((each) => each.endsWith('.wal'));
   assert.deepEqual(others, []);
   const log = readFileSync(join(folder, name));
   let offset = 0;
-  for (;;) {
+  for (let entries = 0; ; ) {
     const reading = readRecord(log, offset);
-    if (reading.kind !== 'record' || reading.record.type === RECORD_TYPE.entry) {
+    if (reading.kind !== 'record' || (reading.record.type === RECORD_TYPE.entry && entries++ === kept)) {
       break;
     }
     offset += reading.size;
   }
   writeFileSync(join(folder, name), log.fill(0, offset));
 }
+
+export function databaseOf(scenario: Scenario, ordinal: number): string {
+  return join(pathsOf(scenario.folder).dataOf(ordinal), 'member', 'snap', 'db');
+}
+
+/** Makes etcd take snapshots early, and send one to a member that has missed a few dozen entries. */
+export const EARLY_SNAPSHOTS = { snapshotCount: 50, extraArgs: { 'snapshot-catchup-entries': '10' } };

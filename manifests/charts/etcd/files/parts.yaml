@@ -304,6 +304,12 @@ pods:
               value: "2382"
             - name: "QUORATE_VOLUME"
               value: "/var/lib/etcd"
+            - name: "QUORATE_ETCD_MEMORY_BYTES"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.memory"
+                  divisor: "1"
             - name: "QUORATE_GATE"
               value: "/run/quorate/etcd.yaml"
             - name: "QUORATE_ETCD_VERSION"
@@ -336,6 +342,17 @@ pods:
             - "etcd"
             - "--config-file=/run/quorate/etcd.yaml"
           workingDir: "/"
+          env:
+            - name: "MEMORY_LIMIT_MIB"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.memory"
+                  divisor: "1Mi"
+            - name: "GOMEMLIMIT"
+              value: "$(MEMORY_LIMIT_MIB)000000"
+            - name: "GOTRACEBACK"
+              value: "none"
           ports:
             - name: "client"
               containerPort: __PORT_client__
@@ -564,6 +581,12 @@ pods:
               value: "2383"
             - name: "QUORATE_VOLUME"
               value: "/var/lib/etcd"
+            - name: "QUORATE_ETCD_MEMORY_BYTES"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.memory"
+                  divisor: "1"
             - name: "QUORATE_GATE"
               value: "/run/quorate/etcd.yaml"
             - name: "QUORATE_ETCD_VERSION"
@@ -596,6 +619,17 @@ pods:
             - "etcd"
             - "--config-file=/run/quorate/etcd.yaml"
           workingDir: "/"
+          env:
+            - name: "MEMORY_LIMIT_MIB"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.memory"
+                  divisor: "1Mi"
+            - name: "GOMEMLIMIT"
+              value: "$(MEMORY_LIMIT_MIB)000000"
+            - name: "GOTRACEBACK"
+              value: "none"
           ports:
             - name: "client"
               containerPort: __PORT_client__
@@ -858,6 +892,12 @@ pods:
               value: "2383"
             - name: "QUORATE_VOLUME"
               value: "/var/lib/etcd"
+            - name: "QUORATE_ETCD_MEMORY_BYTES"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.memory"
+                  divisor: "1"
             - name: "QUORATE_GATE"
               value: "/run/quorate/etcd.yaml"
             - name: "QUORATE_ETCD_VERSION"
@@ -890,6 +930,17 @@ pods:
             - "etcd"
             - "--config-file=/run/quorate/etcd.yaml"
           workingDir: "/"
+          env:
+            - name: "MEMORY_LIMIT_MIB"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.memory"
+                  divisor: "1Mi"
+            - name: "GOMEMLIMIT"
+              value: "$(MEMORY_LIMIT_MIB)000000"
+            - name: "GOTRACEBACK"
+              value: "none"
           ports:
             - name: "client"
               containerPort: __PORT_client__

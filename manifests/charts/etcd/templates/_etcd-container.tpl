@@ -14,7 +14,7 @@
 {{- end -}}
 {{- include "quorate.adaptProbes" (dict "root" $root "etcd" $etcd) -}}
 
-{{- $env := list -}}
+{{- $env := $etcd.env -}}
 {{- if $values.image.isBitnami -}}
 {{- /* Scripts that run in Bitnami's image expect its variables and its writable directories. */ -}}
 {{- range $name, $path := dict "MY_POD_NAME" "metadata.name" "MY_POD_IP" "status.podIP" -}}
@@ -45,7 +45,7 @@
 {{- $env = append $env (dict "name" $name (empty .valueFrom | ternary "value" "valueFrom") (.valueFrom | default (include "quorate.text" .value))) -}}
 {{- end -}}
 {{- end -}}
-{{- with $env }}{{ $_ := set $etcd "env" . }}{{ end -}}
+{{- $_ := set $etcd "env" $env -}}
 
 {{- range $values.extraVolumeMounts -}}
 {{- if regexMatch "^(/bitnami|/(bitnami|var/lib)/etcd(/data(/.*)?)?)$" (toString .mountPath | clean) -}}

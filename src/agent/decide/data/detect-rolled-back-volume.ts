@@ -6,7 +6,8 @@
 
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { appliedBy, rolledBackFrom } from '../../../model/applied-index-record.ts';
+import { rolledBackFrom } from '../../../model/applied-index-record.ts';
+import { votersOf } from '../../../model/member.ts';
 import { wait } from '../build-decisions.ts';
 
 /** Returns the decision for rolled-back data, or undefined if there is no evidence of a rollback. */
@@ -20,11 +21,13 @@ export function decideRolledBack(view: MemberView): Decision | undefined {
   ) {
     return undefined;
   }
-  const from = rolledBackFrom(applied, volume.wal, logEnd);
+  const from =
+    rolledBackFrom(applied, volume.wal, logEnd) ??
+    (isOneOfTwoVoters(view) ? undefined : databaseAheadOf(view));
   if (from === undefined) {
     return undefined;
   }
-  const seen = `The volume was rolled back to an earlier state: its WAL ends at entry ${logEnd.index}, but member ${volume.wal.memberId} had applied entry ${from}.`;
+  const seen = `The volume has lost writes, or was rolled back to an earlier state: its WAL ends at entry ${logEnd.index}, but member ${volume.wal.memberId} had applied entry ${from}.`;
   return view.voters.kind === 'linearizable'
     ? {
         kind: 'set-data-aside',
@@ -39,11 +42,18 @@ export function decideRolledBack(view: MemberView): Decision | undefined {
       );
 }
 
-/** Returns whether an applied index is recorded for this member, so that the end of the WAL could reveal a rollback. */
-export function mayBeRolledBack({ volume, applied }: MemberView): boolean {
-  return (
-    volume.kind === 'readable' &&
-    volume.wal.kind === 'present' &&
-    appliedBy(applied, volume.wal) !== undefined
-  );
+/** Returns the applied index of the stopped database if the WAL ends before it, as after a disk has ignored syncs. */
+export function databaseAheadOf({ etcd, volume, logEnd }: MemberView): bigint | undefined {
+  const index = etcd.kind === 'at-gate' && volume.kind === 'readable' ? volume.databaseIndex : undefined;
+  return index !== undefined && logEnd !== undefined && 'index' in logEnd && logEnd.index < index
+    ? index
+    : undefined;
+}
+
+/**
+ * A member that is catching up can apply entries before it has synced them. If the only other voter is running, that voter
+ * has every committed entry and wins the election, for which it needs this member.
+ */
+function isOneOfTwoVoters({ voters }: MemberView): boolean {
+  return voters.kind === 'local-list' && votersOf(voters.members).length === 2;
 }

@@ -1,15 +1,18 @@
 /**
  * Detects and repairs voters with inconsistent data. The agent compares the voters' hashes at a common revision after
- * each change of the voters, and when etcd raises CORRUPT. The data of a majority of all voters counts as correct. A
- * voter that differs quarantines its data and rejoins as a new member.
+ * each change of the voters, and when etcd raises CORRUPT. The data of a majority of independent copies counts as
+ * correct. A voter that differs quarantines its data and rejoins as a new member.
  */
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { HashCheck, MemberView } from '../../../model/agent-observed-state.ts';
+import { waitedMs } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
-import { type Member, votersOf } from '../../../model/member.ts';
+import { type EtcdId, type Member, votersOf } from '../../../model/member.ts';
 import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { decideLeadershipTransfer, removeMember, wait } from '../build-decisions.ts';
+import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
+import { doubtAboutWitnesses } from './independent-witnesses.ts';
 
 /** The name of the alarm in a member's `errors` (etcd 3.5–3.7). */
 const ALARM_CORRUPT = 'CORRUPT';
@@ -84,11 +87,14 @@ export function compareHashes(view: MemberView, quorum: Quorum): Decision | unde
         )
       );
     case 'unasked':
-      return view.self.comparesHashes && !hasSameVotersAsUnhashedStart(view, quorum)
+      return view.history.hashCheck.isContradicted ||
+        (view.self.comparesHashes && !hasSameVotersAsUnhashedStart(view, quorum))
         ? compare(
             quorum,
             'HashesUnverified',
-            'The set of voters has changed. Comparing their data hashes at a common revision to verify that all voters have the same data.',
+            view.history.hashCheck.isContradicted
+              ? 'Two voters have different revisions at the same applied index. Comparing all voters.'
+              : 'The set of voters has changed. Comparing their data hashes at a common revision to verify that all voters have the same data.',
           )
         : undefined;
   }
@@ -109,26 +115,46 @@ function verdictOn(
 ): HashCheck['verdict'] | 'unasked' {
   const { membershipKey, verdict, checkedAtMs } = hashCheck;
   const isRetryDue = verdict === 'unknown' && nowMs - checkedAtMs >= TIMEOUTS_MS.hashRetry;
-  return membershipKey !== membershipKeyOf(members) || isRetryDue ? 'unasked' : verdict;
+  return membershipKey !== membershipKeyOf(members) || isRetryDue || hashCheck.isContradicted
+    ? 'unasked'
+    : verdict;
 }
 
-function compare({ members }: Quorum, reason: 'HashesUnverified' | 'DataCorrupt', message: string): Decision {
+function compare(
+  { members, leader }: Quorum,
+  reason: 'HashesUnverified' | 'DataCorrupt',
+  message: string,
+): Decision {
   const clientUrls = votersOf(members)
     .map((voter) => voter.clientUrls[0] ?? '')
     .filter((url) => url !== '');
   const membershipKey = membershipKeyOf(members);
-  return { kind: 'compare-hashes', stage: 'serving', reason, message, membershipKey, clientUrls };
+  return {
+    kind: 'compare-hashes',
+    stage: 'serving',
+    reason,
+    message,
+    membershipKey,
+    clientUrls,
+    raftIndex: leader.raftIndex,
+  };
 }
 
 function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | undefined {
-  const { odd } = view.history.hashCheck;
+  const { odd, agreeing = [] } = view.history.hashCheck;
   const voters = votersOf(quorum.members);
   const member = voters.find(({ clientUrls }) => odd !== undefined && clientUrls[0] === odd);
-  const successor = voters.find((voter) => voter !== member);
+  const witnesses = voters.filter(({ clientUrls }) => agreeing.includes(clientUrls[0] ?? ''));
+  const [successor] = witnesses;
   if (member === undefined || successor === undefined) {
     return undefined;
   }
   const found = `The data of member ${member.id} (${member.name}) differs from the data of a majority of the voters`;
+  const doubt = doubtAboutWitnesses(view, witnesses, voters.length);
+  if (doubt !== undefined) {
+    return wait('serving', 'HashMismatch', `${found}, but ${doubt}. ${DIVIDED_ADVICE}`);
+  }
+
   return member.id === quorum.leader.id
     ? decideLeadershipTransfer(
         quorum,
@@ -142,6 +168,61 @@ function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | 
         'HashMismatch',
         `${found}. Removing the member so that it rejoins as a new member.`,
       );
+}
+
+const DIVIDED_ADVICE =
+  'Every copy is kept. Compare the data of the members, and replace the volumes of those that are wrong.';
+
+/**
+ * Handles a start that etcd's initial corruption check has rejected. The check fails on a difference from any one peer,
+ * so the agent first compares the peers with each other. Without a quorum, etcd starts without the check.
+ */
+export function decideRejectedByPeers(
+  view: MemberView,
+  { sinceMs }: { readonly sinceMs: number },
+  memberId: EtcdId,
+): Decision | undefined {
+  const finding = findQuorum(view.voters);
+  if (!finding.found) {
+    // One failed query must not let the data serve.
+    return waitedMs(view, 'gated') >= TIMEOUTS_MS.lostQuorum ? undefined : finding.wait;
+  }
+
+  const voters = votersOf(finding.quorum.members);
+  const peers = {
+    ...finding.quorum,
+    members: voters.filter(({ id, contact }) => id !== memberId && contact.kind === 'answers'),
+  };
+  const found = 'etcd does not start, because its data differs from the data of another voter';
+  const { hashCheck } = view.history;
+  if (hashCheck.membershipKey === '' || hashCheck.checkedAtMs < sinceMs) {
+    return {
+      ...compare(peers, 'HashesUnverified', `${found}. Comparing the other voters.`),
+      stage: 'starting',
+    };
+  }
+
+  const verdict = verdictOn(view, peers);
+  if (verdict === 'under-way' || verdict === 'unknown') {
+    return wait('starting', 'HashesUnverified', `${found}. Waiting for the comparison of the other voters.`);
+  }
+  // The rejection may no longer apply, so etcd must check again.
+  if (verdict === 'unasked' || view.nowMs - hashCheck.checkedAtMs >= TIMEOUTS_MS.damagedStart) {
+    return undefined;
+  }
+
+  const doubt =
+    verdict === 'equal'
+      ? doubtAboutWitnesses(view, peers.members, voters.length)
+      : 'the other voters also differ from each other';
+  return doubt === undefined
+    ? {
+        kind: 'set-data-aside',
+        stage: 'gated',
+        reason: 'DataUnusable',
+        message: `${found}. A majority of the voters agrees, so the data is quarantined and the member rejoins as a new member.`,
+      }
+    : wait('starting', 'HashMismatch', `${found}, but ${doubt}. ${DIVIDED_ADVICE}`);
 }
 
 /** Returns a key that identifies a set of voters, so that each set is compared only once. */

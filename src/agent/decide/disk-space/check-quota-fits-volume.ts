@@ -1,5 +1,7 @@
 import type { MemberView } from '../../../model/agent-observed-state.ts';
-import { type QuotaInputs, quotaFitting } from '../../../model/disk-space-budget.ts';
+import { fitOptionsToVolume, type QuotaInputs, quotaFitting } from '../../../model/disk-space-budget.ts';
+import { DEFAULT_ETCD_OPTIONS, type EtcdOptions } from '../../../model/etcd-options.ts';
+import { fitOptionsToMemory } from '../../../model/memory-budget.ts';
 import { markerOf } from '../startup/volume-data-ownership.ts';
 
 /**
@@ -29,4 +31,15 @@ function quotaOfOthers({ siblings }: MemberView): number | undefined {
 export function isQuotaTooLarge({ volume, self }: MemberView): boolean {
   const space = volume.kind === 'readable' ? volume.space : undefined;
   return space !== undefined && quotaFitting(space.sizeBytes) < self.quotaBytes;
+}
+
+/** Returns the user's etcd options, limited to what the memory and the volume can hold. */
+export function effectiveOptionsOf(
+  view: MemberView,
+  desired = view.self.etcdOptions ?? DEFAULT_ETCD_OPTIONS,
+): EtcdOptions {
+  const { memoryBytes, etcdVersion } = view.self;
+  const space = quotaInputsOf(view);
+  const options = fitOptionsToMemory(memoryBytes, desired, etcdVersion.minor);
+  return space === undefined ? options : fitOptionsToVolume(space, options, etcdVersion.minor);
 }

@@ -13,14 +13,16 @@ import type { AgentStatus } from '../../../model/agent-status.ts';
 import {
   LOG_SEGMENT_BYTES,
   logSegmentsFitting,
-  SNAPSHOT_ENTRIES_MIN,
+  snapshotCountOf,
   VOLUME_BYTES_MIN,
 } from '../../../model/disk-space-budget.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { type Member, quorumOf, votersOf } from '../../../model/member.ts';
 import { memberNameOf, ordinalOfMember } from '../../../model/member-names-and-urls.ts';
 import type { VolumeSpace } from '../../../model/member-volume-state.ts';
+import { logSegmentsInMemory } from '../../../model/memory-budget.ts';
 import { markerOf } from '../startup/volume-data-ownership.ts';
+import { effectiveOptionsOf } from './check-quota-fits-volume.ts';
 
 /** One WAL segment, which etcd allocates at once, plus what etcd can write until the agent's next check. */
 const NEEDED_BYTES = LOG_SEGMENT_BYTES + 16_000_000;
@@ -140,8 +142,9 @@ export function megabytes(bytes: number): string {
 const BATCH_ENTRIES = 500;
 
 /**
- * Triggers a raft snapshot if large entries have used up the space for the WAL. etcd purges only segments that a
- * snapshot covers, and takes snapshots by the number of entries, so the agent adds no-op entries up to that number.
+ * Triggers a raft snapshot if large entries have used up the disk space or the memory for the raft log. etcd releases
+ * only entries that a snapshot covers, and takes snapshots by the number of entries, so the agent adds no-op entries
+ * up to that number.
  */
 export function decideSnapshot(view: MemberView, { raftAppliedIndex }: EtcdStatus): Decision | undefined {
   const space = view.volume.kind === 'readable' ? view.volume.space : undefined;
@@ -150,15 +153,20 @@ export function decideSnapshot(view: MemberView, { raftAppliedIndex }: EtcdStatu
   }
   const { snapshotIndex, segments } = space.walBacklog;
   const quotaBytes = markerOf(view)?.quotaBytes ?? view.self.quotaBytes;
-  // A higher `snapshot-count` is set only if that many entries of the maximum size fit.
-  const missing = SNAPSHOT_ENTRIES_MIN + 1 - Number(raftAppliedIndex - snapshotIndex);
-  return segments < logSegmentsFitting(space.sizeBytes, quotaBytes) || missing <= 0
+  const { memoryBytes, etcdVersion, etcdOptions } = view.self;
+  // The memory budget does not override the user's own `snapshot-count`.
+  const inMemory = logSegmentsInMemory(etcdOptions?.snapshotCount === undefined ? memoryBytes : undefined);
+  const fitting = Math.min(inMemory, logSegmentsFitting(space.sizeBytes, quotaBytes));
+
+  const count = snapshotCountOf(effectiveOptionsOf(view), etcdVersion.minor);
+  const missing = count + 1 - Number(raftAppliedIndex - snapshotIndex);
+  return segments < fitting || missing <= 0
     ? undefined
     : {
         kind: 'trigger-snapshot',
         stage: 'serving',
         reason: 'WalLarge',
-        message: `Large writes have grown the WAL by ${segments} files since the last raft snapshot. Adding no-op raft entries, so that etcd takes a snapshot and can delete those files.`,
+        message: `Large writes have grown the WAL by ${segments} files since the last raft snapshot. Adding no-op raft entries, so that etcd takes a snapshot and releases their disk space and memory.`,
         entries: Math.min(missing, BATCH_ENTRIES),
       };
 }

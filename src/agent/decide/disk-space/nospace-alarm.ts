@@ -1,10 +1,14 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView, VoterStatus } from '../../../model/agent-observed-state.ts';
+import { type History, terminationOf } from '../../../model/agent-observed-state.ts';
 import { LOG_SEGMENT_BYTES } from '../../../model/disk-space-budget.ts';
+import { causeOfExit } from '../../../model/etcd-termination.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { votersOf } from '../../../model/member.ts';
 import type { ContactedMember, Quorum } from '../../../model/member-list-query-result.ts';
+import { ordinalOfMember } from '../../../model/member-names-and-urls.ts';
 import { decideLeadershipTransfer, wait } from '../build-decisions.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 import {
   describeFreeSpace,
   findLowVolume,
@@ -77,7 +81,7 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
   const candidates = followers.length > 0 ? followers : known;
   const next = candidates.find((report) => due.includes(report)) ?? chooseTrial(view, candidates, known, due);
   if (next !== undefined) {
-    return defragment(view, next);
+    return waitAfterFailedDefrag(view, status, voters) ?? defragment(view, next);
   }
   // Leadership moves only to a smaller database, so that it cannot move back and forth.
   const [successor] = followers.toSorted((a, b) => a.reported.dbSizeBytes - b.reported.dbSizeBytes);
@@ -100,6 +104,54 @@ export function decideSpaceAlarm(view: MemberView, quorum: Quorum, status: EtcdS
         `${describeFreeSpace(view, short)}, so writes are rejected (NOSPACE alarm). etcd purges old WAL segments within 30 s. If that does not free enough space, increase the volume size.`,
       )
     : waitWithSpaceAlarm(status, explainNoDefragmentation(view, known));
+}
+
+/** A defragmentation can fail by coincidence, for example in a power cut. */
+const DEFRAG_ATTEMPTS_MAX = 3;
+
+/** The agent tries again if the data has shrunk to this share since the last failure. */
+const SHRUNK_SHARE = 0.75;
+
+/** Stops a defragmentation that kills etcd. All voters have the same data, so no other voter is tried either. */
+function waitAfterFailedDefrag(
+  view: MemberView,
+  status: EtcdStatus,
+  voters: readonly ContactedMember[],
+): Decision | undefined {
+  const { failedDefrag } = view.history;
+  if (failedDefrag === null) {
+    return undefined;
+  }
+
+  const voter = voters.find((each) => clientUrlOf(each) === failedDefrag.clientUrl);
+  const end = voter && terminationOf(view, ordinalOfMember(view.self.names, voter));
+  if (end !== undefined && causeOfExit(end) === 'memory') {
+    return wait(
+      'serving',
+      'OutOfMemory',
+      `etcd raised the NOSPACE alarm and rejects writes. ${voter?.name} ran out of memory during its defragmentation, which holds up to 10,000 values in memory, so the agent does not repeat it. Increase the memory limit of the etcd container, or delete a quarter of the data and compact.`,
+    );
+  }
+
+  const failure = `The defragmentation of ${voter?.name ?? failedDefrag.clientUrl} failed (${failedDefrag.why}).`;
+  if (failedDefrag.attempts >= DEFRAG_ATTEMPTS_MAX) {
+    return waitWithSpaceAlarm(
+      status,
+      `${failure} After ${failedDefrag.attempts} attempts, the agent waits until the data has shrunk by a quarter.`,
+    );
+  }
+  return view.nowMs - failedDefrag.atMs < TIMEOUTS_MS.terminationReport
+    ? waitWithSpaceAlarm(status, `${failure} The agent tries again shortly.`)
+    : undefined;
+}
+
+/** Returns the next value of `History.failedDefrag`. */
+export function failedDefragAfter({ etcd, history: { failedDefrag } }: MemberView): History['failedDefrag'] {
+  if (failedDefrag === null || etcd.kind !== 'running') {
+    return failedDefrag;
+  }
+  const hasShrunk = etcd.status.dbSizeInUseBytes <= failedDefrag.inUseBytes * SHRUNK_SHARE;
+  return hasShrunk || !isSpaceExhausted(etcd.status) ? null : failedDefrag;
 }
 
 /** Returns an early warning if the database is close to its quota. */

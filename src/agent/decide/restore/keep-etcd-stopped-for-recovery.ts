@@ -6,10 +6,9 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import { wait } from '../build-decisions.ts';
-import { needsRebuild } from '../data/detect-copied-volume.ts';
-import { mayBeRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { migrationOf } from '../migration/join-source.ts';
 import { awaitsAdoption, versionedRecordOf } from '../startup/volume-data-ownership.ts';
+import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /** Returns a wait while a recovery compares the WALs or reads the data, or undefined if the member is not fenced. */
 export function waitForRecovery(view: MemberView): Decision | undefined {
@@ -38,9 +37,14 @@ export function needsLogEnd(view: MemberView): boolean {
   }
   switch (etcd.kind) {
     case 'at-gate':
-      return isFencedForRecovery(view) || mayBeRolledBack(view) || needsRebuild(view) || awaitsAdoption(view);
+      return (
+        isFencedForRecovery(view) ||
+        (volume.kind === 'readable' && volume.wal.kind === 'present') ||
+        awaitsAdoption(view)
+      );
     case 'starting':
-      return etcd.alive && !etcd.hasLeader;
+      // An etcd that has exited looks the same during its restart backoff.
+      return etcd.alive ? !etcd.hasLeader : view.nowMs - etcd.sinceMs >= TIMEOUTS_MS.terminationReport;
     case 'running':
       return etcd.status.leaderId === null && !etcd.status.isLearner;
     default:

@@ -6,8 +6,14 @@ import type { EtcdStatus, LocalEtcd } from '../../../model/local-etcd-state.ts';
 import { quorumOf, votersOf } from '../../../model/member.ts';
 import { memberNameOf, ordinalOfMember } from '../../../model/member-names-and-urls.ts';
 import { wait } from '../build-decisions.ts';
+import { recordProvenance } from '../data/independent-witnesses.ts';
 import { markLogClean } from '../data/wal-with-v2-entries.ts';
-import { decideFreeSpace, decideSnapshot, lacksFreeSpace } from '../disk-space/low-disk-space-protection.ts';
+import {
+  decideFreeSpace,
+  decideSnapshot,
+  lacksFreeSpace,
+  reportedFreeSpace,
+} from '../disk-space/low-disk-space-protection.ts';
 import { describeLowSpace, isSpaceExhausted } from '../disk-space/nospace-alarm.ts';
 import { decidePeerUrl } from '../membership/correct-peer-url.ts';
 import { decidePromotion } from '../membership/promotion.ts';
@@ -15,8 +21,9 @@ import { mayBeMigrating } from '../migration/join-source.ts';
 import { decideAbort, returnMajority } from '../migration/leave-source.ts';
 import { decideCutover } from '../migration/retire-source.ts';
 import { defragBeforeReady } from '../startup/defrag-at-start.ts';
+import { recordRepair } from '../startup/handle-failed-etcd-starts.ts';
 import { isSeedOf, markerOf, versionedRecordOf } from '../startup/volume-data-ownership.ts';
-import { QUARANTINE_KEEP, TIMEOUTS_MS } from '../timeouts.ts';
+import { FREE_BYTES_MIN, QUARANTINE_KEEP, TIMEOUTS_MS } from '../timeouts.ts';
 import { decideHousekeeping } from './leader-maintenance-tasks.ts';
 import { describeLateHeartbeats, describeSlowDisk } from './move-slow-leader.ts';
 
@@ -131,12 +138,15 @@ function waitIfUnsealed(view: MemberView, versioned: VersionedRecord | undefined
 
 /**
  * Deletes old quarantined copies of this cluster's data, but only after this member is a healthy voter again (invariant
- * 6). The newest copies are kept. If etcd is low on disk space, all copies are deleted, and sooner.
+ * 6). The newest copies are kept, unless a defragmentation or a snapshot would not fit in addition to them. If etcd
+ * needs the space now, they are deleted sooner.
  */
 function pruneQuarantine(view: MemberView, status: EtcdStatus): Decision | undefined {
   const { volume, etcd } = view;
-  const isLowOnSpace = lacksFreeSpace(view);
-  const keep = isLowOnSpace ? 0 : QUARANTINE_KEEP;
+  const leftBytes = reportedFreeSpace(view)?.leftBytes ?? Number.POSITIVE_INFINITY;
+  const blocksSecondCopy = leftBytes < status.dbSizeInUseBytes + FREE_BYTES_MIN;
+  const isLowOnSpace = lacksFreeSpace(view) || (blocksSecondCopy && isSpaceExhausted(status));
+  const keep = isLowOnSpace || blocksSecondCopy ? 0 : QUARANTINE_KEEP;
   const delayMs = TIMEOUTS_MS[isLowOnSpace ? 'healthyBeforePruningInNeed' : 'healthyBeforePruning'];
   if (volume.kind !== 'readable' || volume.prunable <= keep || status.leaderId === null) {
     return undefined;
@@ -200,7 +210,14 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
     return first;
   }
   const housekeeping = status.leaderId === status.memberId ? decideHousekeeping(view, status) : undefined;
-  return housekeeping ?? correction ?? markLogClean(view, status) ?? settled(view, status);
+  return (
+    housekeeping ??
+    correction ??
+    markLogClean(view, status) ??
+    recordRepair(view) ??
+    recordProvenance(view, status) ??
+    settled(view, status)
+  );
 }
 
 /**

@@ -1,16 +1,17 @@
 import type { Decision } from '../../../model/agent-decision.ts';
 import { type Intent, isLocalEtcdLeader, type MemberView } from '../../../model/agent-observed-state.ts';
 import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
-import { isStarted, learnersOf } from '../../../model/member.ts';
+import { isStarted, learnersOf, votersOf } from '../../../model/member.ts';
 import type { PeerContact, Quorum } from '../../../model/member-list-query-result.ts';
 import { ordinalListed } from '../../../model/member-names-and-urls.ts';
 import { removeMember, wait } from '../build-decisions.ts';
 import { compareHashes, resolveCorruptAlarm } from '../data/inconsistent-data.ts';
 import { decideSpaceAlarm, disarmSpaceAlarm } from '../disk-space/nospace-alarm.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
+import { mayBeMigrating } from '../migration/join-source.ts';
 import { recordOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { moveLeaderToFasterDisk, moveLeaderToHealthierNode } from './move-slow-leader.ts';
+import { describeSlowDisk } from './move-slow-leader.ts';
 
 /**
  * Returns the next maintenance action, or undefined if there is none. Only the leader's agent does this, one action at
@@ -19,7 +20,7 @@ import { moveLeaderToFasterDisk, moveLeaderToHealthierNode } from './move-slow-l
 export function decideHousekeeping(view: MemberView, status: EtcdStatus): Decision | undefined {
   const finding = findQuorum(view.voters);
   if (!finding.found) {
-    return { ...finding.wait, stage: 'serving' };
+    return waitForOwnRead(view) ?? { ...finding.wait, stage: 'serving' };
   }
   const { quorum } = finding;
   return (
@@ -27,11 +28,25 @@ export function decideHousekeeping(view: MemberView, status: EtcdStatus): Decisi
     removeIdleLearner(view, quorum) ??
     resolveCorruptAlarm(view, quorum, status) ??
     disarmSpaceAlarm(view, quorum, status) ??
-    moveLeaderToFasterDisk(view, quorum) ??
-    moveLeaderToHealthierNode(view, quorum) ??
     reportUnhealthyMember(quorum, status) ??
     decideSpaceAlarm(view, quorum, status) ??
     compareHashes(view, quorum)
+  );
+}
+
+/** The agent has asked only its own etcd. A leader without a quorum steps down within two election timeouts. */
+function waitForOwnRead(view: MemberView): Decision | undefined {
+  const { voters } = view;
+  if (voters.kind !== 'local-list' && voters.kind !== 'silent') {
+    return undefined;
+  }
+
+  const slowDisk = describeSlowDisk(view);
+  const fact = `etcd reports that it is the leader, but did not complete a linearizable read (${voters.why}).`;
+  return wait(
+    'serving',
+    slowDisk === undefined ? 'EtcdUnresponsive' : 'DiskSlow',
+    `${fact} ${slowDisk ?? ''}`.trimEnd(),
   );
 }
 
@@ -150,7 +165,18 @@ function reportUnhealthyMember(quorum: Quorum, status: EtcdStatus): Decision | u
  * indefinitely.
  */
 export function shouldKeepComparing(view: MemberView): boolean {
-  return isLocalEtcdLeader(view) || view.etcd.kind === 'unresponsive';
+  return (
+    isLocalEtcdLeader(view) ||
+    view.etcd.kind === 'unresponsive' ||
+    (view.etcd.kind === 'at-gate' && view.etcd.failedStarts > 0)
+  );
+}
+
+/** Returns the client URLs of the voters whose revisions a settled leader's agent compares. */
+export function votersToWatch(view: MemberView, { kind }: Decision): readonly string[] {
+  return kind === 'settled' && view.voters.kind === 'linearizable' && !mayBeMigrating(view)
+    ? votersOf(view.voters.members).flatMap(({ clientUrls }) => clientUrls[0] ?? [])
+    : [];
 }
 
 /**

@@ -9,7 +9,7 @@ import { wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { waitForFirstStarts } from '../membership/wait-for-member-list-change.ts';
 import { decideFirstStart } from './first-start-as-learner.ts';
-import { decideOldEtcd } from './handle-failed-etcd-starts.ts';
+import { decideFailedFirstStarts, decideOldEtcd } from './handle-failed-etcd-starts.ts';
 import { decideRegistration } from './register-as-learner.ts';
 import { replaceLostCluster } from './replace-lost-ephemeral-cluster.ts';
 
@@ -21,9 +21,9 @@ export function decideJoining(view: MemberView, record: FormedRecord, marker: Ma
   if (!finding.found) {
     return replaceLostCluster(view, marker) ?? finding.wait;
   }
-  const tooOld = decideOldEtcd(view);
-  if (tooOld !== undefined) {
-    return tooOld;
+  const cannotStart = decideOldEtcd(view) ?? decideFailedFirstStarts(view);
+  if (cannotStart !== undefined) {
+    return cannotStart;
   }
   const { quorum } = finding;
   const { names, ordinal } = view.self;
@@ -33,6 +33,7 @@ export function decideJoining(view: MemberView, record: FormedRecord, marker: Ma
       ? decideRegistration(view, record, quorum)
       : writeIntent(
           record,
+          marker,
           'JoinIntent',
           null,
           'This Pod is not a member of the cluster yet. Recording its intent to join in the marker file on the volume.',
@@ -86,8 +87,12 @@ function decideListed(
     };
   }
   if (marker.intent.kind === 'join' && marker.intent.memberId === null) {
+    // A database without keys has no corruption to pass on.
+    const { revision, raftIndex } = quorum.leader;
+    const copied = revision === 1n ? undefined : { memberId: listed.id, index: String(raftIndex) };
     return writeIntent(
       record,
+      { ...marker, ...(copied && { copied }) },
       'RegistrationSeen',
       listed.id,
       `Registered as learner ${listed.id}. Recording the member ID in the marker file on the volume.`,
@@ -129,6 +134,7 @@ function isUnusedMarkerOfCluster(marker: Marker, record: FormedRecord): boolean 
 
 function writeIntent(
   record: FormedRecord,
+  { damagedMember, copied }: Marker,
   reason: 'JoinIntent' | 'RegistrationSeen',
   memberId: ContactedMember['id'] | null,
   message: string,
@@ -146,6 +152,8 @@ function writeIntent(
       clusterId: record.clusterId,
       intent,
       released: false,
+      ...(damagedMember && { damagedMember }),
+      ...(copied?.memberId === memberId && { copied }),
     },
   };
 }

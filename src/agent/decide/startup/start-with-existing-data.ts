@@ -5,7 +5,7 @@ import type { Wal } from '../../../model/member-volume-state.ts';
 import { wait } from '../build-decisions.ts';
 import { rebuildSourceOf, waitAsFormerMember, waitForRebuild } from '../data/adopted-data.ts';
 import { foreignPeerUrlOf, waitAsCopy } from '../data/detect-copied-volume.ts';
-import { decideRolledBack } from '../data/detect-rolled-back-volume.ts';
+import { databaseAheadOf, decideRolledBack } from '../data/detect-rolled-back-volume.ts';
 import { decideRemovedData } from '../data/removed-member-data.ts';
 import { decideOldLog, logCleanupOptions } from '../data/wal-with-v2-entries.ts';
 import { decideBlankLog } from '../data/wal-without-commits.ts';
@@ -13,7 +13,7 @@ import { waitForRecovery } from '../restore/keep-etcd-stopped-for-recovery.ts';
 import { holdsRolledBackRestore, updateMarkerAfterRollback } from '../restore/restore-rollback.ts';
 import { commitRestoredData } from '../restore/switch-to-restored-data.ts';
 import { defragAtStart, startsWithoutHashes } from './defrag-at-start.ts';
-import { decideFailedStarts, decideOldEtcd } from './handle-failed-etcd-starts.ts';
+import { decideFailedStarts, decideOldEtcd, waitIfFreshCopyFailed } from './handle-failed-etcd-starts.ts';
 import { markerOf, ownershipOf, recordOf, versionedRecordOf } from './volume-data-ownership.ts';
 
 /** Returns the decision if etcd waits at the gate and the volume holds a WAL. */
@@ -144,7 +144,10 @@ type ExistingWal = Exclude<Wal, { kind: 'none' }>;
 
 function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>): Decision {
   const unusable =
-    decideRemovedData(view, wal) ?? waitAsFormerMember(view, wal.memberId) ?? decideBlankLog(view, wal);
+    waitIfFreshCopyFailed(view, wal) ??
+    decideRemovedData(view, wal) ??
+    waitAsFormerMember(view, wal.memberId) ??
+    decideBlankLog(view, wal);
   if (unusable !== undefined) {
     return unusable;
   }
@@ -153,6 +156,7 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
     ((foreignPeerUrlOf(view) ?? rebuildSourceOf(view)) === undefined
       ? undefined
       : moveIntoDataDirectory(wal)) ??
+    installPendingSnapshot(view) ??
     waitForRecovery(view) ??
     updateMarkerAfterRollback(view, wal.memberId) ??
     waitAsCopy(view) ??
@@ -165,6 +169,22 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
     commitRestoredData(view, wal) ??
     resume(view, wal)
   );
+}
+
+function installPendingSnapshot(view: MemberView): Decision | undefined {
+  const file = view.volume.kind === 'readable' ? view.volume.pendingSnapshot : undefined;
+  // The WAL must have everything that the replaced file has applied.
+  const isCovered =
+    view.logEnd !== undefined && 'index' in view.logEnd && databaseAheadOf(view) === undefined;
+  return file === undefined || !isCovered
+    ? undefined
+    : {
+        kind: 'install-snapshot',
+        stage: 'gated',
+        reason: 'OwnData',
+        message: `etcd had received the snapshot ${file}, but the file has not replaced the database, as happens after a power cut. Installing the snapshot before etcd starts.`,
+        file,
+      };
 }
 
 function moveIntoDataDirectory({

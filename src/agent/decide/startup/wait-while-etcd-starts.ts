@@ -2,6 +2,7 @@ import type { Decision } from '../../../model/agent-decision.ts';
 import type { MemberView } from '../../../model/agent-observed-state.ts';
 import type { LocalEtcd } from '../../../model/local-etcd-state.ts';
 import { wait } from '../build-decisions.ts';
+import { megabytes } from '../disk-space/low-disk-space-protection.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 import { markerOf } from './volume-data-ownership.ts';
 
@@ -9,6 +10,10 @@ import { markerOf } from './volume-data-ownership.ts';
 export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind: 'starting' }>): Decision {
   if (!etcd.alive) {
     return wait('starting', 'EtcdStarting', 'etcd is starting. Waiting for it to respond.');
+  }
+  const transfer = describeTransfer(view);
+  if (transfer !== undefined) {
+    return wait('starting', 'CatchingUp', transfer);
   }
   if (etcd.hasLeader) {
     // A voter that receives a snapshot retries its lost registration only after 7 s (measured on 3.5 to 3.7).
@@ -27,6 +32,28 @@ export function decideStarting(view: MemberView, etcd: Extract<LocalEtcd, { kind
         'QuorumLost',
         `etcd has started, but has no leader. Waiting for a quorum of the voters to be reachable.${etcd.error === undefined ? '' : ` In addition, ${describeQueryError(etcd.error)}`}`,
       );
+}
+
+/** Each step of the progress changes the status of the cluster. */
+const PROGRESS_STEPS = 20;
+const PROGRESS_STEP_BYTES_MIN = 1_000_000;
+
+/** Returns whether etcd is receiving a database that is large enough to report its progress. */
+export function isReceivingDatabase({ volume }: MemberView): boolean {
+  return volume.kind === 'readable' && (volume.receivedBytes ?? 0) >= PROGRESS_STEP_BYTES_MIN;
+}
+
+function describeTransfer(view: MemberView): string | undefined {
+  const { volume, voters } = view;
+  const receivedBytes = (volume.kind === 'readable' ? volume.receivedBytes : undefined) ?? 0;
+  if (!isReceivingDatabase(view)) {
+    return undefined;
+  }
+
+  const totalBytes = voters.kind === 'linearizable' ? voters.leader?.dbSizeBytes : undefined;
+  const stepBytes = Math.max(PROGRESS_STEP_BYTES_MIN, (totalBytes ?? 0) / PROGRESS_STEPS);
+  const total = totalBytes === undefined ? '' : ` of about ${megabytes(Math.max(totalBytes, receivedBytes))}`;
+  return `etcd is receiving the database from the leader: ${megabytes(receivedBytes - (receivedBytes % stepBytes))}${total}.`;
 }
 
 /** Returns the end of a sentence that quotes the error of the agent's status request, and advice for a TLS error. */

@@ -7,6 +7,7 @@ import {
   formationOf,
   generationOf,
 } from '../../../../cluster/members/cluster-formation-state.ts';
+import { firstReport, isStuck } from '../../../../cluster/members/describe-pod-state.ts';
 import {
   currentReports,
   findQuorumLossReport,
@@ -59,20 +60,32 @@ export function quorumLostCondition(observed: ObservedCluster): Verdict {
   }
   const report = findQuorumLossReport(observed);
   if (report !== undefined) {
-    const { reason, message } = report.decision;
+    // The fact remains while the agent tries another start.
+    const { reason, message } =
+      report.damage === undefined
+        ? report.decision
+        : { reason: 'DataDamaged', message: 'Too few members can start on their data to form a quorum.' };
     return verdict('True', asExternalReason(reason), `${message} ${remedyOf(observed)}`);
   }
-  return currentReports(observed).length === 0
-    ? verdict(
-        'Unknown',
-        'NobodyHeard',
-        'Quorum is unknown: no member is serving, and no agent is responding.',
-      )
-    : verdict('False', 'MembersStarting', 'The members are starting, and none is serving yet.');
+  if (currentReports(observed).length === 0) {
+    return verdict(
+      'Unknown',
+      'NobodyHeard',
+      'Quorum is unknown: no member is serving, and no agent is responding.',
+    );
+  }
+
+  const stuck = firstReport(
+    observed,
+    observed.pods.filter((pod) => isStuck(observed, pod)),
+  );
+  return stuck === undefined
+    ? verdict('False', 'MembersStarting', 'The members are starting, and none is serving yet.')
+    : verdict('Unknown', 'MembersStarting', `No member is serving yet. ${stuck}`);
 }
 
 function remedyOf(observed: ObservedCluster): string {
-  const { name, namespace = 'default' } = observed.cluster.metadata;
+  const { namespace = 'default' } = observed.cluster.metadata;
   const loss = quorumLossOf(observed);
   const missing = votersScaledDown(observed);
   if (missing !== undefined && loss.cause === 'ScaledDown') {
@@ -85,8 +98,7 @@ function remedyOf(observed: ObservedCluster): string {
   }
   const { survivor, warning = [] } = survivorToName(observed) ?? {};
   const recovery = { ...recoveryFields(observed, loss.nextRecovery), ...(survivor && { survivor }) };
-  const patch = JSON.stringify({ spec: { recovery } });
-  const command = `\`kubectl --namespace ${namespace} patch etcdcluster ${name} --type=merge --patch '${patch}'\``;
+  const command = recoveryCommand(observed, recovery);
   if (adoptionOfCluster(observed)?.rebuildFrom !== undefined) {
     return `If the rebuild from the data of ${survivor} has failed or was canceled, repeat it: ${command}.`;
   }
@@ -101,8 +113,14 @@ function remedyOf(observed: ObservedCluster): string {
     'The operator does not recover automatically. If you can bring back the missing Pods and volumes, no data is lost.',
     ...warning,
     ...survivorAdvice(loss, command),
-    backupAdvice(observed),
+    loss.survivors?.length === 0 ? restoreAdvice(observed, recovery) : backupAdvice(observed),
   ].join(' ');
+}
+
+function recoveryCommand({ cluster }: ObservedCluster, recovery: object): string {
+  const { name, namespace = 'default' } = cluster.metadata;
+  const patch = JSON.stringify({ spec: { recovery } });
+  return `\`kubectl --namespace ${namespace} patch etcdcluster ${name} --type=merge --patch '${patch}'\``;
 }
 
 /** Returns the survivor that the recovery must name, because it would not or must not select the newest log. */
@@ -152,6 +170,15 @@ function survivorAdvice(
     : [
         'Do not delete the surviving Pods: their storage is ephemeral, and their agents are too old to support a recovery. Save their data with etcdctl snapshot save.',
       ];
+}
+
+/** Returns the command for a cluster without a survivor. Only the plugin looks for one-time backups. */
+function restoreAdvice(observed: ObservedCluster, recovery: object): string {
+  const { name, namespace = 'default' } = observed.cluster.metadata;
+  const lastMs = lastBackupMsOf(observed);
+  return lastMs === 0
+    ? `${backupAdvice(observed)} If it has a one-time backup, restore that backup; all later writes will be lost: \`kubectl etcd --namespace ${namespace} recover ${name} --from-backup\`.`
+    : `Otherwise, restore the backup of ${timestampOf(lastMs)}; all later writes will be lost: ${recoveryCommand(observed, { ...recovery, from: 'Backup' })}.`;
 }
 
 function backupAdvice(observed: ObservedCluster): string {
@@ -205,7 +232,7 @@ function causeOf(
   if (survivors.some(({ rolledBackFrom }) => rolledBackFrom !== undefined)) {
     return 'VolumesRolledBack';
   }
-  return lost.length > 0 && lost.every(({ name }) => hasEmptyVolume(observed, name))
+  return lost.length > 0 && lost.every(({ name }) => describeLostData(observed, name) !== undefined)
     ? 'VolumesLost'
     : 'MembersUnreachable';
 }
@@ -215,15 +242,18 @@ function lostMember(observed: ObservedCluster, name: string): LostMember {
   if (pod === undefined) {
     return { name, message: 'Pod does not exist' };
   }
-  const message = hasEmptyVolume(observed, name) ? 'volume is empty' : whyUnhealthy(observed, pod);
+  const message = describeLostData(observed, name) ?? whyUnhealthy(observed, pod);
   const node = pod.nodeName === undefined ? {} : { node: pod.nodeName };
   return { name, message, ...node };
 }
 
-function hasEmptyVolume(observed: ObservedCluster, name: string): boolean {
+function describeLostData(observed: ObservedCluster, name: string): string | undefined {
   const pod = observed.pods.find((each) => each.name === name);
   const status = freshStatus(observed, pod);
-  return status !== undefined && status.data === null && !status.hasData && status.isEmpty !== false;
+  if (status?.damage !== undefined) {
+    return `data is damaged: ${status.damage}`;
+  }
+  return status?.data === null && !status.hasData && status.isEmpty !== false ? 'volume is empty' : undefined;
 }
 
 function recoveryOf(observed: ObservedCluster): Pick<QuorumLossStatus, 'restore' | 'nextRecovery'> {

@@ -80,7 +80,7 @@ it('does not offer a removed member as a survivor, and does not make a recovery 
     lost.status.quorumLoss?.survivors?.map(({ name }) => name),
     ['demo-2'],
   );
-  assert.equal(checkSurvivors(clusterFactsOf(lost.observed)), undefined);
+  assert.equal(checkSurvivors({}, clusterFactsOf(lost.observed)), undefined);
 });
 
 describe('Pods that Kubernetes still reports as ready, but whose agents have stopped responding,', () => {
