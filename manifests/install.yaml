@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:7c9995139441c77965d07ef445b7765f83230914c6396024ad9a7996713b4a83
+# Sources: sha256:a4c9d1c702f6e1c2bce83ebbade26fc8ce11171f56c223a36e43bba1a53f3de2
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -2083,8 +2083,8 @@ spec:
                     snapshotCount:
                       description: "The number of committed entries between two raft snapshots. If that many entries of the maximum
                         request size do not fit on the volume, the agent lowers the value, but not below 2000,
-                        and reports the value in `status.members[].loweredSettings`. When absent: 100000 in
-                        etcd 3.5, 10000 since 3.6."
+                        and reports the value in `status.members[].loweredSettings`. The default is also
+                        lowered to fit the memory limit. When absent: 100000 in etcd 3.5, 10000 since 3.6."
                       type: integer
                       format: int64
                       minimum: 1
@@ -2932,7 +2932,8 @@ spec:
                         type: integer
                         format: int64
                       loweredSettings:
-                        description: The etcd flags that the agent lowered so that the member fits on its volume.
+                        description: The etcd flags that the agent lowered so that the member fits on its volume and within its memory
+                          limit.
                         type: array
                         items:
                           description: An etcd flag that is lower than requested.
@@ -2956,6 +2957,10 @@ spec:
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                           - name
+                      lastOOMKillTime:
+                        description: When etcd was last killed because it exceeded its memory limit. Absent after the Pod is replaced.
+                        type: integer
+                        format: date-time
                       reason:
                         description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod
                           cannot run.
@@ -3025,7 +3030,7 @@ spec:
                     - cause
                   properties:
                     cause:
-                      description: Why the quorum is lost.
+                      description: Why the quorum is lost. `VolumesLost` includes volumes with damaged data.
                       type: string
                       enum:
                         - MembersUnreachable
@@ -3034,7 +3039,7 @@ spec:
                         - ScaledDown
                         - DataCopied
                     lostMembers:
-                      description: Voting members that do not respond or have no data.
+                      description: Voting members that do not respond or have no usable data.
                       type: array
                       items:
                         description: A voting member that cannot contribute to a quorum.
@@ -4731,8 +4736,9 @@ spec:
                         snapshotCount:
                           description: "The number of committed entries between two raft snapshots. If that many entries of the maximum
                             request size do not fit on the volume, the agent lowers the value, but not below
-                            2000, and reports the value in `status.members[].loweredSettings`. When absent:
-                            100000 in etcd 3.5, 10000 since 3.6."
+                            2000, and reports the value in `status.members[].loweredSettings`. The default is
+                            also lowered to fit the memory limit. When absent: 100000 in etcd 3.5, 10000 since
+                            3.6."
                           type: integer
                           format: int64
                           minimum: 1

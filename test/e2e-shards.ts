@@ -144,6 +144,15 @@ export const E2E_SHARDS: readonly TestGroup[] = [
     env: AUTH,
     needsVariable: 'QUORATE_E2E_KUBE',
   }),
+  e2eShard('e2e-damage', 'recovery from damaged data, with the operator and with the chart', [
+    'damaged-data',
+  ]),
+  e2eShard(
+    'e2e-loads',
+    'large values and a million keys with the default resources',
+    ['exclusive/loads'],
+    PLAIN,
+  ),
   e2eShard('e2e-outages', 'lost nodes and a restarted API server', [
     'exclusive/nodes',
     'exclusive/lost-quorum',

@@ -50,3 +50,7 @@ export function nearBaseline(factor: number, seconds: number): Target {
     (median, baseline) => median <= Math.max(factor * baseline, baseline + seconds),
   );
 }
+
+export function worstNearMedian(factor: number): Target {
+  return { text: `worst ≤ ${factor}× median`, holds: ({ median, max }) => max <= factor * median };
+}

@@ -5,10 +5,17 @@ import type { FigureGroup } from '../harness/groups.ts';
 import { ordinalsBelow } from '../harness/ordinals.ts';
 import { mapSamples, samplesOf } from '../harness/sample.ts';
 import type { RunContext, SamplesBySide } from '../harness/series.ts';
-import { allAtMost, baselinePlus, medianAtMost, shareOfBaseline, timesBaseline } from '../harness/target.ts';
+import {
+  allAtMost,
+  baselinePlus,
+  medianAtMost,
+  shareOfBaseline,
+  timesBaseline,
+  worstNearMedian,
+} from '../harness/target.ts';
 import { compare, repeat } from './compare-kinds.ts';
 import type { AgentCost, KubeEnvironment } from './environment.ts';
-import { measureConcurrentForming, measureForming } from './measure-forming.ts';
+import { type FormingResult, measureConcurrentForming, measureForming } from './measure-forming.ts';
 import { measureLeaderPod, measureLostVolume } from './measure-healing.ts';
 import { measureJoin } from './measure-join.ts';
 import { measureRecovery, RECOVERY_STATES } from './measure-recovery.ts';
@@ -61,6 +68,7 @@ async function measureFormingGroup(environment: KubeEnvironment, context: RunCon
         timesBaseline(1.5),
       ),
       sidecarFigure(runs, (run) => run.healthyMs / 1e3),
+      outlierFigure(runs),
       buildFigure(
         'apply → 1 voter and a write',
         's',
@@ -273,6 +281,7 @@ async function measureEncryptionGroup(
         (run) => run.healthyMs / 1e3,
         timesBaseline(1.2),
       ),
+      outlierFigure(formed),
       buildFigure('3 → 5, last promotion', 's', joined, (run) => run.listedMs / 1e3, baselinePlus(0.3)),
       buildFigure('3 → 5, gate → voter', 's', joined, (run) => run.joinMs / 1e3, baselinePlus(0.3)),
       buildFigure('agent, resident memory', 'MB', memory, (bytes) => bytes / 1e6, allAtMost(90, 'MB')),
@@ -286,4 +295,8 @@ function sidecarFigure<T>(
   seconds: (run: T) => number,
 ): Figure {
   return buildFigure('  plain with an idle sidecar', 's', { product: sidecar, floor }, seconds);
+}
+
+function outlierFigure({ product }: SamplesBySide<'product', FormingResult>): Figure {
+  return buildFigure('  outliers', 's', { product }, (run) => run.healthyMs / 1e3, worstNearMedian(1.5));
 }

@@ -30,6 +30,7 @@ Groups:
   scale         time to scale 1→3, 3→5, 5→3 and 3→1, and the write gaps that a client sees
   roll          time of a rolling restart, and the write gaps that a client sees
   lost-disk     time to replace a follower or the leader of three members after its disk is lost
+  sick-leader   time until a leader with slow or stalled syncs is replaced; needs strace
   agent-start   time from the start of an agent process to its first decision
   settled       memory, CPU and Kubernetes API calls of the agents in an idle cluster
 

@@ -1,4 +1,5 @@
 /** Defines what each group of the local benchmark measures, and how its table is labeled. */
+
 import type { FigureGroup } from '../harness/groups.ts';
 import { measuredValues } from '../harness/sample.ts';
 import type { RunContext } from '../harness/series.ts';
@@ -18,6 +19,7 @@ import type { JoinTimeline } from './join-timeline.ts';
 import { measureAgentStart } from './measure-agent-start.ts';
 import { measureForming } from './measure-forming.ts';
 import { measureSettled } from './measure-settled.ts';
+import { FAULT_MS, measureSickLeader } from './measure-sick-leader.ts';
 import { createStepRunners, measureSteps } from './measure-steps.ts';
 import { SETTLE_MS } from './step-runner.ts';
 
@@ -72,6 +74,14 @@ export function defineGroups(
         'Losing the leader includes an election, which takes etcd 1 to 2 s.',
       ],
       figures: lostDiskFigures(await measureSteps(createStepRunners(config), LOST_DISK_STEPS, context)),
+    }),
+    'sick-leader': async (context) => ({
+      title: "A leader's disk fails: until another member leads",
+      notes: [
+        `The fault lasts ${FAULT_MS / 1000} s, which is the result if the leader stays. A client writes, and renews a 30 s lease through a follower.`,
+        "In the baseline, the leader's agent is frozen.",
+      ],
+      figures: await measureSickLeader(config, context),
     }),
     'agent-start': async (context) => ({
       title: 'Agent startup, with etcd already running on an otherwise idle machine',

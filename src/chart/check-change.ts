@@ -3,13 +3,15 @@
 import { findDuplicateConnectionKey } from '../api/connection-secret-keys.ts';
 import { timeSpanMs } from '../api/parse-duration.ts';
 import { formationOf } from '../cluster/members/cluster-formation-state.ts';
-import { planShrink } from '../cluster/scale-down.ts';
+import { mayVote, membershipOf } from '../cluster/members/last-known-member-list.ts';
+import { planReturn, planShrink } from '../cluster/scale-down.ts';
 import { versionStep } from '../model/allowed-version-changes.ts';
 import { parseEtcdOptions } from '../model/etcd-options.ts';
 import { isSupported, parseEtcdVersion } from '../model/etcd-version.ts';
 import { quorumOf } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import { isOutagePlanned } from '../model/restore-progress-record.ts';
+import { type MissingVoters, missingVoters } from '../model/voters-without-pods.ts';
 import { portsOf } from '../resources/chart-annotation.ts';
 import { type ChartConfig, hasTls } from './config.ts';
 import type { ReleaseFacts } from './observe-release.ts';
@@ -42,7 +44,10 @@ export function checkChange(config: ChartConfig, release: ReleaseFacts): Objecti
     checkStoppedSize(config, release) ??
     (isUnformed(release) ? undefined : checkClientPort(config, release));
   return message === undefined
-    ? (checkScaleDown(config, release) ?? checkDisabling(config, release) ?? checkRestart(config, release))
+    ? (awaitDeparture(config, release) ??
+        checkScaleDown(config, release) ??
+        checkDisabling(config, release) ??
+        checkRestart(config, release))
     : { kind: 'refuse', message };
 }
 
@@ -108,6 +113,36 @@ function checkStoppedSize(
     : undefined;
 }
 
+/**
+ * Returns the departing voters without which the others have no quorum. The hook supervises their departure, because
+ * nothing could bring them back after Helm has applied the size.
+ */
+function votersNeededAt(
+  { size, skipsHealthChecks }: ChartConfig,
+  release: ReleaseFacts,
+): MissingVoters | undefined {
+  const isRunning = size > 0 && (release.statefulSet?.replicas ?? 0) > 0;
+  return isRunning && !skipsHealthChecks
+    ? missingVoters(membershipOf(release).members.filter(mayVote), ordinalsOf(size))
+    : undefined;
+}
+
+function awaitDeparture(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
+  const needed = votersNeededAt(config, release);
+  const current = release.statefulSet?.replicas ?? 0;
+  if (needed === undefined) {
+    return undefined;
+  }
+
+  const returning = planReturn(release, Math.max(current, config.size));
+  if (returning?.blocked !== undefined) {
+    return { kind: 'scale', replicas: returning.replicas, message: returning.blocked.message };
+  }
+  return current === config.size
+    ? { kind: 'risk', message: `Waiting for ${needed.names.join(', ')} to leave. ${TO_SKIP_CHECKS}` }
+    : undefined;
+}
+
 function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection | undefined {
   const { size, skipsHealthChecks } = config;
   const current = release.statefulSet?.replicas ?? 0;
@@ -128,8 +163,10 @@ function checkScaleDown(config: ChartConfig, release: ReleaseFacts): Objection |
       : { kind: 'wait', message: isInSteps ? blocked.message : `${blocked.message} ${TO_SKIP_CHECKS}` };
   }
   // Kubernetes would restart a remaining member while the others leave.
-  return blocked !== undefined || changesTemplate(config, release)
-    ? { kind: 'scale', replicas, message: blocked?.message ?? `Scaling down to ${size} before the restart.` }
+  return blocked !== undefined ||
+    votersNeededAt(config, release) !== undefined ||
+    changesTemplate(config, release)
+    ? { kind: 'scale', replicas, message: blocked?.message ?? `Scaling down to ${size} first.` }
     : undefined;
 }
 

@@ -1,12 +1,13 @@
-/** The rule for removing members safely, which the operator and the etcd chart share. */
+/** The rule for removing members safely, which the operator, the etcd chart and the playground share. */
 
 import { quorumOf } from '../model/member.ts';
 import { ordinalsOf, podNameOf } from '../model/member-names-and-urls.ts';
 import type { Problem } from '../model/problem-reason-and-message.ts';
+import { missingVoters } from '../model/voters-without-pods.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { formatHealthGaps, hasQuorum, healthGapAt } from './members/find-unhealthy-members.ts';
 import { type ListedMember, mayVote, membershipOf } from './members/last-known-member-list.ts';
-import { freshStatus } from './members/member-health.ts';
+import { freshStatus, isAnyMemberServing, mayServe } from './members/member-health.ts';
 
 /** The replica count for the StatefulSet, and the reason if it differs from the spec. */
 export type SizePlan = {
@@ -35,6 +36,22 @@ const POD_REMOVAL_MS = 5_000;
  * time.
  */
 const SLOW_RESPONSE_MS_MAX = 10_000;
+
+/**
+ * Brings back voters whose Pods have terminated before their removal, if the others have no quorum without them. This
+ * happens if a remaining member is down for the entire grace period. The scale-down continues when that member is back.
+ */
+export function planReturn(observed: ObservedCluster, replicas: number): SizePlan | undefined {
+  const withPods = [...ordinalsOf(replicas), ...observed.pods.map(({ ordinal }) => ordinal)];
+  const missing = missingVoters(membershipOf(observed).members.filter(mayVote), withPods);
+  return replicas === 0 || missing === undefined || isAnyMemberServing(observed, mayServe)
+    ? undefined
+    : blocked(
+        missing.size,
+        'ResumingMembers',
+        `Starting ${missing.names.join(', ')} again, because the scale-down is incomplete and the other members have no quorum.`,
+      );
+}
 
 /**
  * Scales down to a quorum of the listed voters first, and continues from there. If a member that would remain in that

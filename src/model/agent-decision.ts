@@ -57,6 +57,8 @@ export type Decision = DecisionBase &
     /** Replaces the database with a snapshot that etcd had received. See `Volume.pendingSnapshot`. */
     | { readonly kind: 'install-snapshot'; readonly file: string }
     | { readonly kind: 'delete-temporary-files' }
+    /** Marks the removal of the only other voter as committed in the WAL. */
+    | { readonly kind: 'commit-removal'; readonly memberId: EtcdId }
     /** Downloads the restored data to the empty volume of the seed. */
     | { readonly kind: 'take-restored-data'; readonly source: RestoreSource }
     /** Stops etcd without deleting the Pod, so that it waits at the gate again. */
@@ -145,6 +147,7 @@ export const CONFIRMED_KINDS: ReadonlySet<DecisionKind> = new Set<DecisionKind>(
   'take-in-data',
   'take-back-data',
   'install-snapshot',
+  'commit-removal',
   'claim-seed',
   'block-formation',
   'remove-lost-identity',

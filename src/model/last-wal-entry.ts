@@ -1,9 +1,13 @@
+import type { EtcdId } from './member.ts';
+
 /** The last entry in a member's WAL, whether or not it is committed. */
 export type LastEntry = {
   readonly term: bigint;
   readonly index: bigint;
   /** An index that is known to be committed, if the end of the WAL records one. */
   readonly commit?: bigint;
+  /** The last membership change, if it is near the end and removes a member. It is the only change after `since`. */
+  readonly removal?: { readonly memberId: EtcdId; readonly index: bigint; readonly since: bigint };
 };
 
 /** The last entry, or a clause that says why it cannot be read. */

@@ -43,6 +43,8 @@ export const chartAnnotationSchema = v.object({
   setupJob: v.optional(text, ''),
   /** The Helm revision that rendered these values. A rollback applies an earlier one again. */
   revision: v.optional(v.number(), 0),
+  /** The key of this chart's values in its parent chart. Absent if there is no parent, and in earlier releases. */
+  valuesKey: v.exactOptional(text),
   /** Absent if all ports have their defaults. */
   ports: v.exactOptional(portsSchema),
   /** Set if the members keep their data in emptyDir volumes, which are deleted with the Pods. */

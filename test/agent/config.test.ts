@@ -58,6 +58,7 @@ describe('the agent’s configuration', () => {
         },
         volume: '/var/lib/etcd',
         volumeBytes: undefined,
+        memoryBytes: undefined,
         gate: '/run/quorate/etcd.yaml',
         etcdVersion: { major: 3, minor: 6, patch: 16 },
         etcdOptions: { extraArgs: {} },

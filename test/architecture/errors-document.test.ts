@@ -11,7 +11,7 @@ const SECTIONS = ['## Agent reasons', '## Leave reasons', '## Plugin reasons', '
 
 /** Uppercase words that are not quorate's error codes: environment variables, and the error codes of other software. */
 const NOT_CODES =
-  /^(QUORATE|KUBERNETES|POD|XDG|HTTP|HTTPS|NO|EAI|ERR|UND|AWS|AZURE|GOOGLE|WHEN)_|^ETCD_(BIN$|ROOT_PASSWORD)|^BITNAMI_|^ACCESS_KEY_ID$|^SECRET_ACCESS_KEY$/;
+  /^(QUORATE|KUBERNETES|POD|XDG|HTTP|HTTPS|NO|EAI|ERR|UND|AWS|AZURE|GOOGLE|WHEN|MEMORY)_|^ETCD_(BIN$|ROOT_PASSWORD)|^BITNAMI_|^ACCESS_KEY_ID$|^SECRET_ACCESS_KEY$/;
 
 /** Returns every error code that appears as a string in the source. */
 function codesInSource(): readonly string[] {

@@ -18,7 +18,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   'runtime/terminal': [],
   api: ['model'],
   resources: ['model', 'api', 'adapters/kube'],
-  // The rules about a cluster that the operator and the etcd chart share.
+  // The rules about a cluster that the operator, the etcd chart and the playground share.
   cluster: [...BASE, 'api', 'resources', ...adapters('etcd', 'kube', 'pki')],
   'backup-catalog': [...BASE, 'api', 'adapters/backup-store'],
 
@@ -90,7 +90,7 @@ export const ALLOWED_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   plugin: [...KUBERNETES, ...CLI, 'backup-catalog', 'jobs', 'adapters/backup-store'],
 
   'playground/install': BASE,
-  'playground/local': [...BASE, ...adapters('dns', 'etcd', 'volume', 'transfer')],
+  'playground/local': [...BASE, 'cluster', 'resources', ...adapters('dns', 'etcd', 'volume', 'transfer')],
   'playground/demo': [...BASE, 'adapters/etcd', 'runtime/terminal', 'playground/local'],
   'playground/commands': [
     ...BASE,

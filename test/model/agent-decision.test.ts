@@ -8,6 +8,8 @@ describe('the decisions that need confirmation', () => {
       'set-data-aside',
       'take-in-data',
       'take-back-data',
+      'install-snapshot',
+      'commit-removal',
       'claim-seed',
       'block-formation',
       'remove-lost-identity',

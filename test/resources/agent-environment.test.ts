@@ -15,9 +15,13 @@ const DOWNWARD: Readonly<Record<string, string>> = {
   'metadata.name': 'demo-2',
   'metadata.uid': 'pod-uid',
   'status.podIPs': '10.124.1.7',
+  'limits.memory': '1073741824',
 };
 
-const sourceSchema = v.strictObject({ fieldRef: v.strictObject({ fieldPath: v.string() }) });
+const sourceSchema = v.union([
+  v.strictObject({ fieldRef: v.strictObject({ fieldPath: v.string() }) }),
+  v.strictObject({ resourceFieldRef: v.object({ containerName: v.literal('etcd'), resource: v.string() }) }),
+]);
 
 /** Returns the environment as the kubelet resolves it for the Pod `demo-2`. */
 function resolveEnvironment(resolved: ResolvedSpec): Readonly<Record<string, string>> {
@@ -30,7 +34,7 @@ function textOf({ value, valueFrom }: EnvironmentVariable): string | undefined {
     return value;
   }
   const source = v.parse(sourceSchema, valueFrom);
-  return DOWNWARD[source.fieldRef.fieldPath];
+  return DOWNWARD['fieldRef' in source ? source.fieldRef.fieldPath : source.resourceFieldRef.resource];
 }
 
 describe('the agent’s environment', () => {

@@ -8,7 +8,7 @@ import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 /** If this hash changes, the next operator upgrade restarts every member of every cluster. */
-const GOLDEN_HASH = '26c6b9dfa51bbc07';
+const GOLDEN_HASH = 'bd393251a70510b2';
 
 function hashOf(template: PodTemplate): string {
   return createHash('sha256').update(JSON.stringify(template)).digest('hex').slice(0, 16);
@@ -115,9 +115,18 @@ describe('the Pod template', () => {
     assert.equal(spec.priorityClassName, configured.priorityClassName);
     assert.equal(spec.imagePullSecrets, configured.imagePullSecrets);
     assert.equal(spec.terminationGracePeriodSeconds, 120);
-    assert.equal(spec.containers[0]?.env, configured.env);
+    assert.deepEqual(spec.containers[0]?.env?.slice(-1), configured.env);
     assert.equal(metadata.labels['team'], 'shop');
     assert.equal(metadata.annotations['example.com/scrape'], 'yes');
+  });
+
+  it("derives GOMEMLIMIT from etcd's memory limit, unless the user sets it", () => {
+    const valuesOf = (env: { name: string; value: string }[]) =>
+      podTemplate(aResolvedSpec({ podTemplate: { env } }))
+        .spec.containers[0]?.env?.filter(({ name }) => name === 'GOMEMLIMIT')
+        .map(({ value }) => value);
+    assert.deepEqual(valuesOf([]), ['$(MEMORY_LIMIT_MIB)000000']);
+    assert.deepEqual(valuesOf([{ name: 'GOMEMLIMIT', value: 'off' }]), ['off']);
   });
 
   it('keeps the selector labels, even if the user overrides them', () => {

@@ -3,14 +3,22 @@
  * HISTORY_SEED replays a run. HISTORY_RUNS sets the number of runs; each uses the next seed and another etcd minor
  * version.
  */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
 import { createRandom } from '../../src/playground/demo/random.ts';
+import { NO_FAULTY_DISKS } from '../support/faulty-disk.ts';
 import { applyFaultBurst } from './histories/apply-faults.ts';
 import { checkHistory } from './histories/check-history.ts';
 import { startClients } from './histories/clients.ts';
-import { describeFaultBurst, drawFaultBurst, type FaultBurst, SIZE_MAX } from './histories/fault-burst.ts';
+import {
+  describeFaultBurst,
+  drawDiskBurst,
+  drawFaultBurst,
+  type FaultBurst,
+  SIZE_MAX,
+} from './histories/fault-burst.ts';
 import { runFinalOperations } from './histories/final-operations.ts';
 import { injectAnomalies } from './histories/inject-anomalies.ts';
 import type { Operation } from './histories/operation.ts';
@@ -18,6 +26,8 @@ import { startPartitionableNetwork } from './histories/partitionable-network.ts'
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
+import { startClusterOnDisks } from './support/power-cuts.ts';
+import { NO_SLOW_SYNCS } from './support/slow-syncs.ts';
 import { confirmedList, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /** This seed selects etcd 3.6. The shards and `make soak` use other seeds. */
@@ -26,6 +36,7 @@ const RUNS = Number(process.env['HISTORY_RUNS'] ?? 1);
 const FIRST_SEED = Number(process.env['HISTORY_SEED'] ?? DEFAULT_SEED);
 const RUN_MS = 60_000;
 const INITIAL_SIZE = 3;
+const NO_DISK_FAULTS = NO_FAULTY_DISKS || NO_SLOW_SYNCS;
 
 for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
   const version = TESTED_ETCD_VERSIONS[seed % TESTED_ETCD_VERSIONS.length] ?? '';
@@ -34,6 +45,9 @@ for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
     process.stdout.write(
       `etcd ${version}, faults of seed ${seed}; to repeat this run: make soak SEED=${seed}\n`,
     );
+    if (NO_DISK_FAULTS) {
+      process.stdout.write(`running without disk faults: ${NO_DISK_FAULTS}\n`);
+    }
     const bursts: FaultBurst[] = [];
     try {
       const history = await runUnderFaults(t, version, seed, bursts);
@@ -60,15 +74,20 @@ async function runUnderFaults(
   bursts: FaultBurst[],
 ): Promise<readonly Operation[]> {
   await using network = await startPartitionableNetwork(SIZE_MAX);
-  const scenario = await startCluster(t, { size: INITIAL_SIZE, version, agentEnv: network.agentEnv });
+  const options = { size: INITIAL_SIZE, version, agentEnv: network.agentEnv };
+  const scenario = await (NO_DISK_FAULTS
+    ? startCluster(t, options)
+    : startClusterOnDisks(t, { ...options, disks: SIZE_MAX }));
   network.forwardTo(scenario);
   await waitUntilHealthy(scenario, INITIAL_SIZE);
   const writer = startWriter(scenario);
   const clients = startClients(scenario, seed);
-  const random = createRandom(seed);
+  // Disk faults have their own sequence, so that a seed gives the same other faults on every machine.
+  const [random, diskRandom] = [createRandom(seed), createRandom(seed + 1_000_003)];
   let size = INITIAL_SIZE;
   for (const startedMs = performance.now(); performance.now() - startedMs < RUN_MS; ) {
-    const burst = drawFaultBurst(random, size);
+    const isDiskTurn = !NO_DISK_FAULTS && bursts.length % 3 === 0;
+    const burst = isDiskTurn ? drawDiskBurst(diskRandom, size) : drawFaultBurst(random, size);
     bursts.push(burst);
     await applyFaultBurst(scenario, network, burst);
     size = await waitForRecovery(scenario, burst);

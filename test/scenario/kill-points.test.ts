@@ -4,11 +4,9 @@ import { test } from 'node:test';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
-import { killAtEachStep, type Steps, type Victims } from './support/kill-at-each-step.ts';
+import { assertReached, killAtEachStep, NO_BACKOFF, type Victims } from './support/kill-at-each-step.ts';
 import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
-/** These tests kill processes dozens of times in a row, so a restart backoff would only slow them down. */
-const NO_BACKOFF = { firstMs: 20, maxMs: 50, resetAfterMs: 600_000 };
 /** Allows for many consecutive Node.js restarts on a busy machine. */
 const TIMEOUT_MS = 180_000;
 /** etcd exits whenever the test kills it, and whenever an agent dies while etcd waits at the gate. */
@@ -120,8 +118,3 @@ test('F39, F56: orphaned members are removed although the agent that removes the
     etcdExits: ANY,
   });
 });
-
-function assertReached(steps: Steps, expected: readonly string[]): void {
-  const missed = expected.filter((step) => !steps.killedAt.has(step));
-  assert.deepEqual(missed, [], `killed only at ${[...steps.killedAt].join('; ')}`);
-}

@@ -1,7 +1,7 @@
 /** Power cuts, which lose every write that was not synced. `POWER_CUTS` sets the number of random cuts for each version. */
 
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { test } from 'node:test';
 import { createEtcd3MaintenanceApi } from '../../src/adapters/etcd/etcd3-maintenance-api.ts';
@@ -18,7 +18,7 @@ import { startWriter, type Writer } from './support/acknowledged-writer.ts';
 import { type Scenario, temporaryFolder } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
 import { startClusterOnDisks } from './support/power-cuts.ts';
-import { suspendMember, whileDown } from './support/suspend-member.ts';
+import { suspendMember } from './support/suspend-member.ts';
 import { databaseOf, EARLY_SNAPSHOTS } from './support/volumes.ts';
 import { waitUntilHealthy } from './support/wait-until-healthy.ts';
 
@@ -88,9 +88,7 @@ const ACTIVITIES: readonly ((scenario: Scenario, ordinal: number, writer: Writer
     down.resume();
   },
   async (scenario, ordinal) => {
-    await whileDown(scenario, ordinal, () =>
-      rmSync(pathsOf(scenario.folder).dataOf(ordinal), { recursive: true }),
-    );
+    await scenario.local().wipeVolume(ordinal);
     await scenario.journal.waitForLine(ordinal, { decision: 'start-joined' });
   },
   async ({ clients, clientUrl, t }, ordinal) =>

@@ -1,35 +1,19 @@
 /** Restores a backup into a cluster as a new generation. The test serves the data in place of the restore Job. */
+
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { restoreSnapshot } from '../../src/adapters/etcd/etcdutl.ts';
-import { serveData } from '../../src/adapters/transfer/serve-data-directory.ts';
-import {
-  type FormationRecord,
-  type FormedRecord,
-  formatFormationRecord,
-  parseFormationRecord,
-  tokenOf,
-} from '../../src/model/cluster-formation-record.ts';
-import { memberNameOf, peerUrlOf } from '../../src/model/member-names-and-urls.ts';
+import { test } from 'node:test';
+import { formatFormationRecord } from '../../src/model/cluster-formation-record.ts';
 import { formatRollbackRecord, RETURN_KEY } from '../../src/model/restore-rollback-record.ts';
-import {
-  formatRestoreSource,
-  RESTORE_KEY,
-  type RestoreSource,
-} from '../../src/model/restored-data-location.ts';
-import { etcdutlOf } from '../support/installed-etcd.ts';
-import { claimLoopbackAddresses } from '../support/loopback-address.ts';
-import { type Scenario, startCluster, temporaryFolder } from './support/cluster-fixture.ts';
+import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
 import { readFormation, writeFormation } from './support/edit-formation.ts';
+import { type Replaced, recordOf, replaceData } from './support/replace-data.ts';
 import { saveSnapshot } from './support/save-snapshot.ts';
 import { quarantined } from './support/volumes.ts';
 import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 const ORDINALS = [0, 1, 2];
-const PORT = 2384;
 
 test('a restored cluster forms from the data of its seed, and the previous data is quarantined', async (t) => {
   const scenario = await startCluster(t, { size: 3 });
@@ -133,34 +117,6 @@ test('a restore is rolled back although one member never observed the restore', 
   await assertInvariants(scenario, { voters: 3, calls: { add: 3, promote: 3 }, clusterIds: 2 });
 });
 
-type Replaced = {
-  readonly before: FormedRecord;
-  /** The generation of the restored data. */
-  readonly generation: number;
-  readonly entries: Readonly<Record<string, string>>;
-};
-
-/**
- * Writes the records that make the Pods use the data of `snapshot` at their next start. `overrides` replaces fields of
- * the restore source with incorrect values.
- */
-async function replaceData(
-  t: TestContext,
-  scenario: Scenario,
-  snapshot: string,
-  overrides: Partial<RestoreSource> = {},
-): Promise<Replaced> {
-  const before = await recordOf(scenario);
-  assert.ok(before.phase === 'Formed');
-  const { clusterUid, maxLearners } = before;
-  const generation = before.generation + 1;
-  const next: FormationRecord = { phase: 'Unformed', clusterUid, generation, maxLearners, discarding: true };
-  const source = await serveRestoredData(t, scenario, snapshot, next);
-  const entriesOf = (recorded: RestoreSource) => ({ [RESTORE_KEY]: formatRestoreSource(recorded) });
-  await writeFormation(scenario, formatFormationRecord(next), entriesOf({ ...source, ...overrides }));
-  return { before, generation, entries: entriesOf(source) };
-}
-
 /** Rolls back to the previous data, and restarts the members that run other data. */
 async function rollBack(scenario: Scenario, { before, generation, entries }: Replaced): Promise<void> {
   const next = { ...before, generation: generation + 1 };
@@ -173,40 +129,4 @@ async function rollBack(scenario: Scenario, { before, generation, entries }: Rep
     (ordinal) => scenario.journal.statuses.get(ordinal)?.etcd.clusterId !== before.clusterId,
   );
   await Promise.all(others.map((ordinal) => scenario.local().deletePod(ordinal)));
-}
-
-async function recordOf(scenario: Scenario): Promise<FormationRecord> {
-  const record = parseFormationRecord((await readFormation(scenario)) ?? '');
-  assert.ok(!('invalid' in record));
-  return record;
-}
-
-/** Restores `snapshot` into a data directory for the first member, and serves the directory as the restore Job does. */
-async function serveRestoredData(
-  t: TestContext,
-  scenario: Scenario,
-  snapshot: string,
-  record: FormationRecord,
-): Promise<RestoreSource> {
-  const { names } = scenario.local().template;
-  const dataDirectory = join(temporaryFolder(t), 'data');
-  const options = {
-    file: snapshot,
-    dataDirectory,
-    memberName: memberNameOf(names, 0),
-    peerUrl: peerUrlOf(names, 0),
-    token: tokenOf(record, 1),
-    bumpsRevision: true,
-    skipsHashCheck: false,
-  };
-  await restoreSnapshot(await etcdutlOf(scenario.version, t.signal), options, t.signal);
-  const addresses = await claimLoopbackAddresses();
-  const host = addresses.of(0);
-  const served = await serveData(dataDirectory, { host, port: PORT, identity: undefined });
-  t.after(async () => {
-    served.server.close();
-    await addresses[Symbol.asyncDispose]();
-  });
-  const { listSha256 } = served;
-  return { generation: record.generation, url: `http://${host}:${PORT}`, listSha256, bytes: served.bytes };
 }

@@ -2,6 +2,7 @@
  * Scale-downs in which the remaining member cannot serve alone yet. A leaving member waits as long as its grace period
  * allows.
  */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decimalOf, type EtcdId } from '../../src/model/member.ts';
@@ -10,10 +11,10 @@ import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
 import { type Scenario, startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
-import { NO_SLOW_SYNCS, delaySyncs } from './support/slow-syncs.ts';
-import { databaseOf } from './support/volumes.ts';
 import { idOf, leaderUrl, moveLeaderTo } from './support/move-leader.ts';
+import { delaySyncs, NO_SLOW_SYNCS, pidOfEtcd } from './support/slow-syncs.ts';
 import { suspendMember, waitForEtcdRestart } from './support/suspend-member.ts';
+import { databaseOf } from './support/volumes.ts';
 import { confirmedList, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
 /**
@@ -88,8 +89,9 @@ for (const version of TRIED_ETCD_VERSIONS) {
       scenario.kill(0, 'agent', 'SIGSTOP');
       scenario.kill(1, 'agent', 'SIGSTOP');
       const from = scenario.journal.events.length;
-      const pid = scenario.local().killContainer(0, 'etcd', 'SIGCONT');
-      const heal = isApplied ? undefined : delaySyncs(t, pid, 600_000, databaseOf(scenario, 0));
+      const heal = isApplied
+        ? undefined
+        : delaySyncs(t, pidOfEtcd(scenario, 0), 600_000, databaseOf(scenario, 0));
       void removeWithoutFlush(scenario, idOf(scenario, members, 1)).catch(() => {});
       await waitForEtcdRestart(scenario, 1, from);
       scenario.kill(0, 'etcd');
@@ -111,7 +113,9 @@ test('F41: a voter whose Pod terminated before it could leave returns, and then 
   await writer.waitForWrites(20);
 
   scenario.local().resize(1);
-  await journal.until('the preStop hook is called', () => journal.events.some(({ kind }) => kind === 'pre-stop-called'));
+  await journal.until('the preStop hook is called', () =>
+    journal.events.some(({ kind }) => kind === 'pre-stop-called'),
+  );
   scenario.kill(0, 'etcd', 'SIGSTOP');
   await journal.waitForLine(1, { verdict: 'stay', reason: 'DeadlineReached' });
   await journal.until('Pod 1 is gone', () => journal.events.some(({ kind }) => kind === 'pod-gone'));

@@ -5,11 +5,11 @@ import { test } from 'node:test';
 import { NO_FAULTY_DISKS } from '../support/faulty-disk.ts';
 import { TRIED_ETCD_VERSIONS } from '../support/tried-etcd-versions.ts';
 import { startWriter } from './support/acknowledged-writer.ts';
-import { type Scenario, startCluster } from './support/cluster-fixture.ts';
+import { startCluster } from './support/cluster-fixture.ts';
 import { assertInvariants } from './support/cluster-invariants.ts';
 import { moveLeaderTo } from './support/move-leader.ts';
 import { startClusterOnDisks } from './support/power-cuts.ts';
-import { delaySyncs, NO_SLOW_SYNCS } from './support/slow-syncs.ts';
+import { delaySyncs, NO_SLOW_SYNCS, pidOfEtcd } from './support/slow-syncs.ts';
 import { databaseOf } from './support/volumes.ts';
 import { idsByName, waitUntilHealthy } from './support/wait-until-healthy.ts';
 
@@ -107,7 +107,3 @@ test('F64: a frozen or read-only disk is reported as such, and not as a lost quo
     etcdExits: 9,
   });
 });
-
-function pidOfEtcd(scenario: Scenario, ordinal: number): number {
-  return scenario.local().killContainer(ordinal, 'etcd', 'SIGCONT');
-}

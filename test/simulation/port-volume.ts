@@ -24,6 +24,7 @@ const HEALTHY_DISK = {
   measure: async () => undefined,
   probeWrite: async () => undefined,
   installSnapshot: async () => undefined,
+  commitLog: async () => undefined,
   deleteTemporaryFiles: async () => undefined,
 };
 

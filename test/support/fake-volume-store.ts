@@ -83,6 +83,7 @@ export function aFakeVolume(): FakeVolume {
     },
     probeWrite: async () => undefined,
     installSnapshot: async () => undefined,
+    commitLog: async () => undefined,
     deleteTemporaryFiles: async () => undefined,
     measure: async () => undefined,
     readLog: async (minor) => {

@@ -2,8 +2,9 @@ import { createReadStream } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LastEntry, LogEnd } from '../../model/last-wal-entry.ts';
+import { etcdIdOfInteger } from '../../model/member.ts';
 import { errorText } from '../../runtime/error-text.ts';
-import { integerFieldsOf } from './protobuf-fields.ts';
+import { decodeProtobufFields, integerFieldsOf } from './protobuf-fields.ts';
 import { WalDecoder } from './wal-decoder.ts';
 import {
   FRAME_BYTES,
@@ -50,15 +51,45 @@ async function readLastEntryOfSegment(
 ): Promise<LogEnd | undefined> {
   const firstIndex = firstIndexOf(name);
   let last: LastEntry | undefined;
+  let changes: Changes | undefined;
   const decoder = new WalDecoder((record) => {
     last = applyRecord(last, record, firstIndex);
+    changes = record.type === RECORD_TYPE.entry ? applyEntry(changes, record.data) : changes;
     return undefined;
   });
   const chunksFrom = (start: number) => createReadStream(path, { start, highWaterMark: CHUNK_BYTES, signal });
   const position = await skimToLateEntry(chunksFrom(0));
   decoder.begin({ name, sizeBytes: (await stat(path)).size, isLast }, position);
   const damage = await decoder.decodeAll(chunksFrom(position));
-  return damage === undefined ? last : { unreadable: damage };
+  if (damage !== undefined) {
+    return { unreadable: damage };
+  }
+  return last && changes?.removal ? { ...last, removal: changes.removal } : last;
+}
+
+/** All membership changes after the entry `since` are known. */
+type Changes = { readonly since: bigint; readonly removal?: LastEntry['removal'] };
+
+const ENTRY_CONF_CHANGE = 1n;
+const REMOVE_NODE = 1n;
+
+/** Follows the membership changes in `raftpb.Entry` records. */
+function applyEntry(changes: Changes | undefined, entry: Uint8Array): Changes {
+  const fields = decodeProtobufFields(entry);
+  const [index, data] = [fields?.get(3), fields?.get(4)];
+  if (typeof index !== 'bigint') {
+    return changes ?? { since: 0n };
+  }
+
+  const { since, removal } = changes ?? { since: index - 1n };
+  if (fields?.get(1) !== ENTRY_CONF_CHANGE || typeof data !== 'object') {
+    return removal !== undefined && removal.index < index ? { since, removal } : { since };
+  }
+
+  // raftpb.ConfChange
+  const numberAt = integerFieldsOf(data);
+  const memberId = numberAt(2) === REMOVE_NODE ? etcdIdOfInteger(numberAt(3)) : undefined;
+  return { since: index, removal: memberId && { memberId, index, since } };
 }
 
 /**
@@ -88,21 +119,22 @@ const TYPE_OFFSET = FRAME_BYTES + 1;
 /** Only the last write can be torn. Zeros further from the end than the largest request are treated as data. */
 const TORN_BYTES_MAX = 2 * 1024 ** 2;
 
-/** A chunk that contains a sector of zeros, and the offset of the last complete entry before it. */
+/** A chunk that contains a sector of zeros, and the offset of a complete entry that is at least one chunk before it. */
 type SuspectChunk = { readonly position: number; readonly whole: number };
 
 /**
- * Returns the offset of an entry near the end of a segment and before any torn write, or 0 if there is none. Reads only
+ * Returns the offset of an entry near the end of a segment and before the last writes, or 0 if there is none. Reads only
  * lengths and types: an agent takes 16 s to decode a full segment of small records, but 0.2 s to skim it (measured).
  * @param chunks the segment from its start. Every chunk except the last must be a multiple of the sector size.
  */
 export async function skimToLateEntry(chunks: AsyncIterable<Buffer>): Promise<number> {
   const suspects: SuspectChunk[] = [];
-  let [position, next, whole, current] = [0, 0, 0, 0];
+  let [position, next, whole, current, earlier] = [0, 0, 0, 0, 0];
   for await (const chunk of chunks) {
     if (chunk.includes(EMPTY_SECTOR)) {
-      suspects.push({ position, whole });
+      suspects.push({ position, whole: earlier });
     }
+    earlier = whole;
     const frames = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
     let offset = next - position;
     while (offset + FRAME_BYTES <= chunk.length) {

@@ -4,8 +4,9 @@
  * member.
  */
 
+import { createReadStream } from 'node:fs';
 import { type FileHandle, open, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { decimalOf, type EtcdId } from '../../model/member.ts';
 import { crc32c } from './crc32c.ts';
 import { integerFieldsOf } from './protobuf-fields.ts';
@@ -55,7 +56,7 @@ export async function openWalAppender(dataDirectory: string): Promise<WalAppende
   }
   const file = await open(join(directory, name), 'r+');
   try {
-    return appenderOf(file, await findEnd(file, name));
+    return appenderOf(file, await findEnd(file, join(directory, name)));
   } catch (error) {
     await file.close();
     throw error;
@@ -148,13 +149,12 @@ function promotionOf(memberId: EtcdId): Uint8Array {
   ]);
 }
 
-async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {
+async function findEnd(file: FileHandle, path: string): Promise<WalEnd> {
+  const name = basename(path);
   const { size } = await file.stat();
   if (size > SEGMENT_BYTES_MAX) {
     throw new Error(`the WAL segment ${name} has ${size} bytes, which is more than etcd ever writes`);
   }
-  const bytes = Buffer.alloc(size);
-  await file.read(bytes, 0, size, 0);
   // The name has the index of the segment's first entry, which may not exist yet.
   const nextIndex = firstIndexOf(name);
   const before = nextIndex === 0n ? 0n : nextIndex - 1n;
@@ -164,7 +164,7 @@ async function findEnd(file: FileHandle, name: string): Promise<WalEnd> {
     return undefined;
   });
   decoder.begin({ name, sizeBytes: size, isLast: true });
-  const damage = await decoder.decodeAll([bytes]);
+  const damage = await decoder.decodeAll(createReadStream(path));
   if (damage !== undefined) {
     throw new Error(damage);
   }

@@ -26,6 +26,7 @@ import {
 } from '../etcd/read-offline-cluster-metadata.ts';
 import { readWal } from '../etcd/read-wal-member-identity.ts';
 import { readLogTail } from '../etcd/read-wal-since-snapshot.ts';
+import { openWalAppender } from '../etcd/wal-appender.ts';
 import { findUnmanagedData, readUnmanagedLogEnd, type UnmanagedData } from './find-unmanaged-etcd-data.ts';
 import {
   deletePartialSnapshots,
@@ -82,6 +83,8 @@ export function createFileVolumeStore(root: string, clock: Clock, requestedBytes
     restoreDiscardedData: (place) =>
       wrapWriteErrors(root, () => restoreQuarantinedData(root, clock, place)).finally(copies.clearCache),
     installSnapshot: (file) => wrapWriteErrors(root, () => installSnapshot(dataDirectoryOf(root), file)),
+    commitLog: () =>
+      wrapWriteErrors(root, async () => void (await (await openWalAppender(dataDirectoryOf(root))).finish())),
     deleteTemporaryFiles: () =>
       wrapWriteErrors(root, async () => {
         await deletePartialSnapshots(dataDirectoryOf(root));

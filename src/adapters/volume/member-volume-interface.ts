@@ -45,6 +45,11 @@ export type VolumeStore = {
    */
   installSnapshot(file: string): Promise<void>;
   /**
+   * Marks every entry of the WAL as committed. Call it only for the only voter, while etcd waits at the gate.
+   * @throws {VolumeUnwritableError}
+   */
+  commitLog(): Promise<void>;
+  /**
    * Deletes partly received snapshots and the directory of a test start. Call it only while etcd waits at the gate.
    * @throws {VolumeUnwritableError}
    */

@@ -82,6 +82,7 @@ async function applyDecision(
     case 'take-restored-data':
     case 'prune-quarantine':
     case 'install-snapshot':
+    case 'commit-removal':
     case 'delete-temporary-files':
       return changeVolume(deps, decision, signal);
     case 'stop-etcd':

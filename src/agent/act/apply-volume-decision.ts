@@ -23,6 +23,7 @@ type VolumeDecision = DecisionOf<
   | 'take-restored-data'
   | 'prune-quarantine'
   | 'install-snapshot'
+  | 'commit-removal'
   | 'delete-temporary-files'
 >;
 
@@ -60,6 +61,9 @@ export async function changeVolume(
       return installRestoredData(deps, decision.source, signal);
     case 'install-snapshot':
       await volume.installSnapshot(decision.file);
+      return { kind: 'done' };
+    case 'commit-removal':
+      await volume.commitLog();
       return { kind: 'done' };
     case 'delete-temporary-files':
       await volume.deleteTemporaryFiles();

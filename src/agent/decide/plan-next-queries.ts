@@ -1,5 +1,5 @@
 import { isLocalEtcdLeader, type MemberView } from '../../model/agent-observed-state.ts';
-import type { EtcdStatus } from '../../model/local-etcd-state.ts';
+import type { EtcdStatus, LocalEtcd } from '../../model/local-etcd-state.ts';
 import { isStarted, votersOf } from '../../model/member.ts';
 import type { Marker } from '../../model/volume-identity-marker.ts';
 import { decideRolledBack } from './data/detect-rolled-back-volume.ts';
@@ -14,6 +14,7 @@ import { mayBeMigrating } from './migration/join-source.ts';
 import { isSlowLeader } from './running/move-slow-leader.ts';
 import { isOwnWithoutRecord, markerOf } from './startup/volume-data-ownership.ts';
 import { isReceivingDatabase } from './startup/wait-while-etcd-starts.ts';
+import { TIMEOUTS_MS } from './timeouts.ts';
 
 /**
  * What the agent must query for the next view. Every query causes load, so a settled member queries only its local
@@ -67,10 +68,7 @@ export function planObservation(view: MemberView, confirming: boolean): Observat
     case 'unresponsive':
       return isSlowLeader(view) ? { ...NOTHING, voters: 'own', siblings: true } : NOTHING;
     case 'starting':
-      if (isReceivingDatabase(view)) {
-        return { ...NOTHING, voters: 'peers' };
-      }
-      return view.etcd.alive && !view.etcd.hasLeader && mayBeMigrating(view) ? ASK_SOURCE : NOTHING;
+      return planWhileStarting(view, view.etcd);
     case 'at-gate':
       return planAtGate(view, confirming);
     case 'running':
@@ -80,6 +78,23 @@ export function planObservation(view: MemberView, confirming: boolean): Observat
 
 /** A migrating member without a leader asks the source, which may have returned without this member. */
 const ASK_SOURCE: ObservationPlan = { ...NOTHING, api: true, voters: 'peers', contacts: true };
+
+function planWhileStarting(
+  view: MemberView,
+  etcd: Extract<LocalEtcd, { kind: 'starting' }>,
+): ObservationPlan {
+  if (isReceivingDatabase(view)) {
+    return { ...NOTHING, voters: 'peers' };
+  }
+  if (!etcd.alive || etcd.hasLeader) {
+    return NOTHING;
+  }
+  if (mayBeMigrating(view)) {
+    return ASK_SOURCE;
+  }
+  // The status then names the voters that etcd waits for.
+  return view.nowMs - etcd.sinceMs >= TIMEOUTS_MS.lostQuorum ? { ...NOTHING, voters: 'own' } : NOTHING;
+}
 
 function planWhileRunning(view: MemberView, status: EtcdStatus, confirming: boolean): ObservationPlan {
   const plan = status.isLearner ? planForLearner() : planForVoter(view, confirming);

@@ -19,7 +19,7 @@ export const TIMEOUTS_MS = {
   damagedStart: 600_000,
   /** The kubelet reports the termination of a container within this time. */
   terminationReport: 10_000,
-  /** The others need the vote of a member that they rejected if they have had no quorum for this long. */
+  /** A lack of quorum that lasts this long is not an election or a restart. */
   lostQuorum: 10_000,
   /** A new member finds a leader within seconds of its first start. After this time, the agent reports `QuorumLost`. */
   firstLeader: 30_000,

@@ -3,8 +3,8 @@
  * level-triggered: at startup and after every change, it compares what should be running with what is running.
  */
 
-import { mkdirSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type ContainerName, podAddressOf } from './cluster-paths-and-addresses.ts';
 import type { PodTemplate } from './container-command-lines.ts';
 import type { Container } from './container-process.ts';
@@ -164,16 +164,21 @@ export class Kubelet {
     }
     const volume = this.template.paths.volumeOf(ordinal);
     this.#wiping.add(ordinal);
-    void rm(volume, { recursive: true, force: true })
-      .then(() => {
-        mkdirSync(volume, { recursive: true, mode: 0o700 });
-        this.#deps.onVolumeEmptied(ordinal);
-      })
+    void emptyDirectory(volume)
+      .then(() => this.#deps.onVolumeEmptied(ordinal))
       .then(wipe.resolve, wipe.reject)
       .finally(() => {
         this.#wipes.delete(ordinal);
         this.#wiping.delete(ordinal);
         this.#loop.wake();
       });
+  }
+}
+
+/** Keeps the directory itself, which may be a mount point. */
+async function emptyDirectory(path: string): Promise<void> {
+  await mkdir(path, { recursive: true, mode: 0o700 });
+  for (const name of await readdir(path)) {
+    await rm(join(path, name), { recursive: true, force: true });
   }
 }

@@ -164,7 +164,6 @@ async function assemble(
   opened.defer(() => kubelet.stop());
   const sizes = new SizeReconciler({
     ...base,
-    names: template.names,
     fetchAgentStatus: (ordinal, asked) =>
       fetchLocalAgentStatus(http, podAddressOf(template.block, ordinal), asked),
     onError: events.emitError,

@@ -1,22 +1,14 @@
 import { readWal } from '../../adapters/etcd/read-wal-member-identity.ts';
-import { parseFormationRecord } from '../../model/cluster-formation-record.ts';
-import { type ClusterNames, ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
+import { ORDINAL_MAX } from '../../model/member-names-and-urls.ts';
 import { pause } from '../../runtime/abort-signals.ts';
 import type { AgentStatusResult } from './agent-client.ts';
-import { type ClusterPaths, formationNameOf } from './cluster-paths-and-addresses.ts';
+import type { ClusterPaths } from './cluster-paths-and-addresses.ts';
 import { readRemovedMember } from './cluster-state-for-restore.ts';
-import {
-  type ApiState,
-  type ApiStore,
-  desiredSizeOf,
-  setInitialReplicas,
-  setReplicas,
-} from './fake-api-state.ts';
+import { type ApiStore, desiredSizeOf, setInitialReplicas, setReplicas } from './fake-api-state.ts';
 import { initialReplicas, planSize } from './plan-replica-count.ts';
 
 type SizeReconcilerDeps = {
   readonly store: ApiStore;
-  readonly names: ClusterNames;
   readonly paths: ClusterPaths;
   readonly fetchAgentStatus: (ordinal: number, signal: AbortSignal) => Promise<AgentStatusResult>;
   /** Called when a step fails. The step is retried. */
@@ -31,6 +23,7 @@ export class SizeReconciler {
   readonly #stopping = new AbortController();
   #unsubscribe: () => void = () => undefined;
   #isRunning = false;
+  #isComplete = true;
   /** A sentence that explains why the number of Pods differs from the desired size. Undefined if they are equal. */
   held: string | undefined;
 
@@ -63,7 +56,8 @@ export class SizeReconciler {
 
   #hasDesiredSize(): boolean {
     const state = this.#deps.store.read();
-    return desiredSizeOf(state) === state.statefulSet.replicas;
+    const isScaledDirectly = state.wantedSize === null;
+    return desiredSizeOf(state) === state.statefulSet.replicas && (this.#isComplete || isScaledDirectly);
   }
 
   async #run(): Promise<void> {
@@ -81,7 +75,7 @@ export class SizeReconciler {
   }
 
   async #takeStep(signal: AbortSignal): Promise<void> {
-    const { store, names, paths, fetchAgentStatus } = this.#deps;
+    const { store, paths, fetchAgentStatus } = this.#deps;
     const { statefulSet, pods } = store.read();
     const results = await Promise.all(
       pods.map(async ({ ordinal }) => ({ ordinal, word: await fetchAgentStatus(ordinal, signal) })),
@@ -92,25 +86,19 @@ export class SizeReconciler {
       return;
     }
     const step = planSize({
-      names,
-      desired: desiredSizeOf(now),
-      replicas: statefulSet.replicas,
-      pods: now.pods.map(({ ordinal }) => ordinal),
+      state: now,
       statuses: new Map(
         results.flatMap(({ ordinal, word }) => (word.kind === 'answers' ? [[ordinal, word.status]] : [])),
       ),
       sizeOnVolumes: onVolumes,
-      isUnformed: isUnformed(now),
+      nowMs: Date.now(),
     });
-    this.held = step.held;
+    this.held = step.blocked?.message;
+    // Only a scale-down can leave a voter without a Pod.
+    this.#isComplete =
+      step.isComplete === true || (this.#isComplete && step.replicas >= statefulSet.replicas);
     store.update((state) => setReplicas(state, step.replicas));
   }
-}
-
-function isUnformed({ statefulSet, configMaps }: ApiState): boolean {
-  const name = formationNameOf(statefulSet.name);
-  const record = parseFormationRecord(configMaps.find((each) => each.name === name)?.data['record'] ?? '');
-  return !('invalid' in record) && record.phase === 'Unformed';
 }
 
 /**

@@ -208,13 +208,25 @@ function findQuorumLoss(
   return [{ reason: 'NoQuorum', message }];
 }
 
-/** Helm does not record where a chart came from, so the command defaults to the path that the manual installs from. */
+/** Helm does not record where a chart came from. Without a parent chart, the default is the path in the manual. */
 function recoveryAdvice({ name, namespace, nowMs, set }: ReleaseFacts, observed: ObservedCluster): string {
   const release = set?.metadata.annotations?.['meta.helm.sh/release-name'] ?? name;
+  const { valuesKey } = readChartAnnotation(set) ?? {};
   const hasSurvivor = survivorsOf(observed).length > 0;
+
   // The empty values replace those of an earlier restore.
-  const values = `restore.name=recover-${Math.floor(nowMs / 1_000)},restore.survivor=${hasSurvivor ? NEWEST : ''},restore.path=,restore.time=,restore.history=`;
-  const command = `helm --namespace ${namespace} upgrade ${release} "\${CHART:-manifests/charts/etcd}" --reuse-values --set ${values}`;
+  const values = [
+    `name=recover-${Math.floor(nowMs / 1_000)}`,
+    `survivor=${hasSurvivor ? NEWEST : ''}`,
+    'path=',
+    'time=',
+    'history=',
+  ];
+  const settings = values.map((value) => `${valuesKey === undefined ? '' : `${valuesKey}.`}restore.${value}`);
+  const chart =
+    valuesKey === undefined ? 'CHART:-manifests/charts/etcd' : 'CHART:?set it to the parent chart';
+  const command = `helm --namespace ${namespace} upgrade ${release} "\${${chart}}" --reuse-values --set ${settings.join()}`;
+
   return hasSurvivor
     ? `Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`${command}\`.`
     : `Otherwise, restore the newest backup; all later writes will be lost: \`${command}\`.`;

@@ -196,6 +196,7 @@ const MUTATING: Readonly<Record<Exclude<Decision['kind'], 'wait' | 'stay-out' | 
   'test-start': {},
   'install-snapshot': { file: '1.snap.db' },
   'delete-temporary-files': {},
+  'commit-removal': { memberId: memberId(1) },
   'take-in-data': { memberId: memberId(1), place: 'default.etcd' },
   'take-back-data': { memberId: memberId(1), place: 'quarantine/1-DataDiscarded' },
   'take-restored-data': { source: RESTORE },

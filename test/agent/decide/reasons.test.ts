@@ -64,7 +64,7 @@ const CASES: readonly DecisionCase[] = [
 /**
  * `decide` never returns these reasons. The loop reports them if an action keeps failing (test/agent/control-loop.test.ts).
  */
-const FAILURE_REASONS: readonly Reason[] = ['VolumeUnwritable', 'FormationUnwritable'];
+const FAILURE_REASONS: readonly Reason[] = ['FormationUnwritable'];
 
 describe('the lists of reasons', () => {
   it('every decision reason is reached by a test case', () => {

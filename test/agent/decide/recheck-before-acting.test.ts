@@ -26,6 +26,11 @@ const HANDLINGS: Readonly<Record<DecisionKind, { decision: Decision; first: stri
     first: 'perform',
     again: 'perform',
   },
+  'commit-removal': {
+    decision: { ...BASE, kind: 'commit-removal', memberId: memberId(1) },
+    first: 'confirm',
+    again: 'perform',
+  },
   'install-snapshot': {
     decision: { ...BASE, kind: 'install-snapshot', file: '1.snap.db' },
     first: 'confirm',

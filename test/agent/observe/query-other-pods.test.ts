@@ -68,6 +68,7 @@ describe('a survey of the siblings', () => {
       decides: 'settled',
       etcdVersion: '3.6.16',
       runsCluster: CLUSTER,
+      leaderId: 'a0',
     } as const;
     assert.deepEqual(
       found.map(({ ordinal, pod, agent }) => [ordinal, pod.known && pod.value.kind, agent]),

@@ -60,6 +60,8 @@ describe('a survey of the voters', () => {
       clientUrl: clientUrlOf(NAMES, 0),
       raftIndex: 100n,
       raftTerm: 2n,
+      revision: undefined,
+      dbSizeBytes: 20_480,
     });
     assert.equal(report.observedAtMs, 1_000_000);
   });

@@ -66,7 +66,12 @@ describe('the commands of a Pod', () => {
       file: '/bin/etcd',
       args: ['--config-file=/state/run/3/etcd.yaml'],
       cwd: '/proc',
-      env: { PATH: '/bin', QUORATE_API_TOKEN_FILE: '/token', QUORATE_SUPERVISOR: '1:2:/state' },
+      env: {
+        GOTRACEBACK: 'none',
+        PATH: '/bin',
+        QUORATE_API_TOKEN_FILE: '/token',
+        QUORATE_SUPERVISOR: '1:2:/state',
+      },
     });
   });
 });

@@ -454,6 +454,12 @@ spec:
               value: "2383"
             - name: QUORATE_VOLUME
               value: /var/lib/etcd
+            - name: QUORATE_ETCD_MEMORY_BYTES
+              valueFrom:
+                resourceFieldRef:
+                  containerName: etcd
+                  resource: limits.memory
+                  divisor: "1"
             - name: QUORATE_GATE
               value: /run/quorate/etcd.yaml
             - name: QUORATE_ETCD_VERSION
@@ -528,6 +534,17 @@ spec:
             - etcd
             - --config-file=/run/quorate/etcd.yaml
           workingDir: /
+          env:
+            - name: MEMORY_LIMIT_MIB
+              valueFrom:
+                resourceFieldRef:
+                  containerName: etcd
+                  resource: limits.memory
+                  divisor: 1Mi
+            - name: GOMEMLIMIT
+              value: $(MEMORY_LIMIT_MIB)000000
+            - name: GOTRACEBACK
+              value: none
           ports:
             - name: client
               containerPort: 2379

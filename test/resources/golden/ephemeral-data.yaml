@@ -357,6 +357,12 @@ spec:
               value: /var/lib/etcd
             - name: QUORATE_VOLUME_BYTES
               value: "2147483648"
+            - name: QUORATE_ETCD_MEMORY_BYTES
+              valueFrom:
+                resourceFieldRef:
+                  containerName: etcd
+                  resource: limits.memory
+                  divisor: "1"
             - name: QUORATE_GATE
               value: /run/quorate/etcd.yaml
             - name: QUORATE_STOP_ETCD
@@ -421,6 +427,17 @@ spec:
             - etcd
             - --config-file=/run/quorate/etcd.yaml
           workingDir: /
+          env:
+            - name: MEMORY_LIMIT_MIB
+              valueFrom:
+                resourceFieldRef:
+                  containerName: etcd
+                  resource: limits.memory
+                  divisor: 1Mi
+            - name: GOMEMLIMIT
+              value: $(MEMORY_LIMIT_MIB)000000
+            - name: GOTRACEBACK
+              value: none
           ports:
             - name: client
               containerPort: 2379

@@ -1,6 +1,9 @@
+import assert from 'node:assert/strict';
 import { LocalClusterError } from '../../../src/playground/local/local-cluster-error.ts';
 import { pause } from '../../../src/runtime/abort-signals.ts';
 import type { Scenario } from '../support/cluster-fixture.ts';
+import type { ScenarioOnDisks } from '../support/power-cuts.ts';
+import { delaySyncs, pidOfEtcd } from '../support/slow-syncs.ts';
 import type { FaultBurst, RandomFault } from './fault-burst.ts';
 import type { PartitionableNetwork } from './partitionable-network.ts';
 
@@ -49,6 +52,17 @@ async function applyFault(
       return scenario.local().wipeVolume(fault.ordinal);
     case 'scale':
       return scenario.local().scale(fault.size);
+    case 'cut-power':
+      return onDisks(scenario).cutPower(...fault.ordinals);
+    case 'freeze-disk':
+      onDisks(scenario).disk(fault.ordinal).freeze();
+      await pause(fault.forMs, signal);
+      return onDisks(scenario).disk(fault.ordinal).thaw();
+    case 'slow-syncs': {
+      const heal = delaySyncs(scenario.t, pidOfEtcd(scenario, fault.ordinal), fault.syncMs);
+      await pause(fault.forMs, signal);
+      return heal();
+    }
     case 'kill-all':
       for (const ordinal of scenario.pods()) {
         signalAll(scenario, { ordinal, containers: ['agent', 'etcd'] }, 'SIGKILL');
@@ -58,6 +72,10 @@ async function applyFault(
       await scenario.stop();
       await scenario.start();
   }
+}
+
+function onDisks(scenario: Scenario | ScenarioOnDisks): ScenarioOnDisks {
+  return 'disk' in scenario ? scenario : assert.fail('this fault needs a cluster on faulty disks');
 }
 
 function signalAll(

@@ -14,7 +14,10 @@ export type RandomFault =
   | { readonly kind: 'delete-pod'; readonly ordinal: number; readonly force: boolean }
   | { readonly kind: 'lose-disk'; readonly ordinal: number }
   | { readonly kind: 'scale'; readonly size: number }
-  /** Kills all processes at once, as a power failure does. */
+  | { readonly kind: 'cut-power'; readonly ordinals: readonly number[] }
+  | { readonly kind: 'freeze-disk'; readonly ordinal: number; readonly forMs: number }
+  | { readonly kind: 'slow-syncs'; readonly ordinal: number; readonly syncMs: number; readonly forMs: number }
+  /** Kills all processes at once. Their unsynced writes survive. */
   | { readonly kind: 'kill-all' }
   /** Stops all processes gracefully, including the supervisor, and starts them again. */
   | { readonly kind: 'restart-all' };
@@ -52,6 +55,23 @@ export function drawFaultBurst(random: Random, size: number): FaultBurst {
     faults: faults.map((fault) => ({ afterMs: random.below(AFTER_MS_MAX), fault })),
     size: current,
     largest,
+  };
+}
+
+/** Returns a burst of disk faults for a healthy cluster of `size`: a slow disk, a frozen disk and a power cut. */
+export function drawDiskBurst(random: Random, size: number): FaultBurst {
+  const first = random.below(size);
+  const ordinals = Array.from({ length: 1 + random.below(size) }, (_, index) => (first + index) % size);
+  const syncMs = 100 + random.below(1_400);
+  const faults: readonly RandomFault[] = [
+    { kind: 'slow-syncs', ordinal: random.below(size), syncMs, forMs: random.below(FOR_MS_MAX) },
+    { kind: 'freeze-disk', ordinal: random.below(size), forMs: random.below(FOR_MS_MAX) },
+    { kind: 'cut-power', ordinals },
+  ];
+  return {
+    faults: faults.map((fault) => ({ afterMs: random.below(FOR_MS_MAX / 2), fault })),
+    size,
+    largest: size,
   };
 }
 

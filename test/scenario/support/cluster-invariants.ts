@@ -203,7 +203,8 @@ function assertCalls(scenario: Scenario, limits: CallLimits): void {
 
 /** Returns how often any etcd started a new cluster on an empty volume, according to the etcd logs. */
 export function freshStarts(scenario: Scenario): number {
-  return etcdLogLines(scenario, ['"initial-cluster-state":"new"', '"member-initialized":false']).length;
+  const starts = etcdLogLines(scenario, ['"initial-cluster-state":"new"', '"member-initialized":false']);
+  return starts.filter((line) => !line.includes('quorate-test-start')).length;
 }
 
 /** Returns the lines of all etcd logs that contain all of `parts`. */

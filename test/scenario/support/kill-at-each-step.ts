@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Scenario } from './cluster-fixture.ts';
 import type { LoggedLine } from './journal.ts';
 
@@ -55,3 +56,11 @@ export function killIfRunning(scenario: Scenario, ordinal: number, victim: 'agen
     // The container is between two starts, or its Pod is gone.
   }
 }
+
+export function assertReached(steps: Steps, expected: readonly string[]): void {
+  const missed = expected.filter((step) => !steps.killedAt.has(step));
+  assert.deepEqual(missed, [], `killed only at ${[...steps.killedAt].join('; ')}`);
+}
+
+/** These tests kill processes dozens of times in a row, so a restart backoff would only slow them down. */
+export const NO_BACKOFF = { firstMs: 20, maxMs: 50, resetAfterMs: 600_000 };

@@ -1,7 +1,7 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { realpathSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
 import type { TestContext } from 'node:test';
+import { startDelayingSyncs } from '../../../bench/harness/delay-syncs.ts';
+import type { Scenario } from './cluster-fixture.ts';
 
 /** The reason to skip tests that need slow disks, or false if they can run. */
 export const NO_SLOW_SYNCS = hasStrace() ? false : 'delaying disk syncs requires strace';
@@ -25,15 +25,11 @@ export function delaySyncs(
   delayMs: number,
   file?: string,
 ): () => Promise<void> {
-  const inject = ['-e', 'trace=fdatasync', '-e', `inject=fdatasync:delay_enter=${delayMs}ms`];
-  const only = file === undefined ? [] : ['-P', realpathSync(file)];
-  const tracer = spawn('strace', ['-f', '-qq', '-o', '/dev/null', ...inject, ...only, '-p', String(pid)]);
-  const ended = once(tracer, 'exit');
-
-  const stop = async (): Promise<void> => {
-    tracer.kill('SIGKILL');
-    await ended;
-  };
+  const stop = startDelayingSyncs(pid, delayMs, file);
   t.after(stop);
   return stop;
+}
+
+export function pidOfEtcd(scenario: Scenario, ordinal: number): number {
+  return scenario.local().killContainer(ordinal, 'etcd', 'SIGCONT');
 }

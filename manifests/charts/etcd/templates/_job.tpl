@@ -154,5 +154,8 @@ subjects:
 
 {{/* The fields of the annotation that identify this revision, as JSON. */}}
 {{- define "quorate.revision" -}}
-{{- dict "setupJob" (include "quorate.setupJob" .) "revision" .Release.Revision | toJson -}}
+{{- $fields := dict "setupJob" (include "quorate.setupJob" .) "revision" .Release.Revision -}}
+{{- /* In a dependency, the path is PARENT/charts/ALIAS/templates. */ -}}
+{{- with .Template.BasePath | dir | splitList "/charts/" | rest }}{{ $_ := set $fields "valuesKey" (join "." .) }}{{ end -}}
+{{- toJson $fields -}}
 {{- end -}}

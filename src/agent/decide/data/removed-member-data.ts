@@ -142,3 +142,29 @@ function clearRemovalMark(
     marker: fields,
   };
 }
+
+/**
+ * Completes the removal of the only other voter. etcd stores its commit index only with the next entry, so after a crash
+ * it would wait for the vote of a member that has left. Each of two voters has every committed entry, and neither can
+ * commit alone, so this WAL is complete and has no rival (F41).
+ */
+export function commitLastRemoval(view: MemberView, self: EtcdId): Decision | undefined {
+  const { volume, logEnd, voters } = view;
+  const { removal, commit = 0n } = logEnd !== undefined && 'index' in logEnd ? logEnd : {};
+  if (removal === undefined || commit >= removal.index || volume.kind !== 'readable') {
+    return undefined;
+  }
+
+  const { memberId } = removal;
+  const remaining = [...(volume.peers?.keys() ?? [])].filter((id) => id !== memberId);
+  const isAlone = remaining.join() === self && (volume.databaseIndex ?? -1n) >= removal.since;
+  return isAlone && voters.kind !== 'linearizable'
+    ? {
+        kind: 'commit-removal',
+        stage: 'gated',
+        reason: 'OwnData',
+        message: `etcd stopped while it was removing member ${memberId}, the only other voter. Marking the removal as committed in the WAL, so that etcd does not wait for that member.`,
+        memberId,
+      }
+    : undefined;
+}

@@ -6,7 +6,7 @@ import { wait } from '../build-decisions.ts';
 import { rebuildSourceOf, waitAsFormerMember, waitForRebuild } from '../data/adopted-data.ts';
 import { foreignPeerUrlOf, waitAsCopy } from '../data/detect-copied-volume.ts';
 import { databaseAheadOf, decideRolledBack } from '../data/detect-rolled-back-volume.ts';
-import { decideRemovedData } from '../data/removed-member-data.ts';
+import { commitLastRemoval, decideRemovedData } from '../data/removed-member-data.ts';
 import { decideOldLog, logCleanupOptions } from '../data/wal-with-v2-entries.ts';
 import { decideBlankLog } from '../data/wal-without-commits.ts';
 import { waitForRecovery } from '../restore/keep-etcd-stopped-for-recovery.ts';
@@ -166,6 +166,7 @@ function decideOwnData(view: MemberView, wal: Extract<Wal, { kind: 'present' }>)
     decideRolledBack(view) ??
     decideOldLog(view, wal) ??
     decideFailedStarts(view, wal) ??
+    commitLastRemoval(view, wal.memberId) ??
     commitRestoredData(view, wal) ??
     resume(view, wal)
   );

@@ -3,7 +3,7 @@ import { formationOf } from '../../../cluster/members/cluster-formation-state.ts
 import { mayVote, membershipOf } from '../../../cluster/members/last-known-member-list.ts';
 import { isHealthyVoter } from '../../../cluster/members/member-health.ts';
 import type { SizePlan } from '../../../cluster/scale-down.ts';
-import { blocked, planShrink } from '../../../cluster/scale-down.ts';
+import { blocked, planReturn, planShrink } from '../../../cluster/scale-down.ts';
 import { ordinalsOf } from '../../../model/member-names-and-urls.ts';
 import type { ObservedCluster } from '../../../resources/read/observed-cluster.ts';
 import { isTooSmallToRoll } from './plan-rollout.ts';
@@ -15,6 +15,7 @@ import { isTooSmallToRoll } from './plan-rollout.ts';
  *   member might not be removed from the member list and so would keep its vote.
  * - No single step below a quorum of the listed voters. If the preStop hooks fail to remove their members, the
  *   remaining members must be able to remove them.
+ * - A voter that was not removed gets its Pod back if the quorum needs its vote.
  * - No scaling while members run two versions, unless the rollout is waiting for a departing member.
  * - After hibernation, all members start again before a smaller size takes effect.
  * - Until the user has decided what to do with old data, every volume has a Pod that reports its contents.
@@ -26,6 +27,10 @@ export function planSize(observed: ObservedCluster, isVersionRolling: boolean): 
   const current = observed.statefulSet?.replicas ?? 0;
   if (desired > 0 && formationOf(observed) === 'Blocked') {
     return planSurvey(observed, desired);
+  }
+  const returning = desired > 0 && current > 0 && planReturn(observed, Math.max(current, desired));
+  if (returning) {
+    return returning;
   }
   if (desired === 0 || desired === current) {
     return { replicas: desired };

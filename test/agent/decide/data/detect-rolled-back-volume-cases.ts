@@ -1,8 +1,10 @@
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import type { LastEntry } from '../../../../src/model/last-wal-entry.ts';
 import {
   aMember,
   aQuorum,
   CLUSTER,
+  dataVolume,
   FOREIGN_CLUSTER,
   memberId,
 } from '../../../support/member-view-fixture.ts';
@@ -16,7 +18,44 @@ function anOldCopy(fields: Partial<MemberView> = {}): MemberView {
   return aRestart({ applied: APPLIED, logEnd: { term: 2n, index: 811n }, ...fields });
 }
 
+/** Returns ordinal 1 without a quorum. Its WAL ends at entry 20, and its database lists `members`. */
+function alone(members: readonly number[], databaseIndex: bigint, end: Partial<LastEntry> = {}): MemberView {
+  const peers = new Map(members.map((ordinal) => [memberId(ordinal), '']));
+  return aRestart({
+    voters: { kind: 'silent', why: 'no response' },
+    volume: Object.assign(dataVolume(), { peers, databaseIndex }),
+    logEnd: { term: 2n, index: 20n, commit: 18n, ...end },
+  });
+}
+
+const removal = { memberId: memberId(2), index: 19n, since: 10n };
+
 export const ROLLED_BACK_CASES: readonly DecisionCase[] = [
+  {
+    behaviour: 'does not start a WAL that ends before its database',
+    view: alone([1], 21n),
+    expected: 'wait QuorumLost',
+  },
+  {
+    behaviour: 'commits the removal of the only other voter',
+    view: alone([1, 2], 18n, { removal }),
+    expected: 'commit-removal OwnData',
+  },
+  {
+    behaviour: 'leaves a removal to etcd if it is committed',
+    view: alone([1], 19n, { removal, commit: 19n }),
+    expected: 'resume OwnData',
+  },
+  {
+    behaviour: 'leaves a removal to etcd if a third member exists',
+    view: alone([0, 1, 2], 18n, { removal }),
+    expected: 'resume OwnData',
+  },
+  {
+    behaviour: 'leaves a removal to etcd if the database may lack an earlier change of the members',
+    view: alone([1, 2], 9n, { removal }),
+    expected: 'resume OwnData',
+  },
   {
     behaviour: 'quarantines a WAL that ends before the applied index, if there is a quorum',
     view: anOldCopy(),

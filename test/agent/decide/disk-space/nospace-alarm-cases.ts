@@ -4,6 +4,7 @@ import type { EtcdId } from '../../../../src/model/member.ts';
 import {
   aHistory,
   aMember,
+  anIntent,
   aQuorum,
   aSelf,
   dataVolume,
@@ -63,7 +64,36 @@ function aFollower(fill: Fill): MemberView {
 
 const ALONE = anExhaustedView([FRAGMENTED, FRAGMENTED]);
 
+/** Returns a leader whose defragmentation failed a minute ago. `reason` is why its etcd last exited. */
+function afterFailedDefrag(attempts: number, reason: string): MemberView {
+  const view = anExhaustedView([FRAGMENTED, FRAGMENTED, FRAGMENTED]);
+  const failedDefrag = {
+    attempts,
+    clientUrl: aMember(1).clientUrls[0] ?? '',
+    why: 'EOF',
+    inUseBytes: 300_000,
+    atMs: 0,
+  };
+  const ownPod = { uid: 'pod-1', deleting: false, etcdEnd: { exitCode: 137, reason, words: '' } };
+  return { ...view, intent: anIntent({ ownPod }), history: { ...view.history, failedDefrag } };
+}
+
 export const SPACE_CASES: readonly DecisionCase[] = [
+  {
+    behaviour: 'does not repeat a defragmentation that exceeded the memory limit',
+    view: afterFailedDefrag(1, 'OOMKilled'),
+    expected: 'wait OutOfMemory',
+  },
+  {
+    behaviour: 'repeats a defragmentation that failed for another reason',
+    view: afterFailedDefrag(2, 'Error'),
+    expected: 'defragment SpaceExhausted',
+  },
+  {
+    behaviour: 'stops after three failed defragmentations',
+    view: afterFailedDefrag(3, 'Error'),
+    expected: 'wait SpaceExhausted',
+  },
   {
     behaviour: 'does not defragment without an alarm',
     view: { ...anExhaustedView([FRAGMENTED, FRAGMENTED]), etcd: running({ leaderId: memberId(1) }) },

@@ -1,7 +1,7 @@
 import type { HashCheck, MemberView } from '../../../../src/model/agent-observed-state.ts';
-import { clientUrlOf } from '../../../../src/model/member-names-and-urls.ts';
-import { aHistory, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
+import { aHistory, NOW_MS } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
+import { outvoting, witnesses } from './hash-comparison-cases.ts';
 import { aLeadingView, COMPARED } from './leader-maintenance-tasks-cases.ts';
 
 /** Returns a view in which etcd raised CORRUPT a minute ago, and the hashes were compared since with this result. */
@@ -31,7 +31,7 @@ export const CORRUPT_ALARM_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'removes a follower whose data differs from the majority',
-    view: aCorruptView({ verdict: 'unequal', odd: clientUrlOf(NAMES, 2) }),
+    view: { ...aCorruptView(outvoting(2)), siblings: witnesses() },
     expected: 'remove-orphan HashMismatch',
   },
   {

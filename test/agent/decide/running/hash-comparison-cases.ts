@@ -1,8 +1,24 @@
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { clientUrlOf } from '../../../../src/model/member-names-and-urls.ts';
-import { aSelf, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
+import { anAnsweringAgent, aSelf, aSibling, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aLeadingView } from './leader-maintenance-tasks-cases.ts';
+
+type Provenance = { readonly copiedAtIndex?: string; readonly verifiedAtIndex?: string };
+
+/** Returns the result of a comparison in which only the voter `odd` differs. */
+export function outvoting(odd: number) {
+  const agreeing = [0, 1, 2].filter((each) => each !== odd).map((each) => clientUrlOf(NAMES, each));
+  return { verdict: 'unequal', odd: clientUrlOf(NAMES, odd), agreeing } as const;
+}
+
+/** Returns ordinals 0 and 2, whose agents report where their data came from. */
+export function witnesses(first: Provenance = {}, last: Provenance = {}) {
+  return [
+    aSibling(0, { agent: anAnsweringAgent({ hasData: true, ...first }) }),
+    aSibling(2, { agent: anAnsweringAgent({ hasData: true, ...last }) }),
+  ];
+}
 
 export const HASH_COMPARISON_CASES: readonly DecisionCase[] = [
   {
@@ -37,12 +53,40 @@ export const HASH_COMPARISON_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'removes a follower whose data differs from the majority',
-    view: aLeadingView({}, {}, { verdict: 'unequal', odd: clientUrlOf(NAMES, 2), checkedAtMs: 0 }),
+    view: aLeadingView({ siblings: witnesses() }, {}, outvoting(2)),
     expected: 'remove-orphan HashMismatch',
   },
   {
+    behaviour: 'does not count a copy as a witness',
+    view: aLeadingView(
+      { siblings: witnesses({ copiedAtIndex: '90' }, { verifiedAtIndex: '89' }) },
+      {},
+      outvoting(2),
+    ),
+    expected: 'wait HashMismatch',
+  },
+  {
+    behaviour: 'counts a copy as a witness if all voters have agreed since',
+    view: aLeadingView(
+      { siblings: witnesses({ copiedAtIndex: '90' }, { verifiedAtIndex: '90' }) },
+      {},
+      outvoting(2),
+    ),
+    expected: 'remove-orphan HashMismatch',
+  },
+  {
+    behaviour: 'does not count a witness whose agent does not respond',
+    view: aLeadingView({}, {}, outvoting(2)),
+    expected: 'wait HashMismatch',
+  },
+  {
+    behaviour: 'compares again if the revisions of the voters contradict each other',
+    view: aLeadingView({ self: aSelf({ comparesHashes: false }) }, {}, { isContradicted: true }),
+    expected: 'compare-hashes HashesUnverified',
+  },
+  {
     behaviour: 'transfers leadership if its own data differs, so that the next leader removes it',
-    view: aLeadingView({}, {}, { verdict: 'unequal', odd: clientUrlOf(NAMES, 1), checkedAtMs: 0 }),
+    view: aLeadingView({ siblings: witnesses() }, {}, outvoting(1)),
     expected: 'hand-over HashMismatch',
   },
   {

@@ -101,9 +101,9 @@ export const HOUSEKEEPING_CASES: readonly DecisionCase[] = [
     expected: 'settled Serving',
   },
   {
-    behaviour: 'changes nothing without a quorum',
+    behaviour: 'does not conclude from a late answer of its own etcd that the quorum is lost',
     view: aLeadingView({ voters: { kind: 'silent', why: 'no answer in time' } }),
-    expected: 'wait PeersUnreachable',
+    expected: 'wait EtcdUnresponsive',
   },
   {
     behaviour: 'changes nothing during an election',

@@ -20,7 +20,9 @@ export function aViewWithDisks(first: Latency, own: Latency, last: Latency): Mem
 }
 
 function siblingWith(ordinal: number, pace: Latency): Sibling {
-  return aSibling(ordinal, { agent: anAnsweringAgent({ stage: 'serving', hasData: true, ...paceOf(pace) }) });
+  return aSibling(ordinal, {
+    agent: anAnsweringAgent({ hasData: true, leaderId: memberId(1), ...paceOf(pace) }),
+  });
 }
 
 function paceOf(pace: Latency): Pick<MemberView, 'diskPace'> {
@@ -52,8 +54,27 @@ export const SLOW_DISK_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'does not transfer leadership to an unresponsive voter',
-    view: { ...aViewWithDisks([1, 2], [140, 160], undefined), voters: DOWN },
+    view: { ...aViewWithDisks([1, 2], [140, 160], undefined), voters: DOWN, siblings: [aSibling(0)] },
     expected: 'wait MemberUnhealthy',
+  },
+  {
+    behaviour: 'transfers leadership although its own etcd does not respond',
+    view: {
+      ...aViewWithDisks(undefined, [3_000, 3_000], undefined),
+      etcd: { kind: 'unresponsive' },
+      voters: { ...DOWN, kind: 'local-list', why: 'no answer in time' },
+    },
+    expected: 'hand-over DiskSlow',
+  },
+  {
+    behaviour: 'names a stalled disk after the others have elected another leader',
+    view: aLeadingView({ isDiskStalled: true }),
+    expected: 'wait DiskSlow',
+  },
+  {
+    behaviour: 'names a volume that has become read-only',
+    view: aLeadingView({ etcd: { kind: 'unresponsive' }, writeError: 'EROFS' }),
+    expected: 'wait VolumeUnwritable',
   },
   {
     behaviour: 'warns about the slow disk of a follower, and changes nothing',

@@ -1,16 +1,19 @@
 import { FAILED_STARTS_MAX, FREE_BYTES_MIN, TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import type { MemberView } from '../../../../src/model/agent-observed-state.ts';
+import { TEST_START_PORT } from '../../../../src/model/etcd-termination.ts';
 import type { LocalEtcd } from '../../../../src/model/local-etcd-state.ts';
 import type { PeerContact } from '../../../../src/model/member-list-query-result.ts';
 import type { Volume } from '../../../../src/model/member-volume-state.ts';
 import type { ContainerTermination } from '../../../../src/model/peer-pod-state.ts';
 import {
+  aHistory,
   aMember,
   aMemberView,
   anIntent,
   aQuorum,
   dataVolume,
   emptyVolume,
+  memberId,
   NOW_MS,
 } from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
@@ -36,6 +39,23 @@ function endedWith(etcdEnd: ContainerTermination): MemberView['intent'] {
   return anIntent({ ownPod: { uid: 'pod-1', deleting: false, etcdEnd } });
 }
 
+const TEST_PASSED = { ...DAMAGED, words: `listen tcp: address ${TEST_START_PORT}: invalid port` };
+
+/** Returns the view `starts` starts after the first failed start, the first of which was a test start. */
+function afterTest(starts: number, end: ContainerTermination, fields: Partial<MemberView> = {}): MemberView {
+  const testStart = { failedStarts: 1, words: 'the first error', hasPassed: starts > 1 };
+  const history = aHistory('gated', 0, { testStart });
+  return aRestart({ etcd: afterFailedStarts(1 + starts), intent: endedWith(end), history, ...fields });
+}
+
+/** Each of these causes can spare an empty directory, and so pass the test start. */
+const OUTSIDE_CAUSES = [
+  ['memory', { exitCode: 137, reason: 'OOMKilled', words: '' }, 'wait OutOfMemory'],
+  ['a probe', { exitCode: 137, reason: 'Error', words: '' }, 'wait EtcdFails'],
+  ['permissions', { ...DAMAGED, words: 'open db: permission denied' }, 'wait EtcdFails'],
+  ['the version', TOO_OLD, 'wait EtcdTooOld'],
+] as const;
+
 /** Returns a member list in which the others run 3.7 and report this cluster minor version. */
 function ofNewerCluster(clusterMinor: number): MemberView['voters'] {
   const contact: PeerContact = { kind: 'answers', etcdVersion: '3.7.3', clusterMinor };
@@ -59,19 +79,50 @@ export const FAILED_STARTS_CASES: readonly DecisionCase[] = [
     expected: 'resume OwnData',
   },
   {
-    behaviour: 'quarantines data that etcd reports as damaged at every start, if the others have a quorum',
-    view: aRestart({ etcd: afterFailedStarts(FAILED_STARTS_MAX), intent: endedWith(DAMAGED) }),
+    behaviour: 'tests an empty directory after a failed start',
+    view: aRestart({ etcd: afterFailedStarts(1), intent: endedWith(DAMAGED) }),
+    expected: 'test-start EtcdStarting',
+  },
+  {
+    behaviour: 'starts on the data again after the test has passed',
+    view: afterTest(1, TEST_PASSED),
+    expected: 'resume OwnData',
+  },
+  {
+    behaviour: 'waits while the Pod still reports the exit of the test',
+    view: afterTest(2, TEST_PASSED),
+    expected: 'wait EtcdStarting',
+  },
+  {
+    behaviour: 'records the damage before it quarantines the data',
+    view: afterTest(2, DAMAGED),
+    expected: 'write-marker DataUnusable',
+  },
+  {
+    behaviour: 'quarantines data that fails before and after a passed test, if the others have a quorum',
+    view: afterTest(2, DAMAGED, { volume: dataVolume({ damagedMember: memberId(1) }) }),
     expected: 'set-data-aside DataUnusable',
   },
   {
-    behaviour: 'keeps data that etcd calls damaged while no quorum answers: it may be the last copy',
-    view: aRestart({
-      etcd: afterFailedStarts(100),
-      intent: endedWith(DAMAGED),
-      voters: { kind: 'silent', why: 'no response' },
-    }),
-    expected: 'resume OwnData',
+    behaviour: 'does not replace a fresh copy that fails too',
+    view: afterTest(2, DAMAGED, { volume: dataVolume({ damagedMember: memberId(7) }) }),
+    expected: 'wait DataDamaged',
   },
+  {
+    behaviour: 'allows another replacement after the fresh copy has served',
+    view: aVoter({ volume: dataVolume({ damagedMember: memberId(7) }) }),
+    expected: 'write-marker Serving',
+  },
+  {
+    behaviour: 'keeps damaged data while no quorum answers: it may be the last copy',
+    view: afterTest(2, DAMAGED, { voters: { kind: 'silent', why: 'no response' } }),
+    expected: 'wait DataDamaged',
+  },
+  ...OUTSIDE_CAUSES.map(([cause, end, expected]) => ({
+    behaviour: `does not blame the data for a failure that is due to ${cause}`,
+    view: afterTest(2, end),
+    expected,
+  })),
   {
     behaviour: 'attributes OOM-killed starts to memory, and never to the data',
     view: aRestart({
@@ -87,10 +138,7 @@ export const FAILED_STARTS_CASES: readonly DecisionCase[] = [
   },
   {
     behaviour: 'never counts starts against the data that fail for a wrong option',
-    view: aRestart({
-      etcd: afterFailedStarts(100),
-      intent: endedWith({ exitCode: 1, reason: 'Error', words: 'flag provided but not defined: -x' }),
-    }),
+    view: afterTest(1, { ...DAMAGED, words: 'flag provided but not defined: -x' }),
     expected: 'wait EtcdFails',
   },
   {

@@ -106,6 +106,7 @@ describe('a registration', () => {
       maxLearners: 8,
       clusterId: CLUSTER,
       intent: { kind: 'join', memberId: memberId(1) },
+      copied: { memberId: memberId(1), index: '100' },
       released: false,
     });
     assert.equal(decision.stage, 'registered');

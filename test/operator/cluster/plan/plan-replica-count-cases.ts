@@ -34,6 +34,20 @@ export const CASES: readonly Case[] = [
     '3 ScalingInSteps: from 5 to 1 … first to 3',
   ],
   [
+    'brings back a voter that has no Pod if the quorum needs its vote',
+    anObservedCluster(2).set({ replicas: 1 }).withoutPod(1).gated(0, 'QuorumLost').withSpec({ size: 1 }),
+    '2 ResumingMembers: demo-1 again',
+  ],
+  [
+    'lets a terminating voter use its grace period',
+    anObservedCluster(2)
+      .set({ replicas: 1 })
+      .pod(1, { deleting: true })
+      .gated(0, 'QuorumLost')
+      .withSpec({ size: 1 }),
+    '1',
+  ],
+  [
     'waits until departed members are no longer listed',
     anObservedCluster(5).set({ replicas: 3 }).withoutPod(3, 4).withSpec({ size: 1 }),
     '3 ScalingInSteps: Waiting … member list … from 3 to 1',

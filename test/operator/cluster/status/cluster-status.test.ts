@@ -98,5 +98,5 @@ it('names the voters that an excessive scale-down removed, and the size that res
     .pod(0, { ready: false })
     .withAgentStatus(0, { ...report, etcd: { leaderId: null } });
   const lost = alone.status.conditions?.find(({ type }) => type === 'QuorumLost');
-  assertFacts(lost?.message ?? '', 'It knows no leader. Scale … demo-1 … 3 … scale down again');
+  assertFacts(lost?.message ?? '', 'It knows no leader. … incomplete … demo-1 … 2 … automatically');
 });

@@ -89,9 +89,7 @@ function remedyOf(observed: ObservedCluster): string {
   const loss = quorumLossOf(observed);
   const missing = votersScaledDown(observed);
   if (missing !== undefined && loss.cause === 'ScaledDown') {
-    // The size of an EtcdCluster must be odd.
-    const size = missing.size + 1 - (missing.size % 2);
-    return `Scale the cluster back up: ${missingText({ ...missing, size })}. You can scale down again after quorum is restored.`;
+    return `A scale-down is incomplete: ${missingText(missing)}. The operator does this automatically, and then continues the scale-down.`;
   }
   if (loss.nextRecovery === undefined) {
     return `A recovery is running. To see its progress, run \`kubectl --namespace ${namespace} get etcdrestore ${loss.restore} -o yaml\`.`;

@@ -110,7 +110,7 @@ export const QUORUM_LOSS_CASES: Readonly<Record<string, readonly Case[]>> = {
     [
       'a required Pod was just created, and the first mount of its volume failed',
       resuming.pod(1, { ...UNMOUNTED, createdAtMs: NOW_MS - 4_000 }).pod(2, { deleting: true }),
-      'False MembersStarting',
+      'Unknown MembersStarting',
     ],
     [
       'the volume of a required Pod cannot be mounted for a long time',
