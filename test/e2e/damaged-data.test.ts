@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
+import { describe } from 'node:test';
 import { ensureGoTool } from '../../scripts/tools/ensure-go-tool.ts';
 import { HELM } from '../../scripts/tools/go-tools.ts';
 import { TESTED_ETCD_VERSIONS } from '../../src/model/etcd-version.ts';
@@ -34,19 +35,47 @@ const VALUE = 'a value to find';
 const DATABASE = '/var/lib/etcd/data/member/snap/db';
 const STALE = '/var/lib/etcd/stale';
 
-for (const [index, kind] of KINDS.entries()) {
-  const version = `v${TESTED_ETCD_VERSIONS[index % 3]}`;
-  e2eTest(`the only member has ${kind} (${version})`, { minutes: 10 }, (testbed) =>
-    recover(testbed, version, 1, [kind]),
-  );
-}
+// The tests mostly wait for the kubelet's backoff.
+describe('damaged data', { concurrency: 3 }, () => {
+  for (const [index, kind] of KINDS.entries()) {
+    const version = `v${TESTED_ETCD_VERSIONS[index % 3]}`;
+    e2eTest(`the only member has ${kind} (${version})`, { minutes: 10 }, (testbed) =>
+      recover(testbed, version, 1, [kind]),
+    );
+  }
 
-for (const [index, tested] of TESTED_ETCD_VERSIONS.entries()) {
-  const kinds = KINDS.slice(2 * index, 2 * index + 2);
-  e2eTest(`two of three members have ${kinds.join(' and ')} (v${tested})`, { minutes: 10 }, (testbed) =>
-    recover(testbed, `v${tested}`, 3, kinds),
-  );
-}
+  for (const [index, tested] of TESTED_ETCD_VERSIONS.entries()) {
+    const kinds = KINDS.slice(2 * index, 2 * index + 2);
+    e2eTest(`two of three members have ${kinds.join(' and ')} (v${tested})`, { minutes: 10 }, (testbed) =>
+      recover(testbed, `v${tested}`, 3, kinds),
+    );
+  }
+
+  for (const size of [1, 3]) {
+    e2eTest(
+      `a release of the chart with ${size} members has damaged data`,
+      { minutes: 12 },
+      async (testbed) => {
+        const release = await openRelease(testbed);
+        const extraArgs = { 'snapshot-count': SNAPSHOT_COUNT };
+        await release.apply({ replicaCount: size, extraArgs, backup: await backupValues(testbed) });
+        await damage(testbed, NAME, KINDS.slice(0, size === 1 ? 1 : 2), async () => {
+          for (let key = 0; key < KEYS; key++) {
+            await release.etcdctl('put', `kept/${key}`, VALUE);
+          }
+          await release.backUp('before');
+        });
+
+        const command = await printedCommand(testbed, NAME, /helm --namespace [^`]*/);
+        const setUp = `helm() { '${await ensureGoTool(HELM)}' "$@"; }; CHART='${join(testbed.folder, 'parent')}'`;
+        await openTerminal(testbed, testbed.folder).type(`${setUp}; ${command}`);
+        await release.untilReady(size);
+
+        assert.equal((await release.etcdctl('get', 'kept/', '--prefix')).split(VALUE).length - 1, KEYS);
+      },
+    );
+  }
+});
 
 async function recover(
   testbed: Testbed,
@@ -77,31 +106,6 @@ async function recover(
     kinds.length,
   );
   assert.equal(Object.keys(await keysOf(cluster, 'kept/')).length, KEYS);
-}
-
-for (const size of [1, 3]) {
-  e2eTest(
-    `a release of the chart with ${size} members has damaged data`,
-    { minutes: 12 },
-    async (testbed) => {
-      const release = await openRelease(testbed);
-      const extraArgs = { 'snapshot-count': SNAPSHOT_COUNT };
-      await release.apply({ replicaCount: size, extraArgs, backup: await backupValues(testbed) });
-      await damage(testbed, NAME, KINDS.slice(0, size === 1 ? 1 : 2), async () => {
-        for (let key = 0; key < KEYS; key++) {
-          await release.etcdctl('put', `kept/${key}`, VALUE);
-        }
-        await release.backUp('before');
-      });
-
-      const command = await printedCommand(testbed, NAME, /helm --namespace [^`]*/);
-      const setUp = `helm() { '${await ensureGoTool(HELM)}' "$@"; }; CHART='${join(testbed.folder, 'parent')}'`;
-      await openTerminal(testbed, testbed.folder).type(`${setUp}; ${command}`);
-      await release.untilReady(size);
-
-      assert.equal((await release.etcdctl('get', 'kept/', '--prefix')).split(VALUE).length - 1, KEYS);
-    },
-  );
 }
 
 /** Runs `write`, damages the first members, and restarts them. A running etcd keeps the file that it has opened. */

@@ -1,9 +1,11 @@
 /** Scales clusters, also while an earlier scaling operation is in progress. */
+
 import assert from 'node:assert/strict';
 import { e2eTest } from './support/e2e-test.ts';
 import type { WarningPattern } from './support/expected-warning.ts';
 import { assertInvariants, assertMembers } from './support/oracle.ts';
 import { seconds } from './support/seconds.ts';
+import { signalContainer } from './support/signal-container.ts';
 import { applyCluster, type TestCluster } from './support/test-cluster.ts';
 import { startWriter } from './support/writer.ts';
 
@@ -132,3 +134,24 @@ async function scaleTo(cluster: TestCluster, size: number): Promise<number> {
   await cluster.untilSettled({ size });
   return performance.now() - startedMs;
 }
+
+e2eTest(
+  'F41: a voter that cannot leave in time gets its Pod back, and then leaves',
+  { minutes: 8 },
+  async (testbed) => {
+    const podTemplate = { terminationGracePeriodSeconds: 20 };
+    const cluster = await applyCluster(testbed, { spec: { size: 3, podTemplate } });
+    await cluster.untilSettled({ size: 3 });
+    const writer = await startWriter(cluster);
+    const { view } = cluster.space;
+    const first = view.pod('demo-1')?.uid;
+
+    await signalContainer(cluster, 'demo-1', 'agent', 'SIGSTOP');
+    await cluster.edit({ size: 1 });
+    await view.until('demo-1 has a new Pod', () => (view.pod('demo-1')?.uid ?? first) !== first);
+
+    await cluster.untilSettled({ size: 1 });
+    await writer.untilMore(20);
+    await writer.finish();
+  },
+);

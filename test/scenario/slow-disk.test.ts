@@ -85,6 +85,11 @@ test('F64: a frozen or read-only disk is reported as such, and not as a lost quo
   await waitUntilHealthy(scenario, 3);
   await moveLeaderTo(scenario, 1);
   const writer = startWriter(scenario);
+  // A write to the frozen volume would block the agent, which then reports nothing.
+  await journal.until('agent 1 has written its marker', () => {
+    const status = journal.statuses.get(1);
+    return status?.verifiedAtIndex !== undefined && status.decision.kind === 'settled';
+  });
 
   const from = journal.lines.length;
   scenario.disk(1).freeze();

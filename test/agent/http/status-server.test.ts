@@ -67,6 +67,21 @@ describe('the agent’s HTTP server', () => {
     });
   });
 
+  it('does not serve the last status while the loop hangs', async (t) => {
+    const clock = aManualClock();
+    const board = new StatusPublisher(aSelf(), clock);
+    const served = await serve(t, { board });
+    publishServing(board);
+
+    clock.advance(21_000);
+    const stale = await ask(served, '/status');
+    assert.equal(stale.status, 503);
+    assert.match(stale.body, /for 21 s.*volume/);
+
+    publishServing(board);
+    assert.equal((await ask(served, '/status')).status, 200);
+  });
+
   it('reports readiness with a reason', async (t) => {
     const ready = await ask(await serve(t), '/readyz');
     assert.deepEqual([ready.status, ready.body], [200, 'voter; a linearizable read works\n']);

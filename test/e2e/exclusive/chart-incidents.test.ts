@@ -6,6 +6,7 @@ import { applySecret } from '../support/certificate-fixtures.ts';
 import { e2eTest } from '../support/e2e-test.ts';
 import { currentRelease, earlierRelease } from '../support/earlier-release.ts';
 import { ATOMIC, backupValues, type HelmRelease, NAME, openRelease } from '../support/helm-release.ts';
+import { signalContainer } from '../support/signal-container.ts';
 import type { Testbed } from '../support/testbed.ts';
 import { startWriter } from '../support/writer.ts';
 
@@ -144,3 +145,20 @@ e2eTest(
     assert.match(await release.etcdctl('get', 'state'), /after the backup/);
   },
 );
+
+e2eTest('F41: a scale-down brings back the voters that could not leave', { minutes: 8 }, async (testbed) => {
+  const { space } = testbed;
+  const release = await openRelease(testbed);
+  await release.apply({ terminationGracePeriodSeconds: 20 });
+  await release.etcdctl('put', 'kept', 'yes');
+
+  for (const pod of PODS.slice(1)) {
+    await signalContainer({ testbed, space }, pod, 'agent', 'SIGSTOP');
+  }
+  await space.kubectl.must(['scale', 'statefulset', NAME, '--replicas=1']);
+  await space.view.until('no member serves', () => PODS.every((pod) => !space.view.pod(pod)?.ready));
+
+  await release.apply({ replicaCount: 1 });
+  assert.match(await release.etcdctl('get', 'kept'), /yes/);
+  assert.equal((await statusesOf(release)).length, 1);
+});

@@ -17,7 +17,7 @@ const reportSchema = v.object({ pid: v.number(), at: v.string() });
 
 /** Sends `signal` to the main process of `container` in `pod`. Resolves once the signal was sent. */
 export async function signalContainer(
-  { testbed, space }: TestCluster,
+  { testbed, space }: Pick<TestCluster, 'testbed' | 'space'>,
   pod: string,
   container: string,
   signal: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' = 'SIGKILL',

@@ -98,6 +98,13 @@ describe('doctor', () => {
     }
   });
 
+  it('fails after an OOM kill, whatever the size of the database', () => {
+    const status = { members: [{ name: 'demo-0', dbSizeBytes: 1, lastOOMKillTime: '2026-01-02T03:04:05Z' }] };
+    const found = finding('memory', { status });
+    assert.equal(found?.verdict, 'bad');
+    assert.match(found.remedy ?? '', /patch .*memory/);
+  });
+
   it('does not warn if the database fits in memory, or there is no limit', () => {
     const statusOf = (gibibytes: number) => ({ members: [{ name: 'demo-0', dbSizeBytes: gibibytes * GIB }] });
     assert.equal(finding('memory', { status: statusOf(0.79) })?.verdict, 'good');
