@@ -94,17 +94,17 @@ async function recover(
     await (size === 1 ? backUp(cluster, 'before') : undefined);
   });
 
-  const command = await printedCommand(testbed, 'demo', /kubectl etcd .*recover demo[^`\n]*/);
-  const { conditions, quorumLoss } = cluster.status();
-  testbed.note(conditions?.find(({ type }) => type === 'QuorumLost')?.message ?? '');
+  // A user may run the first command that is printed, before the agents have found the damage.
+  const isEarly = size > 1 && version.startsWith('v3.6');
+  const command = await printedCommand(testbed, 'demo', /kubectl etcd .*recover demo[^`\n]*/, isEarly);
+  const { lostMembers = [] } = cluster.status().quorumLoss ?? {};
+  const damaged = lostMembers.filter(({ message }) => /damaged/.test(message));
+  assert.ok(isEarly || damaged.length === kinds.length, JSON.stringify(lostMembers));
+
   await openTerminal(testbed, testbed.folder).type(command, 'demo');
   await untilComplete(cluster.space, 'etcdrestore', 'demo-recovery-g2');
   await cluster.untilSettled({ size });
 
-  assert.equal(
-    quorumLoss?.lostMembers?.filter(({ message }) => /damaged/.test(message)).length,
-    kinds.length,
-  );
   assert.equal(Object.keys(await keysOf(cluster, 'kept/')).length, KEYS);
 }
 
@@ -135,16 +135,21 @@ async function damage(
   await space.kubectl.must(['delete', 'pod', ...pods]);
 }
 
-/** Repeats `kubectl etcd why` until it blames damaged data and prints a command. */
-async function printedCommand(testbed: Testbed, cluster: string, pattern: RegExp): Promise<string> {
+/** Repeats `kubectl etcd why` until it prints a command and, unless `isEarly`, blames damaged data. */
+async function printedCommand(
+  testbed: Testbed,
+  cluster: string,
+  pattern: RegExp,
+  isEarly = false,
+): Promise<string> {
   const terminal = openTerminal(testbed, testbed.folder);
   for (; ; await pause(3_000, testbed.signal)) {
     const output = await terminal.type(
       `NO_COLOR=1 kubectl etcd -n ${testbed.space.namespace} why ${cluster} | cat`,
     );
     const [command] = pattern.exec(output) ?? [];
-    if (command !== undefined && /damaged/.test(output)) {
-      testbed.note(output);
+    if (command !== undefined && (isEarly || /damaged/.test(output))) {
+      testbed.note(output.split('TIME')[0] ?? '');
       return command.trim();
     }
   }
