@@ -38,6 +38,8 @@ export type AgentConfig = Derived & {
   readonly volumeBytes: number | undefined;
   /** The memory limit of the etcd container. If undefined, etcd's memory settings are not lowered. */
   readonly memoryBytes?: number | undefined;
+  /** The CPU limit of the etcd container, in thousandths of a core. */
+  readonly milliCpu?: number | undefined;
   readonly gate: string;
   readonly apiTokenFile: string | undefined;
   readonly apiCaFile: string | undefined;
@@ -80,11 +82,9 @@ const milliseconds = v.pipe(
   v.regex(/^[0-9]{1,4}$/, MILLISECONDS_REQUIREMENT),
   v.transform(Number),
 );
-const bytes = v.pipe(
-  v.string(),
-  v.regex(/^[1-9][0-9]{0,15}$/, 'must be a whole number of bytes'),
-  v.transform(Number),
-);
+const amountOf = (unit: string) =>
+  v.pipe(v.string(), v.regex(/^[1-9][0-9]{0,15}$/, `must be a whole number of ${unit}`), v.transform(Number));
+const bytes = amountOf('bytes');
 const required = v.pipe(v.string(), v.minLength(1, 'must be set'));
 
 const environmentSchema = v.object({
@@ -113,6 +113,7 @@ const environmentSchema = v.object({
   QUORATE_VOLUME: v.optional(required, '/var/lib/etcd'),
   QUORATE_VOLUME_BYTES: v.optional(bytes),
   QUORATE_ETCD_MEMORY_BYTES: v.optional(bytes),
+  QUORATE_ETCD_MILLICPU: v.optional(amountOf('millicores')),
   QUORATE_GATE: v.optional(required, '/run/quorate/etcd.yaml'),
   QUORATE_ETCD_VERSION: required,
   QUORATE_ETCD_OPTIONS: v.optional(v.string(), '{}'),
@@ -165,6 +166,7 @@ function assembleConfig(variables: Variables, derived: Derived): AgentConfig {
     volume: variables.QUORATE_VOLUME,
     volumeBytes: variables.QUORATE_VOLUME_BYTES,
     memoryBytes: variables.QUORATE_ETCD_MEMORY_BYTES,
+    milliCpu: variables.QUORATE_ETCD_MILLICPU,
     gate: variables.QUORATE_GATE,
     apiTokenFile: variables.QUORATE_API_TOKEN_FILE,
     apiCaFile: variables.QUORATE_API_CA_FILE,

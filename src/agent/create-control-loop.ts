@@ -65,6 +65,7 @@ export function selfOf({
   isEphemeral,
   sourceCredentials,
   memoryBytes,
+  milliCpu,
 }: AgentConfig): Self {
   const quotaBytes = etcdOptions.quotaBackendBytes ?? QUOTA_BYTES_DEFAULT;
   const comparesHashes = etcdOptions.corruptionChecks !== 'AfterCompaction';
@@ -77,6 +78,7 @@ export function selfOf({
     quotaBytes,
     comparesHashes,
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
+    ...(milliCpu === undefined ? {} : { milliCpu }),
     ...(isEphemeral ? { isEphemeral } : {}),
     ...(canStopEtcd ? { canStopEtcd } : {}),
     ...(sourceCredentials === undefined ? {} : { isMigrating: true }),

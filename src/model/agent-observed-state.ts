@@ -46,6 +46,8 @@ export type Self = {
   readonly etcdOptions?: EtcdOptions;
   /** The memory limit of the etcd container, if it is known. */
   readonly memoryBytes?: number;
+  /** Its CPU limit, in thousandths of a core. */
+  readonly milliCpu?: number;
   /** Whether the voters' hashes are compared even if etcd has not raised an alarm. */
   readonly comparesHashes: boolean;
 };

@@ -2,12 +2,12 @@
 
 import type { ContainerTermination } from './peer-pod-state.ts';
 
-/** A test start ends when etcd tries to listen on this invalid port, which is the last step of its startup. */
+/** A test start ends when etcd tries to listen on this invalid port, which is the last step before it serves clients. */
 export const TEST_START_PORT = 99_999;
 
 /**
  * - `interrupted`: etcd was stopped, or its member was removed.
- * - `memory`, `system`, `too-old`: causes that may depend on the data, although the data is intact.
+ * - `memory`, `system`, `too-old`: causes that can spare a test start, although the data is intact.
  * - `peers-differ`: the initial corruption check found a difference, but cannot show which member is wrong.
  * - `failed`: any other error.
  */
@@ -23,6 +23,9 @@ export type ExitCause =
 /** The errors of the operating system, as Go prints them. */
 const SYSTEM_ERROR =
   /permission denied|operation not permitted|read-only file system|no space left|disk quota exceeded|file too large|too many open files|input\/output error|address already in use|cannot assign requested address|file already locked/;
+
+/** An error of the client server, such as an unusable cipher suite. A test start ends before that server runs. */
+const SERVING_ERROR = /listener failed/;
 
 /** A newer etcd wrote this data or leads this cluster. The wording differs between 3.5 and 3.6/3.7. */
 const NEWER_DATA = /version \\?"3\.\d+\.\d+\\?" is not supported|lower than determined cluster version/;
@@ -47,7 +50,9 @@ export function causeOfExit({ exitCode, reason, words }: ContainerTermination): 
   if (words.includes('data inconsistency with peers')) {
     return 'peers-differ';
   }
-  return SYSTEM_ERROR.test(fatalErrorIn(words) ?? '') ? 'system' : 'failed';
+
+  const error = fatalErrorIn(words) ?? '';
+  return SYSTEM_ERROR.test(error) || SERVING_ERROR.test(error) ? 'system' : 'failed';
 }
 
 /** Returns etcd's final error in a termination message, unless a stack trace has displaced the error. */

@@ -4,7 +4,9 @@
  */
 
 import { CATCH_UP_ENTRIES_DEFAULT, LOG_SEGMENT_BYTES, snapshotCountOf } from './disk-space-budget.ts';
+import { EXTRA_ARGS } from './etcd-extra-args.ts';
 import type { EtcdOptions } from './etcd-options.ts';
+import type { EtcdVersion } from './etcd-version.ts';
 
 /** Each of the two settings gets this share of the limit. The rest is for the key index, requests and garbage. */
 const LOG_SHARE = 1 / 5;
@@ -19,15 +21,18 @@ const ENTRIES_MIN = 500;
 export function fitOptionsToMemory(
   memoryBytes: number | undefined,
   options: EtcdOptions,
-  minor: number,
+  { minor, patch }: EtcdVersion,
 ): EtcdOptions {
   const entries = Math.max(ENTRIES_MIN, Math.floor(logBytesOf(memoryBytes) / ENTRY_BYTES));
   const lowersCount = options.snapshotCount === undefined && entries < snapshotCountOf(options, minor);
+  const isSupported = minor > 5 || patch >= (EXTRA_ARGS.get('snapshot-catchup-entries')?.patchOfMinor5 ?? 0);
+
   return {
     ...options,
     ...(lowersCount && { snapshotCount: entries }),
     extraArgs: {
-      ...(entries < CATCH_UP_ENTRIES_DEFAULT && { 'snapshot-catchup-entries': String(entries) }),
+      ...(isSupported &&
+        entries < CATCH_UP_ENTRIES_DEFAULT && { 'snapshot-catchup-entries': String(entries) }),
       ...options.extraArgs,
     },
   };

@@ -72,6 +72,9 @@ export function survivorSummaryText({
   if (raftIndex === undefined) {
     return error === undefined ? name : `${name} (its log cannot be read: ${error})`;
   }
+  if (rolledBackFrom === raftIndex) {
+    return `${name} (term ${raftTerm}, entry ${raftIndex} in its database; its WAL has lost entries)`;
+  }
   const back = rolledBackFrom === undefined ? '' : `, rolled back from entry ${rolledBackFrom}`;
   return `${name} (term ${raftTerm}, entry ${raftIndex}${back})`;
 }

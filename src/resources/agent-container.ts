@@ -8,7 +8,7 @@ import {
   PIPE_RESOURCES,
 } from './container-resources.ts';
 import { CONTAINER_SECURITY, type Container, type Handler, type Probe } from './container-spec-types.ts';
-import { fromEtcdMemoryLimit } from './etcd-container.ts';
+import { fromEtcdLimit } from './etcd-container.ts';
 import { DATA_VOLUME } from './object-names.ts';
 import type { ResourceSettings } from './operator-wide-settings.ts';
 import { gracePeriodSecondsOf, stopsEtcdInPlace } from './pod-termination-settings.ts';
@@ -134,7 +134,8 @@ export function agentEnvironment(resolved: ResolvedSpec): readonly EnvironmentVa
     ...migrationPartsOf(resolved).environment,
     value('QUORATE_VOLUME', VOLUME_PATH),
     ...(volumeBytes === undefined ? [] : [value('QUORATE_VOLUME_BYTES', volumeBytes)]),
-    fromEtcdMemoryLimit('QUORATE_ETCD_MEMORY_BYTES', '1'),
+    fromEtcdLimit('QUORATE_ETCD_MEMORY_BYTES', 'memory', '1'),
+    fromEtcdLimit('QUORATE_ETCD_MILLICPU', 'cpu', '1m'),
     value('QUORATE_GATE', GATE_PATH),
     ...(stopsEtcdInPlace(resolved) ? [value('QUORATE_STOP_ETCD', 'true')] : []),
     value('QUORATE_ETCD_VERSION', formatEtcdVersion(version)),

@@ -13,17 +13,23 @@ import { signingKeyPartsOf } from './token-signing-key.ts';
 /** The name of the etcd container, for `kubectl logs` and for programs that read a Pod's status. */
 export const ETCD_CONTAINER = 'etcd';
 
-/** The kubelet supplies the limit that applies after admission, or the node's allocatable memory if there is none. */
-export function fromEtcdMemoryLimit(name: string, divisor: '1' | '1Mi'): EnvironmentVariable {
+/** The kubelet supplies the limit that applies after admission, or the node's allocatable amount if there is none. */
+export function fromEtcdLimit(
+  name: string,
+  resource: 'cpu' | 'memory',
+  divisor: string,
+): EnvironmentVariable {
   return {
     name,
-    valueFrom: { resourceFieldRef: { containerName: ETCD_CONTAINER, resource: 'limits.memory', divisor } },
+    valueFrom: {
+      resourceFieldRef: { containerName: ETCD_CONTAINER, resource: `limits.${resource}`, divisor },
+    },
   };
 }
 
 const GO_ENVIRONMENT: readonly EnvironmentVariable[] = [
   // Go lets its heap double between two collections. One MB for each MiB makes it collect at 95% of the limit instead.
-  fromEtcdMemoryLimit('MEMORY_LIMIT_MIB', '1Mi'),
+  fromEtcdLimit('MEMORY_LIMIT_MIB', 'memory', '1Mi'),
   { name: 'GOMEMLIMIT', value: '$(MEMORY_LIMIT_MIB)000000' },
   // The stack trace of a panic would push the error out of the termination message. etcd logs its own stack traces.
   { name: 'GOTRACEBACK', value: 'none' },

@@ -59,6 +59,7 @@ describe('the agent’s configuration', () => {
         volume: '/var/lib/etcd',
         volumeBytes: undefined,
         memoryBytes: undefined,
+        milliCpu: undefined,
         gate: '/run/quorate/etcd.yaml',
         etcdVersion: { major: 3, minor: 6, patch: 16 },
         etcdOptions: { extraArgs: {} },

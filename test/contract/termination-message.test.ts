@@ -35,6 +35,17 @@ for (const version of TRIED_ETCD_VERSIONS) {
   });
 }
 
+for (const version of TRIED_ETCD_VERSIONS) {
+  test(`etcd ${version} marks a failure of its client server, which a test start does not reach`, async (t) => {
+    const end = await readTermination(t, version, join(temporaryFolder(t), 'data'), (address) => ({
+      'auto-tls': true,
+      'listen-client-urls': `https://${address}:2379`,
+      'cipher-suites': 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384',
+    }));
+    assert.equal(causeOfExit(end), 'system', end.words);
+  });
+}
+
 for (const [older, newer] of [
   ['3.5.35', '3.6.16'],
   ['3.6.16', '3.7.3'],
@@ -69,12 +80,18 @@ async function someData(t: TestContext, version: string): Promise<string> {
   return data;
 }
 
-async function readTermination(t: TestContext, version: string, dataDirectory: string) {
+async function readTermination(
+  t: TestContext,
+  version: string,
+  dataDirectory: string,
+  configOf = (_address: string) => ({}),
+) {
   await using addresses = await claimLoopbackAddresses();
   await using etcd = await startEtcd({
     version,
     address: addresses.of(0),
     dataDirectory,
+    extraConfig: configOf(addresses.of(0)),
     until: 'spawned',
     signal: t.signal,
   });

@@ -15,6 +15,7 @@ const DOWNWARD: Readonly<Record<string, string>> = {
   'metadata.name': 'demo-2',
   'metadata.uid': 'pod-uid',
   'status.podIPs': '10.124.1.7',
+  'limits.cpu': '1000',
   'limits.memory': '1073741824',
 };
 

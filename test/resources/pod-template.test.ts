@@ -8,7 +8,7 @@ import { statefulSet } from '../../src/resources/stateful-set.ts';
 import { aResolvedSpec, aStatefulSetOptions, FULL_SPEC } from './resolved-spec-fixture.ts';
 
 /** If this hash changes, the next operator upgrade restarts every member of every cluster. */
-const GOLDEN_HASH = 'bd393251a70510b2';
+const GOLDEN_HASH = '2e7e31442225433f';
 
 function hashOf(template: PodTemplate): string {
   return createHash('sha256').update(JSON.stringify(template)).digest('hex').slice(0, 16);

@@ -131,6 +131,27 @@ for (const version of TRIED_ETCD_VERSIONS) {
     assert.deepEqual(quarantined(scenario, 2), []);
   });
 
+  test(`F20: a member that has caught up by snapshot becomes a witness again (${version})`, async (t) => {
+    const scenario = await startCluster(t, { size: 3, version, etcdOptions: EARLY_SNAPSHOTS });
+    await waitUntilHealthy(scenario, 3);
+    await moveLeaderTo(scenario, 0);
+    const down = suspendMember(scenario, 1);
+    const writer = startWriter(scenario);
+    await writer.waitForWrites(200);
+    down.resume();
+    await scenario.journal.until('the copy is verified', () => {
+      const { copiedAtIndex, verifiedAtIndex } = scenario.journal.statuses.get(1) ?? {};
+      return Number(copiedAtIndex) > 200 && Number(verifiedAtIndex) >= Number(copiedAtIndex);
+    });
+    await writer.stop();
+
+    await scenario.clients.of(scenario.clientUrl(0)).put('honest').value(ORIGINAL_VALUE);
+    await until(() => readFileSync(databaseOf(scenario, 2)).includes(ORIGINAL_VALUE));
+    corruptValue(scenario, 2);
+    await raiseCorruption(scenario, 2);
+    await scenario.journal.waitForLine(0, { decision: 'remove-orphan', reason: 'HashMismatch' });
+  });
+
   test(`F88: a voter with a lower revision at the same applied index is replaced (${version})`, async (t) => {
     const scenario = await startCluster(t, { size: 3, version });
     await waitUntilHealthy(scenario, 3);

@@ -14,6 +14,7 @@ const SETUP_ERRORS = [
   'tls: bad certificate',
   'no space left on device',
   'walpb: crc mismatch',
+  'listener failed: a required cipher suite is missing',
 ];
 
 /** Returns a fault of `kind` at `atMs` with random details. Returns two faults for `edit-and-back`. */

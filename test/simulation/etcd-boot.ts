@@ -49,7 +49,9 @@ export function bootEtcd(world: EtcdWorld, place: EtcdPlace, start: EtcdStart): 
   world.etcd.boots.push(boot);
   later(world, boot, world.random.between(START_MS_MIN, START_MS_MAX), () => {
     const { data } = place.disk;
-    const error = place.setupError?.();
+    const setupError = place.setupError?.();
+    // A test start ends before the client server runs.
+    const error = start.kind === 'test' && setupError?.startsWith('listener') ? undefined : setupError;
     if (error !== undefined || start.kind === 'test') {
       fail(world, place, boot, error ?? `listen tcp: address ${TEST_START_PORT}: invalid port`);
     } else if (data !== null) {

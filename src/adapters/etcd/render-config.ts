@@ -97,7 +97,7 @@ export function renderConfig(input: RenderInput): string {
 
 /**
  * Renders the configuration of a test start: the member's own settings, but an empty `dataDirectory` and ports that no
- * client or peer knows. The agent cannot stop etcd, so the last step of the startup fails on purpose (ADR 0023).
+ * client or peer knows. The agent cannot stop etcd, so the last step before serving fails on purpose (ADR 0023).
  */
 export function renderTestConfig(input: Omit<RenderInput, 'start'>): string {
   const config = configOf({ ...input, start: { kind: 'seed', token: 'test-start', maxLearners: 1 } });

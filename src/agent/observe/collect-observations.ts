@@ -111,6 +111,9 @@ export class Observer {
     this.#api.startView(isFresh);
     this.#otherPods.startView(isFresh);
     this.#isRecheckRequested = false;
+    if (confirming) {
+      this.#logEnds.discard();
+    }
     const remote = await clock.bounded(VIEW_MS_MAX, signal, (viewSignal) =>
       this.#observeRemote(local, queries, viewSignal),
     );
@@ -238,6 +241,7 @@ export class Observer {
   invalidate(): void {
     this.#volumeTouched = true;
     this.#api.discard();
+    this.#logEnds.discard();
   }
 
   async #readRecord(signal: AbortSignal): Promise<Known<VersionedRecord | 'absent'>> {

@@ -4,7 +4,12 @@ import type { EtcdPerformanceCounters } from '../../adapters/etcd/read-performan
 import type { MemberView } from '../../model/agent-observed-state.ts';
 import { SLOW_DISK_MS } from '../decide/running/move-slow-leader.ts';
 
-export type Reading = EtcdPerformanceCounters & { readonly readAtMs: number; readonly isStatusLate: boolean };
+export type Reading = EtcdPerformanceCounters & {
+  readonly readAtMs: number;
+  readonly isStatusLate: boolean;
+  /** The CPU time that etcd can use for one thread, as a share of a core. */
+  readonly cpuLimit: number;
+};
 
 export type DiskSample = {
   readonly fromMs: number;
@@ -33,7 +38,7 @@ const KEPT_MS = 60_000;
 /** A commit of the database writes a batch of requests, and takes longer than a WAL sync even on a fast disk. */
 const SLOW_COMMIT_MS = 1_000;
 
-/** An etcd that uses this share of a CPU while its database is blocked is computing a hash, not waiting for its disk. */
+/** An etcd that uses this share of its CPU while its database is blocked is computing a hash, not waiting for its disk. */
 const BUSY_CPU_SHARE = 0.3;
 
 /** The period in which late heartbeats are counted. */
@@ -83,7 +88,7 @@ function isBlocked(before: Reading, after: Reading): boolean {
   const cpuShare = ((second.cpuSeconds - first.cpuSeconds) * 1_000) / (after.readAtMs - before.readAtMs);
   const isApplyStuck =
     first.committedIndex > first.appliedIndex && second.appliedIndex === first.appliedIndex;
-  const isBusy = second.isInMaintenance || cpuShare >= BUSY_CPU_SHARE;
+  const isBusy = second.isInMaintenance || cpuShare >= BUSY_CPU_SHARE * after.cpuLimit;
   return !isBusy && (isApplyStuck || (before.isStatusLate && after.isStatusLate));
 }
 

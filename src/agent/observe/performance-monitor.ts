@@ -67,7 +67,7 @@ export class EtcdPerformanceMonitor {
 
     const sampleMs = nowMs - this.#lateAtMs < SAMPLE_MS ? SHORT_SAMPLE_MS : SAMPLE_MS;
     if (this.#before === undefined || nowMs - this.#before.readAtMs >= sampleMs) {
-      await this.#sample(etcd, nowMs, signal);
+      await this.#sample(view, nowMs, signal);
     }
     return {
       ...summarizeSamples(this.#samples, nowMs),
@@ -77,13 +77,14 @@ export class EtcdPerformanceMonitor {
     };
   }
 
-  async #sample(etcd: LocalEtcd, nowMs: number, signal: AbortSignal): Promise<void> {
+  async #sample({ etcd, self }: MemberView, nowMs: number, signal: AbortSignal): Promise<void> {
     const counters = await this.#deps.etcdPace.read(signal);
     if (counters === undefined) {
       return;
     }
 
-    const reading = { ...counters, readAtMs: nowMs, isStatusLate: isStatusLate(etcd) };
+    const cpuLimit = Math.min(1, (self.milliCpu ?? 1_000) / 1_000);
+    const reading = { ...counters, readAtMs: nowMs, cpuLimit, isStatusLate: isStatusLate(etcd) };
     this.#samples = withSample(this.#samples, this.#before, reading);
     this.#before = reading;
 

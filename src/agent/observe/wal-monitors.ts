@@ -27,6 +27,11 @@ export class WalEndMonitor {
     this.#deps = deps;
   }
 
+  /** Makes the next observation read the WAL again. */
+  discard(): void {
+    this.#cached = undefined;
+  }
+
   async observe(view: MemberView, signal: AbortSignal): Promise<Pick<MemberView, 'logEnd'>> {
     if (!needsLogEnd(view)) {
       this.#cached = undefined;

@@ -125,8 +125,12 @@ export function survivorsOf(observed: ObservedCluster): readonly Survivor[] {
     ) {
       return [];
     }
-    const last = logEndOf(status.lastEntry);
-    const from = rolledBackFrom(applied, status.data, last) ?? raftNumber(status.rolledBackFrom ?? '');
+    const walEnd = logEndOf(status.lastEntry);
+    const inDatabase = raftNumber(status.rolledBackFrom ?? '');
+    const from = rolledBackFrom(applied, status.data, walEnd) ?? inDatabase;
+    // A recovery uses the database if the WAL ends before it.
+    const last =
+      inDatabase !== undefined && walEnd && 'index' in walEnd ? { ...walEnd, index: inDatabase } : walEnd;
     return {
       name: pod.name,
       ordinal: pod.ordinal,

@@ -11,7 +11,7 @@ import { membershipOf } from '../../cluster/members/last-known-member-list.ts';
 import { lastStatus, servesClients } from '../../cluster/members/member-health.ts';
 import { leaderOf, memberStatuses } from '../../cluster/members/member-statuses.ts';
 import { formatEtcdVersion } from '../../model/etcd-version.ts';
-import { NEWEST } from '../../model/surviving-member.ts';
+import { chooseSurvivor, NEWEST, rivalsOf } from '../../model/surviving-member.ts';
 import { portsOf, readChartAnnotation } from '../../resources/chart-annotation.ts';
 import {
   isAgentWarningReason,
@@ -212,12 +212,16 @@ function findQuorumLoss(
 function recoveryAdvice({ name, namespace, nowMs, set }: ReleaseFacts, observed: ObservedCluster): string {
   const release = set?.metadata.annotations?.['meta.helm.sh/release-name'] ?? name;
   const { valuesKey } = readChartAnnotation(set) ?? {};
-  const hasSurvivor = survivorsOf(observed).length > 0;
+  const survivors = survivorsOf(observed);
+  const hasSurvivor = survivors.length > 0;
+  const newest = chooseSurvivor(NEWEST, survivors);
+  // A recovery that might discard newer data must name its survivor.
+  const survivor = newest !== undefined && rivalsOf(newest, survivors).length > 0 ? newest.name : NEWEST;
 
   // The empty values replace those of an earlier restore.
   const values = [
     `name=recover-${Math.floor(nowMs / 1_000)}`,
-    `survivor=${hasSurvivor ? NEWEST : ''}`,
+    `survivor=${hasSurvivor ? survivor : ''}`,
     'path=',
     'time=',
     'history=',
@@ -229,7 +233,7 @@ function recoveryAdvice({ name, namespace, nowMs, set }: ReleaseFacts, observed:
 
   return hasSurvivor
     ? `Otherwise, recover from a surviving member; writes that it did not receive will be lost: \`${command}\`.`
-    : `Otherwise, restore the newest backup; all later writes will be lost: \`${command}\`.`;
+    : `Otherwise, if the release has backups, restore the newest one; all later writes will be lost: \`${command}\`.`;
 }
 
 function findMemberProblem(

@@ -383,6 +383,12 @@ spec:
                   containerName: etcd
                   resource: limits.memory
                   divisor: "1"
+            - name: QUORATE_ETCD_MILLICPU
+              valueFrom:
+                resourceFieldRef:
+                  containerName: etcd
+                  resource: limits.cpu
+                  divisor: 1m
             - name: QUORATE_GATE
               value: /run/quorate/etcd.yaml
             - name: QUORATE_ETCD_VERSION

@@ -310,6 +310,12 @@ pods:
                   containerName: "etcd"
                   resource: "limits.memory"
                   divisor: "1"
+            - name: "QUORATE_ETCD_MILLICPU"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.cpu"
+                  divisor: "1m"
             - name: "QUORATE_GATE"
               value: "/run/quorate/etcd.yaml"
             - name: "QUORATE_ETCD_VERSION"
@@ -587,6 +593,12 @@ pods:
                   containerName: "etcd"
                   resource: "limits.memory"
                   divisor: "1"
+            - name: "QUORATE_ETCD_MILLICPU"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.cpu"
+                  divisor: "1m"
             - name: "QUORATE_GATE"
               value: "/run/quorate/etcd.yaml"
             - name: "QUORATE_ETCD_VERSION"
@@ -898,6 +910,12 @@ pods:
                   containerName: "etcd"
                   resource: "limits.memory"
                   divisor: "1"
+            - name: "QUORATE_ETCD_MILLICPU"
+              valueFrom:
+                resourceFieldRef:
+                  containerName: "etcd"
+                  resource: "limits.cpu"
+                  divisor: "1m"
             - name: "QUORATE_GATE"
               value: "/run/quorate/etcd.yaml"
             - name: "QUORATE_ETCD_VERSION"

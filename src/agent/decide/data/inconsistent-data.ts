@@ -12,7 +12,7 @@ import type { Quorum } from '../../../model/member-list-query-result.ts';
 import { decideLeadershipTransfer, removeMember, wait } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
-import { doubtAboutWitnesses } from './independent-witnesses.ts';
+import { copyToVerify, doubtAboutWitnesses } from './independent-witnesses.ts';
 
 /** The name of the alarm in a member's `errors` (etcd 3.5–3.7). */
 const ALARM_CORRUPT = 'CORRUPT';
@@ -100,6 +100,28 @@ export function compareHashes(view: MemberView, quorum: Quorum): Decision | unde
   }
 }
 
+/** Compares the voters after this member has received a leader's database, so that the copy becomes a witness. */
+export function verifyCopy(view: MemberView): Decision | undefined {
+  const index = copyToVerify(view);
+  const finding = findQuorum(view.voters);
+  if (index === undefined || !finding.found || votersOf(finding.quorum.members).length < 2) {
+    return undefined;
+  }
+
+  const verdict = verdictOn(view, finding.quorum);
+  if (verdict === 'unasked' || (view.history.hashCheck.raftIndex ?? index) < index) {
+    const message = "This member has received a leader's database. Comparing the data of all voters.";
+    return compare(finding.quorum, 'HashesUnverified', message);
+  }
+  return verdict === 'unequal'
+    ? wait(
+        'serving',
+        'HashMismatch',
+        `The voters have different data, and this member is a recent copy. ${DIVIDED_ADVICE}`,
+      )
+    : undefined;
+}
+
 function hasSameVotersAsUnhashedStart(
   { history: { unhashedStart } }: MemberView,
   { members }: Quorum,
@@ -152,7 +174,10 @@ function replaceInconsistentVoter(view: MemberView, quorum: Quorum): Decision | 
   const found = `The data of member ${member.id} (${member.name}) differs from the data of a majority of the voters`;
   const doubt = doubtAboutWitnesses(view, witnesses, voters.length);
   if (doubt !== undefined) {
-    return wait('serving', 'HashMismatch', `${found}, but ${doubt}. ${DIVIDED_ADVICE}`);
+    const detail = `${found}, but ${doubt}. ${DIVIDED_ADVICE}`;
+    return view.history.corruptSinceMs === null
+      ? wait('serving', 'HashMismatch', detail)
+      : waitWithCorruptAlarm(detail);
   }
 
   return member.id === quorum.leader.id

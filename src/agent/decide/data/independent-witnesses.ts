@@ -11,6 +11,7 @@ import type { EtcdStatus } from '../../../model/local-etcd-state.ts';
 import { type Member, quorumOf } from '../../../model/member.ts';
 import { ordinalOfMember } from '../../../model/member-names-and-urls.ts';
 import { writeMarker } from '../build-decisions.ts';
+import { mayBeMigrating } from '../migration/join-source.ts';
 import { markerOf } from '../startup/volume-data-ownership.ts';
 
 type Provenance = Pick<AgentStatus, 'copiedAtIndex' | 'verifiedAtIndex'>;
@@ -55,6 +56,31 @@ export function provenanceOf(view: MemberView): Provenance {
     ...(view.copiedAtIndex !== undefined && { copiedAtIndex: String(view.copiedAtIndex) }),
     ...(verified?.memberId === memberId && { verifiedAtIndex: verified.index }),
   };
+}
+
+/** A hash blocks a member for about 2 s at this size. */
+const SMALL_DATABASE_BYTES = 256_000_000;
+
+/**
+ * Returns the index of this member's copy if its own agent must verify it. The leader's agent compares the voters only
+ * after they change. If comparisons are turned off, only a small database is verified.
+ */
+export function copyToVerify(view: MemberView): bigint | undefined {
+  const { etcd, self, history } = view;
+  const { copiedAtIndex, verifiedAtIndex = '0' } = provenanceOf(view);
+  if (
+    etcd.kind !== 'running' ||
+    copiedAtIndex === undefined ||
+    BigInt(verifiedAtIndex) >= BigInt(copiedAtIndex)
+  ) {
+    return undefined;
+  }
+
+  const isDue =
+    self.comparesHashes && history.unhashedStart === null
+      ? view.copiedAtIndex !== undefined
+      : etcd.status.dbSizeBytes <= SMALL_DATABASE_BYTES;
+  return isDue && !mayBeMigrating(view) ? BigInt(copiedAtIndex) : undefined;
 }
 
 /** Records a received database or a successful comparison in the marker. */

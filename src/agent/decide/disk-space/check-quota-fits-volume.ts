@@ -40,6 +40,6 @@ export function effectiveOptionsOf(
 ): EtcdOptions {
   const { memoryBytes, etcdVersion } = view.self;
   const space = quotaInputsOf(view);
-  const options = fitOptionsToMemory(memoryBytes, desired, etcdVersion.minor);
+  const options = fitOptionsToMemory(memoryBytes, desired, etcdVersion);
   return space === undefined ? options : fitOptionsToVolume(space, options, etcdVersion.minor);
 }

@@ -6,6 +6,7 @@ import type { EtcdStatus, LocalEtcd } from '../../../model/local-etcd-state.ts';
 import { quorumOf, votersOf } from '../../../model/member.ts';
 import { memberNameOf, ordinalOfMember } from '../../../model/member-names-and-urls.ts';
 import { wait } from '../build-decisions.ts';
+import { verifyCopy } from '../data/inconsistent-data.ts';
 import { recordProvenance } from '../data/independent-witnesses.ts';
 import { markLogClean } from '../data/wal-with-v2-entries.ts';
 import {
@@ -216,6 +217,7 @@ function decideServing(view: MemberView, status: EtcdStatus): Decision {
     markLogClean(view, status) ??
     recordRepair(view) ??
     recordProvenance(view, status) ??
+    verifyCopy(view) ??
     settled(view, status)
   );
 }

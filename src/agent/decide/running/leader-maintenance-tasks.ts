@@ -6,6 +6,7 @@ import type { PeerContact, Quorum } from '../../../model/member-list-query-resul
 import { ordinalListed } from '../../../model/member-names-and-urls.ts';
 import { removeMember, wait } from '../build-decisions.ts';
 import { compareHashes, resolveCorruptAlarm } from '../data/inconsistent-data.ts';
+import { copyToVerify } from '../data/independent-witnesses.ts';
 import { decideSpaceAlarm, disarmSpaceAlarm } from '../disk-space/nospace-alarm.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { mayBeMigrating } from '../migration/join-source.ts';
@@ -167,6 +168,7 @@ function reportUnhealthyMember(quorum: Quorum, status: EtcdStatus): Decision | u
 export function shouldKeepComparing(view: MemberView): boolean {
   return (
     isLocalEtcdLeader(view) ||
+    copyToVerify(view) !== undefined ||
     view.etcd.kind === 'unresponsive' ||
     (view.etcd.kind === 'at-gate' && view.etcd.failedStarts > 0)
   );
@@ -174,7 +176,10 @@ export function shouldKeepComparing(view: MemberView): boolean {
 
 /** Returns the client URLs of the voters whose revisions a settled leader's agent compares. */
 export function votersToWatch(view: MemberView, { kind }: Decision): readonly string[] {
-  return kind === 'settled' && view.voters.kind === 'linearizable' && !mayBeMigrating(view)
+  return kind === 'settled' &&
+    isLocalEtcdLeader(view) &&
+    view.voters.kind === 'linearizable' &&
+    !mayBeMigrating(view)
     ? votersOf(view.voters.members).flatMap(({ clientUrls }) => clientUrls[0] ?? [])
     : [];
 }

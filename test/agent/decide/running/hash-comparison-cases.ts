@@ -1,6 +1,14 @@
 import { TIMEOUTS_MS } from '../../../../src/agent/decide/timeouts.ts';
 import { clientUrlOf } from '../../../../src/model/member-names-and-urls.ts';
-import { anAnsweringAgent, aSelf, aSibling, NAMES, NOW_MS } from '../../../support/member-view-fixture.ts';
+import {
+  anAnsweringAgent,
+  aSelf,
+  aSibling,
+  dataVolume,
+  memberId,
+  NAMES,
+  NOW_MS,
+} from '../../../support/member-view-fixture.ts';
 import type { DecisionCase } from '../decision-case.ts';
 import { aLeadingView } from './leader-maintenance-tasks-cases.ts';
 
@@ -73,6 +81,18 @@ export const HASH_COMPARISON_CASES: readonly DecisionCase[] = [
       outvoting(2),
     ),
     expected: 'remove-orphan HashMismatch',
+  },
+  {
+    behaviour: 'verifies a small copy even if the spec leaves hash checks to compactions',
+    view: aLeadingView(
+      {
+        self: aSelf({ comparesHashes: false }),
+        volume: dataVolume({ copied: { memberId: memberId(1), index: '90' } }),
+      },
+      { leaderId: memberId(0) },
+      { membershipKey: '' },
+    ),
+    expected: 'compare-hashes HashesUnverified',
   },
   {
     behaviour: 'does not count a witness whose agent does not respond',

@@ -53,6 +53,7 @@ const OUTSIDE_CAUSES = [
   ['memory', { exitCode: 137, reason: 'OOMKilled', words: '' }, 'wait OutOfMemory'],
   ['a probe', { exitCode: 137, reason: 'Error', words: '' }, 'wait EtcdFails'],
   ['permissions', { ...DAMAGED, words: 'open db: permission denied' }, 'wait EtcdFails'],
+  ['a cipher suite', { ...DAMAGED, words: '{"level":"fatal","msg":"listener failed"}' }, 'wait EtcdFails'],
   ['the version', TOO_OLD, 'wait EtcdTooOld'],
 ] as const;
 

@@ -249,7 +249,8 @@ function describeLostData(observed: ObservedCluster, name: string): string | und
   const pod = observed.pods.find((each) => each.name === name);
   const status = freshStatus(observed, pod);
   if (status?.damage !== undefined) {
-    return `data is damaged: ${status.damage}`;
+    const { lastEntry: last } = status;
+    return `data is damaged${last && 'index' in last ? `, with a WAL up to entry ${last.index}` : ''}: ${status.damage}`;
   }
   return status?.data === null && !status.hasData && status.isEmpty !== false ? 'volume is empty' : undefined;
 }
