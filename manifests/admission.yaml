@@ -1,6 +1,6 @@
 # Admission policies for the validation rules that quorate's CRDs cannot express. Requires Kubernetes 1.30 or later.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:a4c9d1c702f6e1c2bce83ebbade26fc8ce11171f56c223a36e43bba1a53f3de2
+# Sources: sha256:e671d3ce55eff2e67fcfd1f7d501840dc9bd89c3aabce1d31cc6ca364456a9f4
 #
 #   kubectl apply --server-side -f admission.yaml
 ---

@@ -1,6 +1,6 @@
 # The quorate operator and its CRDs. On Kubernetes 1.30 and later, also apply admission.yaml.
 # Generated from manifests/charts/etcd-operator by `make manifests`; do not edit.
-# Sources: sha256:a4c9d1c702f6e1c2bce83ebbade26fc8ce11171f56c223a36e43bba1a53f3de2
+# Sources: sha256:e671d3ce55eff2e67fcfd1f7d501840dc9bd89c3aabce1d31cc6ca364456a9f4
 #
 #   kubectl apply --server-side -f install.yaml
 ---
@@ -2959,7 +2959,7 @@ spec:
                           - name
                       lastOOMKillTime:
                         description: When etcd was last killed because it exceeded its memory limit. Absent after the Pod is replaced.
-                        type: integer
+                        type: string
                         format: date-time
                       reason:
                         description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod

@@ -32,7 +32,12 @@ export type Schema = {
 /** The supported doc tags, each with the schema keywords that it produces. */
 const TAGS: Readonly<Record<string, (value: string) => Schema>> = {
   default: (value) => ({ default: JSON.parse(value) }),
-  format: (value) => ({ type: 'integer', format: value }),
+  format: (value) => {
+    if (value !== 'int32' && value !== 'int64') {
+      throw new Error(`@format ${value} is not an integer format; use @dateTime for a timestamp`);
+    }
+    return { type: 'integer', format: value };
+  },
   dateTime: () => ({ format: 'date-time' }),
   pattern: (value) => ({ pattern: value }),
   minLength: (value) => ({ minLength: numberIn(value) }),

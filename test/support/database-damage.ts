@@ -13,7 +13,7 @@ export const DATABASE_DAMAGE = {
   'an empty database': (path) => truncateSync(path, 0),
   'a missing database': (path) => rmSync(path),
   'a database that is cut to one page': (path) => truncateSync(path, PAGE_BYTES),
-  'a database that is cut in the middle': (path) => truncateSync(path, 5 * PAGE_BYTES),
+  'a database that is cut in the middle': (path) => truncateSync(path, rootPageOf(path) * PAGE_BYTES),
   'a database with zeroed pages': (path) => writeFileSync(path, readFileSync(path).fill(0, 2 * PAGE_BYTES)),
   'a database without its header': (path) =>
     writeFileSync(path, readFileSync(path).fill(0, 0, 2 * PAGE_BYTES)),
@@ -27,3 +27,10 @@ export const DATABASE_DAMAGE = {
     writeFileSync(path, bytes, { flag: 'r+' });
   },
 } satisfies Record<string, Damage>;
+
+/** Reads the newer of the two meta pages. A cut elsewhere may remove only free pages. */
+function rootPageOf(path: string): number {
+  const bytes = readFileSync(path);
+  const transactionAt = (meta: number) => bytes.readBigUInt64LE(meta + 64);
+  return Number(bytes.readBigUInt64LE((transactionAt(0) > transactionAt(PAGE_BYTES) ? 0 : PAGE_BYTES) + 32));
+}

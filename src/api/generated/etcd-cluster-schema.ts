@@ -235,7 +235,7 @@ export const ETCD_CLUSTER_SCHEMA: ObjectSchema = {
   'status.members[].loweredSettings[].name': { type: 'string' },
   'status.members[].loweredSettings[].requested': { type: 'integer', format: 'int64' },
   'status.members[].loweredSettings[].effective': { type: 'integer', format: 'int64' },
-  'status.members[].lastOOMKillTime': { type: 'integer', format: 'date-time' },
+  'status.members[].lastOOMKillTime': { type: 'string', format: 'date-time' },
   'status.members[].reason': { type: 'string' },
   'status.members[].message': { type: 'string' },
   'status.members[].observedAt': { type: 'string', format: 'date-time' },

@@ -149,7 +149,7 @@ export interface MemberStatus {
   readonly loweredSettings?: readonly LoweredSetting[];
   /**
    * When etcd was last killed because it exceeded its memory limit. Absent after the Pod is replaced.
-   * @format date-time
+   * @dateTime
    */
   readonly lastOOMKillTime?: string;
   /** A CamelCase code that states what the member's agent is currently doing, or why the member's Pod cannot run. */

@@ -1763,7 +1763,7 @@ spec:
                           - name
                       lastOOMKillTime:
                         description: When etcd was last killed because it exceeded its memory limit. Absent after the Pod is replaced.
-                        type: integer
+                        type: string
                         format: date-time
                       reason:
                         description: A CamelCase code that states what the member's agent is currently doing, or why the member's Pod

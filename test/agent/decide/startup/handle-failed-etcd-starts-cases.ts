@@ -119,9 +119,14 @@ export const FAILED_STARTS_CASES: readonly DecisionCase[] = [
     view: afterTest(2, DAMAGED, { voters: { kind: 'silent', why: 'no response' } }),
     expected: 'wait DataDamaged',
   },
+  ...OUTSIDE_CAUSES.slice(0, -1).map(([cause, end]) => ({
+    behaviour: `starts again if the start after a passed test fails due to ${cause}`,
+    view: afterTest(2, end),
+    expected: 'resume OwnData' as const,
+  })),
   ...OUTSIDE_CAUSES.map(([cause, end, expected]) => ({
     behaviour: `does not blame the data for a failure that is due to ${cause}`,
-    view: afterTest(2, end),
+    view: afterTest(FAILED_STARTS_MAX, end),
     expected,
   })),
   {
