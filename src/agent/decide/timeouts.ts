@@ -48,6 +48,8 @@ export const TIMEOUTS_MS = {
   lateAgent: 3_000,
   /** A lower ordinal starts etcd first. Two concurrent first starts delay each other by 7 s on 3.6 and 3.7. */
   startTurn: 3_000,
+  /** Another learner's etcd has been released, and opens its peer port next. A longer wait would gain nothing. */
+  startingLearner: 7_000,
   /**
    * On 3.6 and 3.7, a listed peer delays a first start by 7 s if it does not respond, or by 30 s if its name does not
    * resolve, so a longer wait gains nothing. On 3.5, a peer that does not respond blocks the start indefinitely.

@@ -89,10 +89,11 @@ function changesList({ agent }: Sibling, isListed: boolean): boolean {
     : agent.stage === 'joining' || agent.stage === 'registered';
 }
 
-function starts({ agent }: Sibling): boolean {
+/** Returns whether the sibling's etcd is starting, or is about to start. */
+export function starts({ agent }: Sibling): boolean {
   return agent.kind === 'answers' && (agent.decides === 'start-joined' || agent.stage === 'starting');
 }
 
-function isLate({ agent }: Sibling): boolean {
+export function isLate({ agent }: Sibling): boolean {
   return agent.kind === 'silent' && agent.late === true;
 }

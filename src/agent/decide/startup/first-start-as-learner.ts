@@ -5,7 +5,12 @@ import type { ContactedMember, Quorum } from '../../../model/member-list-query-r
 import { memberNameOf, ordinalOfPeerUrl } from '../../../model/member-names-and-urls.ts';
 import { hasSourceMark } from '../../../model/migration/source-members.ts';
 import { wait } from '../build-decisions.ts';
-import { maySiblingRegister, waitForListChange } from '../membership/wait-for-member-list-change.ts';
+import {
+  isLate,
+  maySiblingRegister,
+  starts,
+  waitForListChange,
+} from '../membership/wait-for-member-list-change.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
 
 /**
@@ -80,25 +85,31 @@ function waitForUnresponsivePeer(view: MemberView, others: readonly ContactedMem
   );
 }
 
-/** Lets lower ordinals whose agents respond start first, because two concurrent first starts wait for each other. */
+/**
+ * Lets other learners start first, because two concurrent first starts wait for each other. On a busy node, an etcd can
+ * need seconds to open its peer port, and an agent can respond late.
+ */
 function waitForStartTurn(view: MemberView, others: readonly ContactedMember[]): Decision | undefined {
-  const ahead = others.filter((member) => {
-    const ordinal = ordinalOf(view, member);
-    const sibling = view.siblings.find((candidate) => candidate.ordinal === ordinal);
-    return (
-      member.name === '' &&
-      member.isLearner &&
-      member.contact.kind === 'refuses' &&
-      ordinal !== undefined &&
-      ordinal < view.self.ordinal &&
-      sibling?.agent.kind === 'answers'
-    );
+  const waited = waitedMs(view, 'registered');
+  const unstarted = others.flatMap((member) => {
+    const sibling = view.siblings.find(({ ordinal }) => ordinal === ordinalOf(view, member));
+    const isUnstarted = member.name === '' && member.isLearner && member.contact.kind === 'refuses';
+    return isUnstarted && sibling !== undefined ? [{ ...sibling, id: member.id }] : [];
   });
-  return ahead.length > 0 && waitedMs(view, 'registered') < TIMEOUTS_MS.startTurn * ahead.length
+  const lower = unstarted.filter(
+    (sibling) => sibling.ordinal < view.self.ordinal && (sibling.agent.kind === 'answers' || isLate(sibling)),
+  );
+
+  const ahead = unstarted.filter(
+    (sibling) =>
+      (starts(sibling) && waited < TIMEOUTS_MS.startingLearner) ||
+      (lower.includes(sibling) && waited < TIMEOUTS_MS.startTurn * lower.length),
+  );
+  return ahead.length > 0
     ? wait(
         'registered',
         'StartTurn',
-        `Waiting for learners with a lower ordinal to start first: ${ahead.map((member) => member.id).join(', ')}.`,
+        `Waiting for other learners to start first: ${ahead.map((member) => member.id).join(', ')}.`,
       )
     : undefined;
 }

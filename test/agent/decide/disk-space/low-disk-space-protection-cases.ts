@@ -169,4 +169,15 @@ export const FREE_SPACE_CASES: readonly DecisionCase[] = [
     },
     expected: 'prune-quarantine QuarantineFull',
   },
+  {
+    behaviour: 'deletes quarantined copies that leave no space for the defragmentation during an alarm',
+    view: {
+      ...aViewWithFreeSpace(200_000_000, [200_000_000, 200_000_000]),
+      volume: volumeWith(200_000_000, 1),
+      etcd: Object.assign(running({ dbSizeInUseBytes: 250_000_000, errors: ['alarm:NOSPACE'] }), {
+        sinceMs: 0,
+      }),
+    },
+    expected: 'prune-quarantine QuarantineFull',
+  },
 ];

@@ -154,6 +154,13 @@ export const FIRST_START_CASES: readonly DecisionCase[] = [
     view: withForeignLearner(),
     expected: 'start-joined Registered',
   },
+  ...([1, 3] as const).map((ordinal) => ({
+    behaviour: `waits while the etcd of learner ${ordinal} is slow to open its peer port`,
+    view: aRegistered([aMember(0), anUnstartedLearner(ordinal)], TIMEOUTS_MS.startTurn, {
+      siblings: [aSibling(0), aSibling(ordinal, { agent: anAnsweringAgent({ stage: 'starting' }) })],
+    }),
+    expected: 'wait StartTurn' as const,
+  })),
   {
     behaviour: 'does not wait for a higher learner',
     view: aRegistered([aMember(0), anUnstartedLearner(3)], 0, {
