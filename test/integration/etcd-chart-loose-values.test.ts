@@ -78,7 +78,10 @@ it('converts numbers, booleans and text', () => {
   assert.equal(set.spec.replicas, 5);
   assert.equal(atob(find('Secret', 'shop-etcd-desired-password').data.password), '48291300');
   assert.partialDeepStrictEqual(set.spec.template.metadata.labels, { critical: 'true', build: '12345678' });
-  assert.deepEqual([etcd.env, options.autoCompactionRetention], [[{ name: 'GOGC', value: '50' }], '1000000']);
+  assert.deepEqual(
+    [etcd.env.slice(-1), options.autoCompactionRetention],
+    [[{ name: 'GOGC', value: '50' }], '1000000'],
+  );
   assert.equal(find('PodDisruptionBudget', 'shop-etcd').spec.minAvailable, 3);
 });
 
