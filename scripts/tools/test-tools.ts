@@ -46,7 +46,10 @@ const root = join(import.meta.dirname, '..', '..');
 const TOOLS: readonly TestTool[] = [
   goTool(VERSITYGW, 'test/{contract/*,integration/stored-cluster.test.ts,e2e/*,e2e/!(unit)/*}'),
   goTool(FAKE_GCS, 'test/contract/{gcs-store,store-addresses,broken-transfers}.test.ts'),
-  goTool(HELM, 'test/{integration/*,e2e/exclusive/chart-*,e2e/exclusive/migrating.test.ts,e2e/damaged-data.test.ts}'),
+  goTool(
+    HELM,
+    'test/{integration/*,e2e/exclusive/chart-*,e2e/exclusive/migrating.test.ts,e2e/damaged-data.test.ts}',
+  ),
   goTool(HELM_3, 'test/e2e/exclusive/chart-!(argo|cert-manager|flux).test.ts'),
   ...[FLUX_HELM_CONTROLLER, FLUX_SOURCE_CONTROLLER].map((tool) => ({
     name: tool.name,

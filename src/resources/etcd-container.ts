@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import type { EnvironmentVariable } from '../api/types/kubernetes.ts';
 import { GATE_DIRECTORY, GATE_PATH, VOLUME_PATH } from './container-paths.ts';
 import { etcdResourcesOf } from './container-resources.ts';
@@ -35,6 +36,17 @@ const GO_ENVIRONMENT: readonly EnvironmentVariable[] = [
   { name: 'GOTRACEBACK', value: 'none' },
 ];
 
+const namedSchema = v.object({ name: v.string() });
+const podSpecSchema = v.object({
+  containers: v.array(v.object({ name: v.string(), env: v.optional(v.array(namedSchema), []) })),
+});
+
+/** Returns the variables that `podTemplate.spec` sets for the etcd container. */
+function mergedEnvironmentOf(podSpec: unknown): readonly { readonly name: string }[] {
+  const parsed = v.safeParse(podSpecSchema, podSpec);
+  return (parsed.success && parsed.output.containers.find(({ name }) => name === ETCD_CONTAINER)?.env) || [];
+}
+
 /**
  * Builds the etcd container from the official image, which has no shell. etcd blocks on its configuration file, a named
  * pipe, until the agent has decided how to start it. The preStop hook lets the agent remove the member from the cluster
@@ -43,6 +55,8 @@ const GO_ENVIRONMENT: readonly EnvironmentVariable[] = [
 export function etcdContainer(resolved: ResolvedSpec): Container {
   const { image, spec, version } = resolved;
   const env = spec.podTemplate?.env ?? [];
+  // A merge of the user's `valueFrom` with a default `value` would be invalid.
+  const own = [...env, ...mergedEnvironmentOf(spec.podTemplate?.spec)];
   return {
     name: ETCD_CONTAINER,
     image,
@@ -50,7 +64,7 @@ export function etcdContainer(resolved: ResolvedSpec): Container {
     command: ['etcd', `--config-file=${GATE_PATH}`],
     // If etcd started without a configuration, it would create its data here, so this must not be writable (ADR 0002).
     workingDir: '/',
-    env: [...GO_ENVIRONMENT.filter(({ name }) => env.every((each) => each.name !== name)), ...env],
+    env: [...GO_ENVIRONMENT.filter(({ name }) => own.every((each) => each.name !== name)), ...env],
     ports: [
       { name: 'client', containerPort: PORTS.client, protocol: 'TCP' },
       { name: 'peer', containerPort: PORTS.peer, protocol: 'TCP' },

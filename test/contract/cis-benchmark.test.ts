@@ -94,7 +94,10 @@ describe('CIS in a Pod', () => {
     const { template } = await aSecuredMember(t, TESTED_ETCD_VERSIONS[0]);
     const etcd = template.spec.containers.find(({ name }) => name === 'etcd');
     assert.deepEqual(etcd?.command, ['etcd', `--config-file=${GATE_PATH}`]);
-    assert.equal(etcd?.env, undefined);
+    assert.deepEqual(
+      etcd?.env?.map(({ name }) => name),
+      ['MEMORY_LIMIT_MIB', 'GOMEMLIMIT', 'GOTRACEBACK'],
+    );
   });
 
   it('2.7: etcd mounts only the Secrets of its own cluster, and not the Kubernetes CA', async (t) => {

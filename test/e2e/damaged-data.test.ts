@@ -96,10 +96,14 @@ async function recover(
 
   // A user may run the first command that is printed, before the agents have found the damage.
   const isEarly = size > 1 && version.startsWith('v3.6');
-  await cluster.space.view.until('the status lists the damaged members as lost', () => {
-    const { lostMembers = [] } = cluster.status().quorumLoss ?? {};
-    return isEarly || lostMembers.filter(({ message }) => /damaged/.test(message)).length === kinds.length;
-  }, 5 * 60_000);
+  await cluster.space.view.until(
+    'the status lists the damaged members as lost',
+    () => {
+      const { lostMembers = [] } = cluster.status().quorumLoss ?? {};
+      return isEarly || lostMembers.filter(({ message }) => /damaged/.test(message)).length === kinds.length;
+    },
+    5 * 60_000,
+  );
   const command = await printedCommand(testbed, 'demo', /kubectl etcd .*recover demo[^`\n]*/, isEarly);
 
   await openTerminal(testbed, testbed.folder).type(command, 'demo');

@@ -95,7 +95,7 @@ const CASES: Readonly<Record<string, readonly [spec: object, expected: Readonly<
         'containers.1.name': 'exporter',
         'containers.0.image': 'registry.example:5000/bitnami/etcd:3.6.16-debian-12-r0',
         'containers.0.resources': { requests: { cpu: '250m', memory: '256Mi' }, limits: { memory: '384Mi' } },
-        'containers.0.env.3': { name: 'TZ', value: 'Europe/Berlin' },
+        'containers.0.env.0': { name: 'TZ', value: 'Europe/Berlin' },
       },
     ],
     'a Pod template in the style of other operators': [

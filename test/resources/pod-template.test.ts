@@ -127,6 +127,15 @@ describe('the Pod template', () => {
         .map(({ value }) => value);
     assert.deepEqual(valuesOf([]), ['$(MEMORY_LIMIT_MIB)000000']);
     assert.deepEqual(valuesOf([{ name: 'GOMEMLIMIT', value: 'off' }]), ['off']);
+
+    const env = [{ name: 'GOMEMLIMIT', valueFrom: { resourceFieldRef: { resource: 'limits.memory' } } }];
+    const merged = podTemplate(
+      aResolvedSpec({ podTemplate: { spec: { containers: [{ name: 'etcd', env }] } } }),
+    );
+    assert.deepEqual(
+      merged.spec.containers[0]?.env?.filter(({ name }) => name === 'GOMEMLIMIT'),
+      env,
+    );
   });
 
   it('keeps the selector labels, even if the user overrides them', () => {
