@@ -9,7 +9,7 @@ import type { EtcdId } from '../../../model/member.ts';
 import type { Wal } from '../../../model/member-volume-state.ts';
 import { lacksAgent } from '../../../model/peer-pod-state.ts';
 import type { Marker } from '../../../model/volume-identity-marker.ts';
-import { stayOut, wait } from '../build-decisions.ts';
+import { stayOut, wait, writeMarker } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { markerOf } from '../startup/volume-data-ownership.ts';
 import { TIMEOUTS_MS } from '../timeouts.ts';
@@ -54,14 +54,9 @@ export function isMarkedAsRemoved(marker: Marker | undefined, memberId: EtcdId):
 /**
  * Returns the decision to record in the marker that `memberId` was removed. A quorum must have confirmed the removal.
  */
-export function markRemoval({ volumeId: _volumeId, ...fields }: Marker, memberId: EtcdId): Decision {
-  return {
-    kind: 'write-marker',
-    stage: 'gated',
-    reason: 'RemovedData',
-    message: `Member ${memberId} has been removed from the cluster. Recording the removal in the marker file on the volume.`,
-    marker: { ...fields, removedMember: memberId },
-  };
+export function markRemoval(marker: Marker, memberId: EtcdId): Decision {
+  const message = `Member ${memberId} has been removed from the cluster. Recording the removal in the marker file on the volume.`;
+  return writeMarker({ ...marker, removedMember: memberId }, 'gated', 'RemovedData', message);
 }
 
 /**
@@ -130,17 +125,9 @@ function waitForVoters(view: MemberView, memberId: EtcdId): Decision | undefined
  * Removes the recorded removal from the marker. The member list takes precedence, for example after all voters were
  * reset to an earlier state.
  */
-function clearRemovalMark(
-  { volumeId: _volumeId, removedMember: _wrong, ...fields }: Marker,
-  memberId: EtcdId,
-): Decision {
-  return {
-    kind: 'write-marker',
-    stage: 'gated',
-    reason: 'OwnData',
-    message: `The marker file on the volume records that member ${memberId} was removed, but the cluster still lists the member. Correcting the marker.`,
-    marker: fields,
-  };
+function clearRemovalMark({ removedMember: _wrong, ...marker }: Marker, memberId: EtcdId): Decision {
+  const message = `The marker file on the volume records that member ${memberId} was removed, but the cluster still lists the member. Correcting the marker.`;
+  return writeMarker(marker, 'gated', 'OwnData', message);
 }
 
 /**

@@ -17,7 +17,7 @@ import {
   type LogTail,
   UNREADABLE_SINCE_MINOR,
 } from '../../../model/wal-v2-entry-scan-result.ts';
-import { wait } from '../build-decisions.ts';
+import { wait, writeMarker } from '../build-decisions.ts';
 import { findQuorum } from '../membership/find-quorum-and-leader.ts';
 import { markerOf } from '../startup/volume-data-ownership.ts';
 
@@ -74,15 +74,10 @@ export function decideOldLog(view: MemberView, wal: Extract<Wal, { kind: 'presen
 }
 
 /** Removes an incorrect `logCleanFor` from the marker, so that the WAL is scanned again under 3.6. */
-function clearCleanMark({ volumeId: _volumeId, logCleanFor: _wrong, ...marker }: Marker): Decision {
-  return {
-    kind: 'write-marker',
-    stage: 'gated',
-    reason: 'DataTooOld',
-    message:
-      'The marker file on the volume records the WAL as compatible with etcd 3.7, but the WAL contains v2 requests. Correcting the marker.',
-    marker,
-  };
+function clearCleanMark({ logCleanFor: _wrong, ...marker }: Marker): Decision {
+  const message =
+    'The marker file on the volume records the WAL as compatible with etcd 3.7, but the WAL contains v2 requests. Correcting the marker.';
+  return writeMarker(marker, 'gated', 'DataTooOld', message);
 }
 
 /**
@@ -139,14 +134,8 @@ export function markLogClean(view: MemberView, status: EtcdStatus): Decision | u
   if (marker?.released !== true || isLogMarkedClean(view, marker) || !isProvenClean(view)) {
     return undefined;
   }
-  const { volumeId: _volumeId, ...fields } = marker;
-  return {
-    kind: 'write-marker',
-    stage: 'serving',
-    reason: 'LogClean',
-    message: `The WAL of member ${status.memberId} is compatible with etcd 3.7. Recording this in the marker file on the volume.`,
-    marker: { ...fields, logCleanFor: minor },
-  };
+  const message = `The WAL of member ${status.memberId} is compatible with etcd 3.7. Recording this in the marker file on the volume.`;
+  return writeMarker({ ...marker, logCleanFor: minor }, 'serving', 'LogClean', message);
 }
 
 /**
