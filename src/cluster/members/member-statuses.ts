@@ -110,7 +110,7 @@ function fromPod(context: Context, pod: ObservedPod, listed: MemberStatus | unde
   const status = lastStatus(pod);
   if (status === undefined) {
     const last = awaitsFirstResponse(observed, pod) ? before.get(pod.name) : undefined;
-    return { ...(last === undefined ? {} : withoutRole(last)), name: pod.name, ready, ...why };
+    return { ...(last === undefined ? {} : withoutCurrentFields(last)), name: pod.name, ready, ...why };
   }
   return {
     name: pod.name,
@@ -132,7 +132,7 @@ function oomKillOf({ before }: Context, pod: ObservedPod): Pick<MemberStatus, 'l
 }
 
 /** Removes the fields whose current values come from the member list and the Pod. */
-function withoutRole({ role: _, lastOOMKillTime: _time, ...row }: MemberStatus): MemberStatus {
+function withoutCurrentFields({ role: _, lastOOMKillTime: _time, ...row }: MemberStatus): MemberStatus {
   return row;
 }
 
