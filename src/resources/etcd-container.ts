@@ -36,15 +36,23 @@ const GO_ENVIRONMENT: readonly EnvironmentVariable[] = [
   { name: 'GOTRACEBACK', value: 'none' },
 ];
 
-const namedSchema = v.object({ name: v.string() });
+const variableSchema = v.object({
+  name: v.string(),
+  value: v.optional(v.unknown()),
+  valueFrom: v.optional(v.unknown()),
+});
 const podSpecSchema = v.object({
-  containers: v.array(v.object({ name: v.string(), env: v.optional(v.array(namedSchema), []) })),
+  containers: v.array(v.object({ name: v.string(), env: v.optional(v.array(variableSchema), []) })),
 });
 
-/** Returns the variables that `podTemplate.spec` sets for the etcd container. */
-function mergedEnvironmentOf(podSpec: unknown): readonly { readonly name: string }[] {
+/** Returns whether the merge with `podTemplate.spec` would give a variable both `value` and `valueFrom`, which is invalid. */
+function conflictsWithPatch(variable: EnvironmentVariable, podSpec: unknown): boolean {
   const parsed = v.safeParse(podSpecSchema, podSpec);
-  return (parsed.success && parsed.output.containers.find(({ name }) => name === ETCD_CONTAINER)?.env) || [];
+  const container = parsed.success
+    ? parsed.output.containers.find(({ name }) => name === ETCD_CONTAINER)
+    : undefined;
+  const merged = { ...variable, ...container?.env.find(({ name }) => name === variable.name) };
+  return merged.value != null && merged.valueFrom != null;
 }
 
 /**
@@ -55,8 +63,12 @@ function mergedEnvironmentOf(podSpec: unknown): readonly { readonly name: string
 export function etcdContainer(resolved: ResolvedSpec): Container {
   const { image, spec, version } = resolved;
   const env = spec.podTemplate?.env ?? [];
-  // A merge of the user's `valueFrom` with a default `value` would be invalid.
-  const own = [...env, ...mergedEnvironmentOf(spec.podTemplate?.spec)];
+  const defaults = GO_ENVIRONMENT.filter(
+    (variable) =>
+      env.every(({ name }) => name !== variable.name) &&
+      !conflictsWithPatch(variable, spec.podTemplate?.spec),
+  );
+
   return {
     name: ETCD_CONTAINER,
     image,
@@ -64,7 +76,7 @@ export function etcdContainer(resolved: ResolvedSpec): Container {
     command: ['etcd', `--config-file=${GATE_PATH}`],
     // If etcd started without a configuration, it would create its data here, so this must not be writable (ADR 0002).
     workingDir: '/',
-    env: [...GO_ENVIRONMENT.filter(({ name }) => own.every((each) => each.name !== name)), ...env],
+    env: [...defaults, ...env],
     ports: [
       { name: 'client', containerPort: PORTS.client, protocol: 'TCP' },
       { name: 'peer', containerPort: PORTS.peer, protocol: 'TCP' },
