@@ -7,7 +7,13 @@ import { missingVoters } from '../model/voters-without-pods.ts';
 import type { ObservedCluster, ObservedPod } from '../resources/read/observed-cluster.ts';
 import { formatHealthGaps, hasQuorum, healthGapAt } from './members/find-unhealthy-members.ts';
 import { type ListedMember, mayVote, membershipOf } from './members/last-known-member-list.ts';
-import { freshStatus, isAnyMemberServing, mayServe } from './members/member-health.ts';
+import {
+  freshStatus,
+  isAnyMemberServing,
+  isHealthyVoter,
+  mayServe,
+  msInDecision,
+} from './members/member-health.ts';
 
 /** The replica count for the StatefulSet, and the reason if it differs from the spec. */
 export type SizePlan = {
@@ -37,6 +43,9 @@ const POD_REMOVAL_MS = 5_000;
  */
 const SLOW_RESPONSE_MS_MAX = 10_000;
 
+/** etcd rejects a removal until the voters have been connected for this long (`HealthInterval`). */
+const CONNECTED_MS_MIN = 5_000;
+
 /**
  * Brings back voters whose Pods have terminated before their removal, if the others have no quorum without them. This
  * happens if a remaining member is down for the entire grace period. The scale-down continues when that member is back.
@@ -64,7 +73,7 @@ export function planShrink(observed: ObservedCluster, current: number, desired: 
   const unsafeStep = next === desired || next === current ? unsafe : whyNotShrink(observed, next);
   if (unsafeStep === undefined) {
     return next === desired
-      ? { replicas: desired }
+      ? (waitUntilRemovable(observed, current, desired) ?? { replicas: desired })
       : blocked(next, 'ScalingInSteps', stepText(current, next, desired));
   }
   if (unsafe === undefined && hasQuorum(observed)) {
@@ -78,6 +87,30 @@ export function planShrink(observed: ObservedCluster, current: number, desired: 
       `Cannot safely scale down from ${current} to ${desired}: ${unsafe ?? unsafeStep}`,
     )
   );
+}
+
+/**
+ * Keeps a voter that the quorum needs while etcd would reject its removal, because a short grace period could end
+ * first. An interruption of the quorum changes the decision of every agent, so the oldest decision dates the connection.
+ */
+function waitUntilRemovable(
+  observed: ObservedCluster,
+  current: number,
+  desired: number,
+): SizePlan | undefined {
+  const needed = missingVoters(membershipOf(observed).members.filter(mayVote), ordinalsOf(desired));
+  const servingSinceMs = observed.pods.flatMap((pod) =>
+    pod.agent.kind === 'heard' && isHealthyVoter(observed, pod)
+      ? [pod.agent.reportedAtMs - msInDecision(pod.agent.status)]
+      : [],
+  );
+  const againAtMs = Math.min(...servingSinceMs) + CONNECTED_MS_MIN;
+  if (needed === undefined || servingSinceMs.length === 0 || againAtMs <= observed.nowMs) {
+    return undefined;
+  }
+
+  const message = `Waiting until the voters have been connected for ${CONNECTED_MS_MIN / 1_000} s, so that etcd accepts the removal of ${needed.names.join(', ')}.`;
+  return { ...blocked(current, 'MembersBusy', message), againAtMs };
 }
 
 /** Returns a plan that waits, if slow responses are the only problem of the members that remain at `size`. */

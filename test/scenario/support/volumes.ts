@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { databaseOf as databaseIn } from '../../../src/adapters/etcd/read-offline-cluster-metadata.ts';
 import { RECORD_TYPE, readRecord } from '../../../src/adapters/etcd/wal-record.ts';
 import { pathsOf } from '../../../src/playground/local/cluster-paths-and-addresses.ts';
 import type { Scenario } from './cluster-fixture.ts';
@@ -36,7 +37,7 @@ export function blankLog(scenario: Scenario, ordinal: number, kept = 0): void {
 }
 
 export function databaseOf(scenario: Scenario, ordinal: number): string {
-  return join(pathsOf(scenario.folder).dataOf(ordinal), 'member', 'snap', 'db');
+  return databaseIn(pathsOf(scenario.folder).dataOf(ordinal));
 }
 
 /** Makes etcd take snapshots early, and send one to a member that has missed a few dozen entries. */

@@ -22,6 +22,18 @@ function late(observed: AnObservedCluster, forMs: number): AnObservedCluster {
   });
 }
 
+/** Returns two voters that have been serving for these times. */
+function servingFor(...timesMs: readonly number[]): AnObservedCluster {
+  return timesMs.reduce(
+    (observed, ms, ordinal) =>
+      observed.withAgentStatus(ordinal, {
+        observedAt: NOW,
+        decision: { since: new Date(NOW_MS - ms).toISOString() },
+      }),
+    anObservedCluster(2),
+  );
+}
+
 export const CASES: readonly Case[] = [
   ['creates a new cluster at its desired size', aNewCluster(3), '3'],
   ['uses the default if the spec has no size', sizeless(aNewCluster(1)), '3'],
@@ -37,6 +49,16 @@ export const CASES: readonly Case[] = [
     'brings back a voter that has no Pod if the quorum needs its vote',
     anObservedCluster(2).set({ replicas: 1 }).withoutPod(1).gated(0, 'QuorumLost').withSpec({ size: 1 }),
     '2 ResumingMembers: demo-1 again',
+  ],
+  [
+    'keeps one of two voters until etcd would accept its removal',
+    servingFor(1_000, 0).withSpec({ size: 1 }),
+    '2 MembersBusy: connected for 5 s',
+  ],
+  [
+    'does not wait if only one of two agents has a new decision',
+    servingFor(0, 5_000).withSpec({ size: 1 }),
+    '1',
   ],
   [
     'lets a terminating voter use its grace period',
